@@ -120,12 +120,11 @@ function writtenCopy(
       return `./${name}`;
     };
 
-    const resource = (one: Layer | NamedFile): readonly string[] => {
-      if (isLayer(one)) return [`../${nameOf(one)}`];
-      return isLeftOut(one.documents) ? [] : [put(one, "object", (by) => by.documents(one.documents, "objects"))];
-    };
+    const resource = (one: Layer | NamedFile): string =>
+      isLayer(one) ? `../${nameOf(one)}` : put(one, "object", (by) => by.documents(one.documents, "objects"));
+    const resources = layer.resources.filter((one) => isLayer(one) || !isLeftOut(one.documents));
     const written = new Map<string, Value>([
-      ["resources", layer.resources.flatMap(resource)],
+      ["resources", (tellsOrigins ? resources : withFilesJoined(resources)).map(resource)],
       ["components", layer.components.map((one) => `../${nameOf(one)}`)],
     ]);
     for (const [name, part] of layer.fields) {
@@ -202,6 +201,31 @@ function writtenCopy(
 
   write(root);
   return { folder: nameOf(root), files, originOf: (name) => origins.get(path.posix.join(nameOf(root), name)) };
+}
+
+/** Files that follow each other as one, since a hundred take long to write, to read and to remove. */
+function withFilesJoined(resources: Layer["resources"]): Layer["resources"] {
+  const groups: (Layer | NamedFile | [NamedFile, ...NamedFile[]])[] = [];
+  for (const one of resources) {
+    const last = groups.at(-1);
+    if (isLayer(one) || !isSameAmongOthers(one)) groups.push(one);
+    else if (Array.isArray(last)) last.push(one);
+    else groups.push([one]);
+  }
+  return groups.map((group) => {
+    if (!Array.isArray(group)) return group;
+    const text = group.map((file) => file.text).join("---\n");
+    return { ...group[0], text, content: Buffer.from(text), documents: group.flatMap((file) => file.documents) };
+  });
+}
+
+/**
+ * Not where a line break at its end would become part of a value, or its bytes are not just its text. kustomize reads a List in another way where it is
+ * alone in its file, and what follows `---` in the first line.
+ */
+function isSameAmongOthers({ text, documents }: NamedFile): boolean {
+  const areObjects = documents.every(({ value }) => stringAt(value, "kind")?.endsWith("List") === false);
+  return documents.length > 0 && areObjects && text.endsWith("\n") && !/^--- |[\uFEFF\uFFFD]/.test(text);
 }
 
 /** A map with other values. */

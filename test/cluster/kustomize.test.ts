@@ -8,7 +8,7 @@ import { expect, inject, test } from "vitest";
 import type { RenderedObject, Source } from "../../server/render/model.ts";
 import { createRenderer } from "../../server/render/render.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { folderWith } from "../support/folder.ts";
 import { runProgram } from "./runProgram.ts";
@@ -66,6 +66,31 @@ test.each(kustomizations)("%s", { timeout }, async (folder) => {
     expect(new Map(after.map(({ at, value }) => [at, value]))).toEqual(expected);
     for (const file of texts.keys()) cpSync(path.join(repository, path.relative(root, file)), file);
   }
+});
+
+test("files give the same objects in our copy, where most of them are joined", { timeout }, async () => {
+  const script = (name: string, end: string): string =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata:\n  run: |+\n    ls${end}`;
+  const oneLine = (name: string): string => `{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "${name}"}}`;
+  const shapes: readonly ((name: string) => string)[] = [
+    ...["", "\n", "\n\n", "\n---\n", "\n---", "\n...\n", "\n# the end\n"].map((end) => (name: string) => script(name, end)),
+    ...["---\n", "--- # the first\n", "\uFEFF"].map((start) => (name: string) => `${start}${script(name, "\n")}`),
+    (name) => script(name, "\n").replaceAll("\n", "\r\n"),
+    (name) => `${oneLine(name)}\n`,
+    (name) => `apiVersion: v1\nkind: List\nitems: [${oneLine(name)}]\n`,
+    () => "# nothing yet\n",
+  ];
+  const { root, write } = folderWith();
+  const resources = shapes
+    .flatMap((first) => shapes.flatMap((second) => [first, second]))
+    .map((shape, index) => path.basename(write(`${index}.yaml`, shape(`map-${index}`))));
+  write("kustomization.yaml", JSON.stringify({ resources, namePrefix: "dev-" }));
+  const options = { top: root, roots: [root], trusted: true, env: { PATH: path.dirname(kubectl) }, maxMs: 600_000 };
+  const { objects, refusal } = await createRenderer().render(root, options);
+  expect(refusal).toBeUndefined();
+  expect(objects.map(({ value }) => value)).toEqual(await built(root));
+  const namesByFile = objects.map(({ sources }) => `dev-map-${path.basename(sources.get("")?.file ?? "", ".yaml")}`);
+  expect(namesByFile).toEqual(objects.map(({ value }) => stringAt(value, "metadata", "name")));
 });
 
 test("where a marked copy can't be built, kustomize says from which files the objects come", { timeout }, async () => {
