@@ -8,16 +8,15 @@ import type { ManagerIdentity } from "./model.ts";
 
 /** The identity as the JSON text under which the API server keeps it: an applier is the same at every version. */
 export function identityText({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
-  const parts = [
-    ["manager", manager],
-    ["operation", operation],
-    ["apiVersion", operation === "Update" ? apiVersion : ""],
-    ["subresource", subresource],
-  ] as const;
-  return `{${parts
-    .filter(([, value]) => value !== "")
-    .map(([key, value]) => `"${key}":${printJsonString(value, true)}`)
-    .join(",")}}`;
+  const version = operation === "Update" ? apiVersion : "";
+  const all =
+    member("manager", manager) + member("operation", operation) + member("apiVersion", version) + member("subresource", subresource);
+  return `{${all.slice(1)}}`;
+}
+
+/** With a comma before it. What is empty is left out. */
+function member(key: string, value: string): string {
+  return value === "" ? "" : `,"${key}":${printJsonString(value, true)}`;
 }
 
 /** Whether a record was made through the API group of a version. */

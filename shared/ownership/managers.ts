@@ -25,7 +25,7 @@ export function knownManager(owner: ManagerIdentity): KnownManager | undefined {
  * first; a name that nobody knows stands in quotes.
  */
 export function plainName(owner: ManagerIdentity, { aliases }: Pick<Names, "aliases">): string {
-  const alias = Object.keys(aliases).find((name) => matches(name, owner.manager));
+  const alias = Object.keys(aliases).find((name) => matcherOf(name)(owner.manager));
   const row = rowOf(owner);
   const known = alias === undefined ? row?.is : aliases[alias];
   return known?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
@@ -33,7 +33,7 @@ export function plainName(owner: ManagerIdentity, { aliases }: Pick<Names, "alia
 
 /** Whether the user says that this name is theirs. */
 export function isUs(manager: string, us: Names["us"]): boolean {
-  return us.some((name) => matches(name, manager));
+  return us.some((name) => matcherOf(name)(manager));
 }
 
 /** Whether the name can be that of somebody who applies manifests. */
@@ -226,12 +226,12 @@ const table: readonly Row[] = [
 /** By name, since each key asks for the same few again and again. A name that is written out comes before a pattern. */
 const exactRows = new Map<string, readonly Row[]>();
 for (const row of table) if (!row.name.includes("*")) exactRows.set(row.name, [...(exactRows.get(row.name) ?? []), row]);
-const patternRows = table.filter(({ name }) => name.includes("*"));
+const patternRows = table.filter(({ name }) => name.includes("*")).map((row) => ({ row, fits: matcherOf(row.name) }));
 
 function rowOf({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): Row | undefined {
   const isMeant = (row: Row): boolean =>
     (row.subresource === undefined || row.subresource === subresource) && (row.operation === undefined || row.operation === operation);
-  return exactRows.get(manager)?.find(isMeant) ?? patternRows.find((row) => matches(row.name, manager) && isMeant(row));
+  return exactRows.get(manager)?.find(isMeant) ?? patternRows.find(({ row, fits }) => fits(manager) && isMeant(row))?.row;
 }
 
 /** The row of a name where it applies. */
@@ -240,9 +240,9 @@ function applierRow(manager: string): Row | undefined {
 }
 
 /** Whether a name fits one of a table or of the user's, which may begin or end with `*`. */
-function matches(pattern: string, name: string): boolean {
-  if (!pattern.includes("*")) return name === pattern;
+function matcherOf(pattern: string): (name: string) => boolean {
+  if (!pattern.includes("*")) return (name) => name === pattern;
   const part = pattern.replaceAll("*", "");
-  if (!pattern.startsWith("*")) return name.startsWith(part);
-  return pattern.endsWith("*") ? name.includes(part) : name.endsWith(part);
+  if (!pattern.startsWith("*")) return (name) => name.startsWith(part);
+  return pattern.endsWith("*") ? (name) => name.includes(part) : (name) => name.endsWith(part);
 }
