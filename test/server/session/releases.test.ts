@@ -48,7 +48,8 @@ test("it makes removals certain, of all open objects of the release, until Helm 
   for (const name of ["one", "two"]) open(`${name}.yaml`, configMap(name, '{a: "1"}'));
   const isKnown = async (file: string) => (await session.objectsOf(file))[0]?.release?.isKnown;
   const guess = [`Apply won't delete data.gone (live "2"), added in the cluster with kubectl edit: the file lacks it`];
-  expect([await said("one.yaml"), await isKnown("one.yaml")]).toEqual([guess, false]);
+  // Only its live object tells which release an object belongs to, so both must have been read.
+  for (const file of ["one.yaml", "two.yaml"]) expect([await said(file), await isKnown(file)]).toEqual([guess, false]);
 
   expect(await session.readReleaseAt("one.yaml", 0)).toBeUndefined();
   const removal = ['Apply will delete data.gone (live "2"), which kubectl edit set: it is no longer in the file'];
