@@ -50,6 +50,8 @@ const lookMs = 10_000;
 export function createPollScheduler(options: PollSchedulerOptions): PollScheduler {
   const { live, namespaces, pruning, documentCache, analysis } = options;
   const scheduled = new Map<OpenFile, { readonly timer: ReturnType<typeof setTimeout>; readonly ageMs: number }>();
+  /** What was scheduled last, once its time has come. */
+  const begun = new WeakMap<OpenFile, Promise<void>>();
 
   function cancel(file: OpenFile): void {
     clearTimeout(scheduled.get(file)?.timer);
@@ -114,14 +116,14 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
       const wait = Math.max(0, file.editedAt + options.quietMs - performance.now());
       const timer = setTimeout(() => {
         scheduled.delete(file);
-        void ask(file, youngest);
+        begun.set(file, ask(file, youngest));
       }, wait);
       scheduled.set(file, { timer, ageMs: youngest });
     },
     async settle(file) {
       const ageMs = scheduled.get(file)?.ageMs ?? Number.POSITIVE_INFINITY;
       cancel(file);
-      await ask(file, ageMs);
+      await Promise.all([begun.get(file), ask(file, ageMs)]);
       const flights = file.parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.flight(file.target, key)));
       await Promise.all(flights);
     },

@@ -2,7 +2,6 @@
 import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { liveCluster } from "../../support/cluster.ts";
-import { eventually } from "../../support/eventually.ts";
 import { startSession } from "../../support/session.ts";
 
 const configMap = (name: string, data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${data}\n`;
@@ -61,7 +60,6 @@ test("it makes removals certain, of all open objects of the release, until Helm 
   editedAt = "2026-01-01T02:00:00Z";
   expect(await said("one.yaml")).toEqual(removal);
   helmAt = "2026-01-01T03:00:00Z";
-  // A read that was under way may still tell of the object as it was.
-  await eventually(async () => expect([await said("one.yaml"), await isKnown("one.yaml")]).toEqual([guess, false]));
+  expect([await said("one.yaml"), await isKnown("one.yaml")]).toEqual([guess, false]);
   session.dispose();
 });
