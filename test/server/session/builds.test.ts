@@ -374,6 +374,18 @@ test.each([
   it.session.dispose();
 });
 
+test("what is kept from before half a line is not sent as a dry run", async () => {
+  const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster: playedCluster().cluster });
+  it.open(base, deployment);
+  it.open(prod, overlay("1.5.0", "shop"));
+  await it.session.settled(base);
+  expect(await it.session.verifyPlanAt(base, 0)).not.toHaveProperty("problem");
+  it.session.change(prod, `${overlay("1.5.0", "shop")}namePre\n`, 2);
+  await it.session.settled(base);
+  expect(await it.session.verifyPlanAt(base, 0)).toEqual({ problem: "The text does not parse" });
+  it.session.dispose();
+});
+
 test("what was typed in a file that is closed without saving no longer counts", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);

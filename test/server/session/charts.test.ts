@@ -50,6 +50,22 @@ async function told({ session }: SessionFixture, name: string, text: string): Pr
   return (await session.diagnosticsOf(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
 }
 
+test("half a line in a template keeps the findings and has no fixes, until it is saved", async () => {
+  vi.stubEnv("PATH", pathWithHelm());
+  const it = startSession(repository, { settings });
+  it.open(environment, prod);
+  it.open(web, template);
+  const before = await told(it, environment, prod);
+  expect(before).toHaveLength(1);
+  it.session.change(web, `${template}      hostname: {{ .Values.ho.name }}\n`, 2);
+  expect(await told(it, environment, prod)).toEqual(before);
+  expect(await it.session.fixesAt(environment, rangeOf(prod, '"replicas"'))).toEqual([]);
+  it.session.save(web);
+  expect(await told(it, environment, prod)).toEqual([]);
+  expect((await it.session.statusOf(web))?.tooltip).toMatch(/^Not checked/);
+  it.session.dispose();
+});
+
 test("findings, hovers and fixes stand at the value, or at the template's line", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const it = startSession(repository, { settings });
