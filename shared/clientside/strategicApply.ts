@@ -70,8 +70,8 @@ function mergeMap(walk: Merge, current: ValueMap, patch: ValueMap, type: TypeRef
       if (walk.ofPatches && key.startsWith(deletionPrefix)) merged.set(key, value);
       continue;
     }
-    // Where the patch also lists items to delete, both are done below.
-    const alone = walk.ofPatches || !patch.has(`${deletionPrefix}/${key}`);
+    // Where the patch also lists items to delete, both are done below. An empty name names no list.
+    const alone = walk.ofPatches || key === "" || !patch.has(`${deletionPrefix}/${key}`);
     if (alone) set(merged, key, mergeField(walk, merged.get(key), key, value, type));
   }
   if (walk.ofPatches) return merged;
