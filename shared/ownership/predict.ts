@@ -26,14 +26,11 @@ import { liveForApply } from "./deployers.ts";
 import { plainName } from "./managers.ts";
 import { once } from "./once.ts";
 import { isOwnRecord, isSelfConflict } from "./owners.ts";
-import { misfitPath, refusedMisfits } from "./schemaProblems.ts";
+import { misfitPath, refusedMisfits, unfitPlaceholders } from "./schemaProblems.ts";
 import { hiddenAsData } from "./secrets.ts";
 import { deployedObject, namespaceIn, sentObject } from "./sentObject.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
-import { staleText } from "./words.ts";
-
-/** Of an object with placeholders. */
-const filledInDecides = "what is filled in before the apply decides";
+import { shortPath, staleText } from "./words.ts";
 
 /** The answer to "what would an apply of this do?" */
 export interface Prediction {
@@ -62,7 +59,9 @@ export interface FieldConflict {
 /** The prediction of a snapshot; computed once. */
 export const predict: (snapshot: Snapshot) => Prediction = once((snapshot) => {
   const prediction = compute(snapshot, deployedObject(snapshot), liveForApply);
-  return prediction.verdict === "refused" ? { ...prediction, conflicts: conflictsBehind(snapshot) } : prediction;
+  if (prediction.verdict === "refused") return { ...prediction, conflicts: conflictsBeside(snapshot, refusedPlaces(snapshot)) };
+  const conflicts = prediction.verdict === "undecided" ? conflictsBeside(snapshot, unfitPlaceholders(snapshot)) : [];
+  return conflicts.length === 0 ? prediction : { ...prediction, verdict: "conflict", conflicts };
 });
 
 /** An object that was saved without its records, as if the cluster had none either. */
@@ -113,11 +112,15 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
       if (outcome.created) return created(snapshot, { ...answer("creates"), result, uncertain });
       if (outcome.unchanged || isFilledInAgain(snapshot, result)) return { ...answer("unchanged"), result, uncertain };
       if (!isFilledInLater(snapshot, result)) return { ...answer("changes"), result, uncertain };
-      return { ...answer("undecided"), result, uncertain: [...uncertain, filledInDecides] };
+      return {
+        ...answer("undecided"),
+        result,
+        uncertain: [...uncertain, "it differs from the live object only in what is filled in later"],
+      };
     }
     case "refused":
       if (outcome.path !== undefined && touchesPlaceholder(snapshot.object, outcome.path, kind.type)) {
-        return undecided(filledInDecides);
+        return undecided(`${shortPath(outcome.path)} is filled in later`);
       }
       return { ...answer("refused"), serverMessage: outcome.message, uncertain: unknownSchema(snapshot) };
     case "conflict":
@@ -165,25 +168,32 @@ function isFilledInLater({ live, kind, object: manifest }: Snapshot, { object }:
   );
 }
 
-/** The conflicts that the server does not report yet, because it refuses the object before it compares owners: they come up once that is mended. */
-function conflictsBehind(snapshot: Snapshot): readonly FieldConflict[] {
-  const next = mended(snapshot);
+/** The conflicts that come up once these fields are mended or filled in: until then the server refuses the object before it compares owners. */
+function conflictsBeside(snapshot: Snapshot, unfit: readonly FieldPath[]): readonly FieldConflict[] {
+  const next = without(snapshot, unfit.map(itemIfKey));
   if (next === undefined) return [];
   const { conflicts } = compute(next, deployedObject(next), liveForApply);
-  const unfit = refusedPlaces(snapshot);
   // A list or map that counts as one field has no value until all of it fits.
   return conflicts.filter(({ path }) => !unfit.some((place) => isAtOrBelow(place, path)));
+}
+
+/** An item can't be sent without its key. */
+function itemIfKey(path: FieldPath): FieldPath {
+  const [item, last] = path.slice(-2);
+  const isKey = item?.kind === "key" && last?.kind === "field" && item.keys.some(({ name }) => name === last.name);
+  return isKey ? path.slice(0, -1) : path;
 }
 
 /**
  * The snapshot without the fields for which the server refuses the object before it compares owners. Undefined where there are none, or nothing
  * else is left.
  */
-export const mended: (snapshot: Snapshot) => Snapshot | undefined = once((snapshot) => {
-  const places = refusedPlaces(snapshot);
+export const mended: (snapshot: Snapshot) => Snapshot | undefined = once((snapshot) => without(snapshot, refusedPlaces(snapshot)));
+
+function without(snapshot: Snapshot, places: readonly FieldPath[]): Snapshot | undefined {
   const value = places.length === 0 ? null : withoutFields(snapshot.object.value, places, snapshot.kind.type);
   return value === null ? undefined : { ...snapshot, object: { ...snapshot.object, value } };
-});
+}
 
 /** What does not fit the schema, and what only the server may write. */
 export function refusedPlaces(snapshot: Snapshot): readonly FieldPath[] {

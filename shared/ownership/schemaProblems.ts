@@ -21,7 +21,22 @@ import type { Snapshot } from "./snapshot.ts";
 export type SchemaProblem = Misfit | (Problem & { readonly kind: "unreadable"; readonly item?: undefined });
 
 /** All of them, also those that the server does not get to, but no more than anybody reads; found once per snapshot. */
-export const misfitsOf: (snapshot: Snapshot) => readonly SchemaProblem[] = once((snapshot) => {
+export const misfitsOf: (snapshot: Snapshot) => readonly SchemaProblem[] = once((snapshot) =>
+  misfitsAsWritten(snapshot).filter((misfit) => !isFilledIn(snapshot, misfit)),
+);
+
+/** The fields that fit their type only once they are filled in, like `replicas: ${COUNT}`. */
+export function unfitPlaceholders(snapshot: Snapshot): readonly FieldPath[] {
+  return misfitsAsWritten(snapshot)
+    .filter((misfit) => isFilledIn(snapshot, misfit))
+    .map(misfitPath);
+}
+
+function isFilledIn({ object, kind }: Snapshot, misfit: SchemaProblem): boolean {
+  return touchesPlaceholder(object, misfitPath(misfit), kind.type);
+}
+
+const misfitsAsWritten = once((snapshot: Snapshot): readonly SchemaProblem[] => {
   const { object, kind } = snapshot;
   if (kind.schemaSource === "deduced") return [];
   // In a patch null only removes.
@@ -32,7 +47,7 @@ export const misfitsOf: (snapshot: Snapshot) => readonly SchemaProblem[] = once(
     ...misfits(sent, kind.type),
     ...unreadable.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
   ];
-  return all.slice(0, maxMisfits).filter((misfit) => !isNoField(misfit.path) && !touchesPlaceholder(object, misfitPath(misfit), kind.type));
+  return all.slice(0, maxMisfits).filter((misfit) => !isNoField(misfit.path));
 });
 
 /** Those for which the apply fails. In a patch the server takes items twice, and what Helm 3 sends loses its unknown fields on the way in. */

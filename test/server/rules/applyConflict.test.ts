@@ -171,6 +171,44 @@ data:
   });
 });
 
+test.each([
+  ["", "error apply-conflict 💡 ops"],
+  ["manager=kustomize-controller force=true", "warning takes-over 💡 ops"],
+])("placeholders for numbers and amounts hide nothing of other fields: %s", (options, finding) =>
+  checkDiagnostics(`
+//- manifest ${options}
+kind: Deployment
+spec:
+  replicas: \${COUNT}
+  minReadySeconds: 3
+  ^^^^^^^^^^^^^^^ ${finding}
+  template:
+    spec:
+      tolerations:
+        - {key: spot, tolerationSeconds: <SECONDS>}
+      containers:
+        - name: app
+          ports:
+            - containerPort: \${PORT}
+          resources:
+            limits:
+              memory: \${MEMORY}
+//- live
+spec:
+  replicas: 5          # @ops=Update
+  minReadySeconds: 9   # @ops=Update
+  template:
+    spec:
+      tolerations:     # @ops=Update
+        - {key: spot, tolerationSeconds: 60}
+      containers:
+        - name: app
+          resources:
+            limits:
+              memory: 1Gi  # @ops=Update
+`),
+);
+
 describe("text is no placeholder", () => {
   test("references of Kubernetes' own", () =>
     checkDiagnostics(`
