@@ -139,7 +139,10 @@ export function handle(
   // What the user does with documents.
   const leftAlone = new Set(client.leftAlone);
   connection.onDidOpenTextDocument(({ textDocument: { uri, languageId, version, text } }) => {
-    documents.set(uri, TextDocument.create(uri, languageId, version, text));
+    const document = TextDocument.create(uri, languageId, version, text);
+    // It finds its lines when it is first asked: better now than at the first keystroke.
+    document.positionAt(0);
+    documents.set(uri, document);
     if (leftAlone.has(uri)) {
       const params: StatusParams = {
         uri,
