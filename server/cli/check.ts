@@ -14,7 +14,7 @@ import type { CheckOptions } from "./arguments.ts";
 import { type ReleaseInputs, releaseInputs, releaseNotes, withReleaseFound } from "./chart.ts";
 import { cannotRead, cannotReadAll, givenDefinitions, type Input, type Inputs, type Reading, readInputs } from "./inputs.ts";
 import { jsonReport } from "./jsonReport.ts";
-import { type CheckedFile, type CheckedObject, type Environment, exitCodes, failingObjects } from "./model.ts";
+import { type CheckedFile, type CheckedObject, type Environment, exitCodes, failingObjects, reasonsNotChecked } from "./model.ts";
 import { notes } from "./notes.ts";
 import { openSession, ruleTops, savedFiles } from "./openSession.ts";
 import { printableJson, printLine } from "./printable.ts";
@@ -200,7 +200,7 @@ export function exitCodeOf(
 ): number {
   if (files.some(({ skipped }) => skipped.some(({ broken }) => broken))) return exitCodes.usage;
   if (isStopped) return exitCodes.findings;
-  if (options.strict && files.some(({ objects }) => objects.some(({ notJudged }) => notJudged.length > 0))) return exitCodes.findings;
+  if (options.strict && reasonsNotChecked(files).length > 0) return exitCodes.findings;
   const verified = files.flatMap(({ objects }) => objects.flatMap((object) => object.verified ?? []));
   if (verified.some(({ accepted }) => accepted === false)) return exitCodes.findings;
   // Where saved objects were given nobody was to be asked; else even a missing kubeconfig leaves a question open.

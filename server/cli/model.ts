@@ -57,7 +57,7 @@ export interface Tally {
   readonly objects: number;
   /** Objects that were compared with a live object, or found to be new. */
   readonly compared: number;
-  /** Objects of which nobody can say what an apply would do. */
+  /** Objects and documents of which nobody can say what an apply would do. */
   readonly notJudged: number;
   readonly errors: number;
   readonly warnings: number;
@@ -70,6 +70,14 @@ export function failingObjects(files: readonly CheckedFile[]): readonly CheckedO
   return files.flatMap(({ objects }) => objects.filter(({ verdict }) => verdict === "conflict" || verdict === "refused"));
 }
 
+/** Why nobody can say what an apply would do: one reason for each such object, or document whose objects are not known. */
+export function reasonsNotChecked(files: readonly CheckedFile[]): readonly string[] {
+  return files.flatMap(({ objects, skipped }) => [
+    ...objects.flatMap(({ notJudged }) => notJudged.slice(0, 1)),
+    ...skipped.flatMap(({ reason, isApplied }) => (isApplied ? reason : [])),
+  ]);
+}
+
 /** Counts a check's results. */
 export function tally(files: readonly CheckedFile[]): Tally {
   const objects = files.flatMap((file) => file.objects);
@@ -80,7 +88,7 @@ export function tally(files: readonly CheckedFile[]): Tally {
     files: new Set(files.map(({ name }) => name)).size,
     objects: objects.length,
     compared: objects.filter(({ live }) => live.state === "live" || live.state === "absent").length,
-    notJudged: objects.filter(({ notJudged }) => notJudged.length > 0).length,
+    notJudged: reasonsNotChecked(files).length,
     errors: count("error"),
     warnings: count("warning"),
     information: count("information"),

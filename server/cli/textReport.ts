@@ -2,10 +2,10 @@
 import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import { counted, keyName } from "../../shared/ownership/words.ts";
+import { commonest, counted, keyName } from "../../shared/ownership/words.ts";
 import type { ObjectReport, PlacedFinding } from "../session/model.ts";
 import { codeFrame } from "./codeFrame.ts";
-import { type CheckedFile, type CheckedObject, failingObjects, tally } from "./model.ts";
+import { type CheckedFile, type CheckedObject, failingObjects, reasonsNotChecked, tally } from "./model.ts";
 import { printable } from "./printable.ts";
 
 /** The whole output. Hints are for editors and machines: people see what is above them. */
@@ -75,11 +75,10 @@ function summaryLine(files: readonly CheckedFile[], paint: Paint): string {
 
 /** How many objects could not be checked, and why; the commonest reason stands for all. */
 function notJudgedText(files: readonly CheckedFile[]): string[] {
-  const reasons = files.flatMap(({ objects }) => objects.flatMap(({ notJudged }) => notJudged.slice(0, 1)));
-  const count = (reason: string): number => reasons.filter((other) => other === reason).length;
-  const [first] = [...new Set(reasons)].sort((a, b) => count(b) - count(a));
-  if (first === undefined) return [];
-  const others = reasons.length - count(first);
+  const reasons = reasonsNotChecked(files);
+  const { text: first, count } = commonest(reasons);
+  if (count === 0) return [];
+  const others = reasons.length - count;
   return [printable(`${reasons.length} not checked (${first}${others === 0 ? "" : `; ${others} for other reasons`})`)];
 }
 

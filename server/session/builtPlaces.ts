@@ -102,7 +102,7 @@ export function placedIn<T extends { readonly range: Range }>(build: Build, file
 /** What a build lacks of what this file says, and why. */
 export function leftOutIn({ rendering }: Build, file: OpenFile): readonly SkippedDocument[] {
   const here = (rendering.leftOut ?? []).filter((one) => one.file === file.path);
-  return here.map((one) => ({ range: one.range, reason: reasonOf(one), broken: false }));
+  return here.map((one) => ({ range: one.range, reason: reasonOf(one), broken: false, isApplied: true }));
 }
 
 /** What stands above the objects of a build, above where each begins in this file, or above the patch that is for it alone. */

@@ -125,6 +125,8 @@ export interface SkippedDocument {
   readonly reason: string;
   /** The text itself is wrong, as opposed to not being ours. */
   readonly broken: boolean;
+  /** It is applied all the same, and might meet a conflict. */
+  readonly isApplied?: boolean;
 }
 
 export interface PlacedSnapshot {

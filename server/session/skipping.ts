@@ -2,6 +2,7 @@
 import { type LineIndex, lineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { readPathRules } from "../../shared/manifest/pathRules.ts";
+import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
 import type { FileRole } from "../files/files.ts";
 import { type DocumentCache, isLiveObject } from "./documentCache.ts";
 import type { SkippedDocument } from "./model.ts";
@@ -10,26 +11,33 @@ import { moved } from "./placing.ts";
 
 export const notChecked = (reason: string): string => `Not checked: ${reason}`;
 
-/** `role`: why nothing of the file is checked. */
+/** `problem`: why nobody knows what is built of the file. */
 export function skippedIn(
   documentCache: DocumentCache,
   file: OpenFile,
   part: FilePart,
-  role: string | undefined = roleReason(file.role),
+  problem: string | undefined,
 ): readonly SkippedDocument[] {
   const { kind, objects, ranges } = documentCache.summary(part);
   const whole: Range = { start: part.start, end: part.start + part.text.length };
   if (file.role.kind === "rules") return rulesSkipped(file);
   if (kind === "empty") return [];
   const misconfigured = file.role.kind === "misconfigured";
-  if (role !== undefined && (kind === "objects" || (kind !== "broken" && !misconfigured))) {
-    return [{ range: whole, reason: role, broken: misconfigured }];
+  const ofFile = problem ?? roleReason(file.role);
+  if (ofFile !== undefined && (kind === "objects" || (kind !== "broken" && !misconfigured))) {
+    const isApplied = problem !== undefined || ["overlayInput", "template", "unread"].includes(file.role.kind);
+    return [{ range: whole, reason: ofFile, broken: misconfigured, isApplied }];
   }
-  if (kind !== "objects") return [{ range: whole, reason: documentReason(documentCache, file, part), broken: kind === "broken" }];
+  if (kind !== "objects") {
+    const broken = kind === "broken";
+    return [{ range: whole, reason: documentReason(documentCache, file, part), broken, isApplied: !broken && kind !== "other" }];
+  }
   return objects.flatMap((object, item) => {
     const live = isLiveObject(object, file.role) || file.role.kind === "savedLive";
     const reason = live ? "this is a live object" : object.nameless;
-    return reason === undefined ? [] : [{ range: moved(ranges[item] ?? whole, part.start), reason, broken: false }];
+    // A hook, or what gets its name from the server, is new each time.
+    const isApplied = !live && Object.values(object.key).some((name = "") => isPlaceholderName(name));
+    return reason === undefined ? [] : [{ range: moved(ranges[item] ?? whole, part.start), reason, broken: false, isApplied }];
   });
 }
 

@@ -3,7 +3,7 @@ import type { AppliedBy, ApplierChoice, ComparedWith, Status, StatusIcon } from 
 import { mayApply, wayOf } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted, listed, namespaceOrigin, oneLine, plural, sourceName } from "../../shared/ownership/words.ts";
+import { commonest, counted, listed, namespaceOrigin, oneLine, plural, sourceName } from "../../shared/ownership/words.ts";
 import type { ClusterTarget } from "../cluster/ports.ts";
 import { applyText, type ObjectState, type ObjectStatus, objectStates } from "../features/objectStatus.ts";
 import type { Files } from "../files/files.ts";
@@ -218,9 +218,7 @@ function soFar(all: readonly ObjectStatus[]): string | undefined {
 
 /** "35 objects: connection refused" */
 function mostFrequent(all: readonly ObjectStatus[]): string | undefined {
-  const counts = new Map<string, number>();
-  for (const { reason } of all) if (reason !== undefined) counts.set(reason, (counts.get(reason) ?? 0) + 1);
-  const [reason, count] = [...counts].reduce((most, next) => (next[1] > most[1] ? next : most), ["", 0]);
+  const { text: reason, count } = commonest(all.map((status) => status.reason).filter((one) => one !== undefined));
   return count === 0 ? undefined : plural(all.length, reason, `${counted(count, "object")}: ${reason}`);
 }
 

@@ -194,6 +194,15 @@ export function plural(count: number, one: string, other: string): string {
   return count === 1 ? one : other;
 }
 
+/** What is said most often, and how often; of several the first. */
+export function commonest(texts: readonly string[]): { readonly text: string; readonly count: number } {
+  const counts = new Map<string, number>();
+  for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
+  let most = { text: "", count: 0 };
+  for (const [text, count] of counts) if (count > most.count) most = { text, count };
+  return most;
+}
+
 export function capitalised(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

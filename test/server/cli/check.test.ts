@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import type { ClusterAnswer } from "../../../server/cluster/ports.ts";
 import { cli } from "../../support/cli.ts";
+import { folderWith } from "../../support/folder.ts";
 
 const source = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: false } as const;
 const examples = "check -f examples/shop --live examples/live";
@@ -131,6 +132,20 @@ describe("exit codes", () => {
     );
     expect(plain?.stdout).toBe("1 object in 1 file: 1 not checked (there is no live object to compare with)\n");
     expect([plain?.code, strict?.code]).toEqual([0, 1]);
+  });
+
+  const job = (metadata: string): string => `apiVersion: batch/v1\nkind: Job\nmetadata:\n  ${metadata}\n`;
+  test.each<[string, Record<string, string>, number]>([
+    ["a template", { "job.yaml": `${job("name: once")}spec:\n  parallelism: {{ .N }}\n` }, 1],
+    ["a name that is filled in", { "job.yaml": job(`name: \${NAME}`) }, 1],
+    ["a chart without a release", { "Chart.yaml": "name: shop\n", "templates/job.yaml": job("name: once") }, 1],
+    ["a kustomization that is refused", { "kustomization.yaml": "helmCharts: [{name: shop}]\n" }, 1],
+    ["a remote base", { "kustomization.yaml": "resources: [https://example.org/base.yaml]\n" }, 1],
+    ["a hook", { "job.yaml": job("name: once\n  annotations: {helm.sh/hook: test}") }, 0],
+    ["other YAML", { "mkdocs.yaml": "site_name: shop\n" }, 0],
+  ])("what is left out counts too, if its apply might conflict: %s", async (_, tree, code) => {
+    const strict = await cli(`check -R -f ${folderWith(tree).root} --live examples/live --strict`);
+    expect(strict).toMatchObject({ code, stdout: expect.stringContaining(code === 0 ? "no findings" : "1 not checked (") });
   });
 
   test("saved live objects that cannot be read are told where an object was not found", async () => {
