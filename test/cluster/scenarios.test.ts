@@ -19,6 +19,7 @@ import { at } from "./valueAt.ts";
 
 const cluster = sharedServer();
 let editor: LspClient;
+let promisesTried = 0;
 beforeAll(async () => {
   editor = await startLanguageServer({ settings: { cluster: { connect: "auto", kubeconfig: cluster.kubeconfig } } });
 });
@@ -93,12 +94,18 @@ describe.each([...deployments, ...otherKinds, ...customResources, ...spellings])
     const [live, applied] = [before ?? "", (await readLive(cluster, text)) ?? ""];
     for (const { path, diagnostic } of shown.conflicts) {
       const [, stays] = /Remove the line: (.+) stays$/.exec(String(diagnostic.message)) ?? [];
-      if (stays !== undefined) expect(JSON.stringify(at(JSON.parse(applied), path.slice(1).split(".")))).toBe(stays);
+      if (stays === undefined) continue;
+      promisesTried++;
+      expect(JSON.stringify(at(JSON.parse(applied), path.slice(1).split(".")))).toBe(stays);
     }
     const after = othersFields(applied, manager);
     // kubectl turns the record of a client-side apply into one of the new applier.
     expect(after).toEqual(expected.migrates ? {} : othersFields(live, manager, applied));
   });
+});
+
+test("some of these findings promised that a value stays, in the words that are looked for", () => {
+  expect(promisesTried).toBeGreaterThan(0);
 });
 
 /** An object without its ownership records, which the verdict is not about. */
