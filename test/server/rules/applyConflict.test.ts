@@ -173,7 +173,7 @@ data:
 
 test.each([
   ["", "error apply-conflict 💡 ops"],
-  ["manager=kustomize-controller force=true", "warning takes-over 💡 ops"],
+  ["manager=kustomize-controller force=on", "warning takes-over 💡 ops"],
 ])("placeholders for numbers and amounts hide nothing of other fields: %s", (options, finding) =>
   checkDiagnostics(`
 //- manifest ${options}
