@@ -9,7 +9,7 @@ import { leavingFix, predictionOf, type Shown, show } from "./ask.ts";
 import type { ClusterObject } from "./connect.ts";
 import { startLanguageServer } from "./languageServer.ts";
 import { othersFields } from "./othersFields.ts";
-import { kubectlApply, playHistory, readLive, type Verdict, verdictOf } from "./play.ts";
+import { define, kubectlApply, playHistory, readLive, type Verdict, verdictOf } from "./play.ts";
 import { customResources } from "./scenarios/customResources.ts";
 import { deployments } from "./scenarios/deployments.ts";
 import { otherKinds } from "./scenarios/otherKinds.ts";
@@ -17,15 +17,18 @@ import { spellings } from "./scenarios/spellings.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { at } from "./valueAt.ts";
 
+const scenarios = [...deployments, ...otherKinds, ...customResources, ...spellings];
 const cluster = sharedServer();
 let editor: LspClient;
 let promisesTried = 0;
 beforeAll(async () => {
+  // Before the editor asks: for five seconds it goes by the list of kinds that it has, and a quick machine needs less from one kind to the next.
+  for (const definition of new Set(scenarios.flatMap(({ definitions = [] }) => definitions))) await define(cluster, definition);
   editor = await startLanguageServer({ settings: { cluster: { connect: "auto", kubeconfig: cluster.kubeconfig } } });
 });
 afterAll(() => editor.stop());
 
-describe.each([...deployments, ...otherKinds, ...customResources, ...spellings])("$title", (scenario) => {
+describe.each(scenarios)("$title", (scenario) => {
   const { manager, expected } = scenario;
   const text = `# field-manager: ${manager}\n${scenario.manifest}`;
   let before: string | undefined;
