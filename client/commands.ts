@@ -21,7 +21,7 @@ import { explainWrite } from "./explainWrite.ts";
 import { registerFixPreview } from "./fixPreview.ts";
 import type { LiveObjects } from "./liveObjects.ts";
 import { showMenu } from "./menu.ts";
-import { createMoves } from "./moves.ts";
+import { createMoves } from "./migration.ts";
 import { agreesTo, askForManifest, notify, plainText } from "./plainText.ts";
 import type { Server } from "./server.ts";
 

@@ -7,7 +7,7 @@ import path from "node:path";
 import { diff, stripVTControlCharacters, styleText } from "node:util";
 import { openSession } from "../server/cli/openSession.ts";
 import { run } from "../server/cli/run.ts";
-import type { PlacedFix, Session } from "../server/session/model.ts";
+import type { PlacedFix, Session } from "../server/model/session.ts";
 import { lineIndex } from "../shared/manifest/lineIndex.ts";
 
 const root = path.resolve(import.meta.dirname, "..");

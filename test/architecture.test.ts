@@ -2,9 +2,21 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 
+/** What every layer of the server may import. Only the front ends see more of the cluster module than its ports. */
+const foundation = [
+  ...["shared/", "server/common/", "server/files/", "server/rules/", "server/fixes/", "server/features/"],
+  ...["server/cluster/ports.ts", "node:"],
+];
+
+/** The server's layers, lowest first: each may import those before it. */
+const layers = [
+  ...["render", "deployers", "catalog", "model", "documents", "live"],
+  ...["analysis", "units", "plan", "queries", "service", "migrate"],
+].map((name) => `server/${name}/`);
+
 /**
- * Who may import whom, as data (the table of ARCHITECTURE.md). A room may always import itself.
- * An entry that ends in `/` is a room and all below it, one that ends in `.ts` a single file, all else a package (`node:` any of Node's).
+ * Who may import whom, as data (the table of ARCHITECTURE.md). A module may always import itself.
+ * An entry that ends in `/` is a module and all below it, one that ends in `.ts` a single file, all else a package (`node:` any of Node's).
  */
 const mayImport: Record<string, readonly string[]> = {
   "shared/fieldpath/": [],
@@ -34,60 +46,9 @@ const mayImport: Record<string, readonly string[]> = {
     "node:",
     "socks",
   ],
-  "server/render/": ["shared/", "server/common/", "server/files/", "node:"],
-  "server/session/": [
-    "shared/",
-    "server/common/",
-    "server/rules/",
-    "server/fixes/",
-    "server/features/",
-    "server/files/",
-    "server/render/model.ts",
-    "server/render/renderings.ts",
-    "server/render/typing.ts",
-    "server/cluster/ports.ts",
-  ],
-  "server/migrate/": [
-    "shared/",
-    "server/common/",
-    "server/session/",
-    "server/files/",
-    "server/fixes/",
-    "server/features/",
-    "server/cluster/ports.ts",
-    "node:",
-  ],
-  "server/lsp/": [
-    "shared/",
-    "server/common/",
-    "server/session/",
-    "server/migrate/",
-    "server/files/",
-    "server/render/releases.ts",
-    "server/render/renderings.ts",
-    "server/rules/",
-    "server/fixes/",
-    "server/features/",
-    "server/cluster/",
-    "node:",
-    "vscode-languageserver",
-    "vscode-languageserver-textdocument",
-  ],
-  "server/cli/": [
-    "shared/",
-    "server/common/",
-    "server/session/",
-    "server/migrate/",
-    "server/files/",
-    "server/render/model.ts",
-    "server/render/releases.ts",
-    "server/render/renderings.ts",
-    "server/rules/",
-    "server/fixes/",
-    "server/features/",
-    "server/cluster/",
-    "node:",
-  ],
+  ...Object.fromEntries(layers.map((layer, index) => [layer, [...foundation, ...layers.slice(0, index)]])),
+  "server/lsp/": [...foundation, ...layers, "server/cluster/", "vscode-languageserver", "vscode-languageserver-textdocument"],
+  "server/cli/": [...foundation, ...layers, "server/cluster/"],
   "client/": ["shared/messages.ts", "shared/settings.ts", "shared/manifest/couldBeManifest.ts", "vscode", "vscode-languageclient", "node:"],
 };
 
@@ -109,25 +70,25 @@ function importsOf(file: string): string[] {
   return specifiers.map((specifier) => (specifier.startsWith(".") ? path.posix.join(path.posix.dirname(file), specifier) : specifier));
 }
 
-function isAllowed(room: string, imported: string): boolean {
-  return [room, ...(mayImport[room] ?? [])].some((entry) =>
+function isAllowed(module: string, imported: string): boolean {
+  return [module, ...(mayImport[module] ?? [])].some((entry) =>
     entry.endsWith("/") || entry === "node:"
       ? imported.startsWith(entry)
       : imported === entry || (!entry.endsWith(".ts") && imported.startsWith(`${entry}/`)),
   );
 }
 
-test("every source file stands in a room of the table", () => {
+test("every source file stands in a module of the table", () => {
   expect(sources.length).toBeGreaterThan(20);
-  expect(sources.filter((file) => !Object.keys(mayImport).some((room) => file.startsWith(room)))).toEqual([]);
+  expect(sources.filter((file) => !Object.keys(mayImport).some((module) => file.startsWith(module)))).toEqual([]);
 });
 
-test.each(Object.keys(mayImport))("%s imports only what it may", (room) => {
+test.each(Object.keys(mayImport))("%s imports only what it may", (module) => {
   const wrong = sources
-    .filter((file) => file.startsWith(room))
+    .filter((file) => file.startsWith(module))
     .flatMap((file) =>
       importsOf(file)
-        .filter((imported) => !isAllowed(room, imported))
+        .filter((imported) => !isAllowed(module, imported))
         .map((imported) => `${file} imports ${imported}`),
     );
   expect(wrong).toEqual([]);

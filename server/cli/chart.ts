@@ -2,10 +2,10 @@
 import path from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
+import { createReleaseRenderings } from "../catalog/releases.ts";
+import { type Renderings, reasonOf } from "../catalog/renderings.ts";
 import { type Definition, definitionsIn } from "../files/customKinds.ts";
 import type { Rendering } from "../render/model.ts";
-import { createReleaseRenderings } from "../render/releases.ts";
-import { type Renderings, reasonOf } from "../render/renderings.ts";
 import type { ChartFlags, CheckOptions } from "./arguments.ts";
 import { cannotRead, type Input, type Inputs, type Reading, readInputs } from "./inputs.ts";
 import type { CheckedFile, Environment } from "./model.ts";

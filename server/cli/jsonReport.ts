@@ -8,7 +8,7 @@ import type { LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Applier, ApplyWith, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { DecidingRelease, ObjectReport, PlacedFinding, VerifyReport } from "../session/model.ts";
+import type { DecidingRelease, ObjectReport, PlacedFinding, VerifyReport } from "../model/session.ts";
 import { type CheckedFile, type CheckedObject, type Tally, tally } from "./model.ts";
 
 /** The JSON document. */

@@ -2,7 +2,7 @@
 import type { LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Cluster } from "../cluster/ports.ts";
-import type { ObjectReport, PlacedFinding, SkippedDocument, VerifyReport } from "../session/model.ts";
+import type { ObjectReport, PlacedFinding, SkippedDocument, VerifyReport } from "../model/session.ts";
 
 /** What a command may touch of the world; a test gives its own. */
 export interface Environment {

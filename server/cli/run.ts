@@ -1,8 +1,8 @@
 /** The command line as a function: arguments and an environment in, an exit code out. */
 import { readArguments } from "./arguments.ts";
-import { check } from "./check.ts";
-import { explainWrite } from "./explainWrite.ts";
-import { migrate } from "./migrate.ts";
+import { check } from "./commands/check.ts";
+import { explainWrite } from "./commands/explainWrite.ts";
+import { migrate } from "./commands/migrate.ts";
 import { type Environment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
 

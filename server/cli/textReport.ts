@@ -3,7 +3,7 @@ import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import { commonest, counted, keyName } from "../../shared/ownership/words.ts";
-import type { ObjectReport, PlacedFinding } from "../session/model.ts";
+import type { ObjectReport, PlacedFinding } from "../model/session.ts";
 import { codeFrame } from "./codeFrame.ts";
 import { type CheckedFile, type CheckedObject, failingObjects, reasonsNotChecked, tally } from "./model.ts";
 import { printable } from "./printable.ts";

@@ -12,7 +12,7 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { maskSecret, saysSecret } from "../../shared/ownership/secrets.ts";
 import { targetOf, type YamlNode } from "../../shared/yaml/node.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
-import type { PlacedFinding } from "../session/model.ts";
+import type { PlacedFinding } from "../model/session.ts";
 
 export function withoutSecrets(text: string): string {
   const documents = splitDocuments(text).map((document) => document.text);

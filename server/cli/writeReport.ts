@@ -4,7 +4,7 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { fieldLines, type WriteExplanation } from "../features/explainWrite.ts";
 import { withWords } from "../features/liveObject.ts";
-import type { ExplainedWrite } from "../session/model.ts";
+import type { ExplainedWrite } from "../model/session.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type JsonManager, jsonManager } from "./jsonReport.ts";
 import { printable, printableJson } from "./printable.ts";

@@ -1,6 +1,6 @@
 /** The clusters of the kubeconfig behind the port: one connection per cluster and user, reads only, states instead of exceptions. */
 import { bundledKind } from "../../shared/schema/bundled.ts";
-import { recent } from "../common/recent.ts";
+import { recent } from "../common/lruCache.ts";
 import { createSemaphore, type Semaphore } from "../common/semaphore.ts";
 import { type Connection, connect } from "./connection.ts";
 import { createDiscovery, type Discovery, type FoundResource } from "./discovery.ts";

@@ -8,7 +8,7 @@ import { statSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import os from "node:os";
 import path from "node:path";
-import { recent } from "../common/recent.ts";
+import { recent } from "../common/lruCache.ts";
 import { stampOf, textOf } from "./fileContents.ts";
 import { type ClusterEntry, type ContextEntry, clusterEntry, readKubeconfigFile, type UserEntry, userEntry } from "./kubeconfigFile.ts";
 import type { OrProblem } from "./model.ts";

@@ -2,7 +2,7 @@
  * Answers that are shared while under way and remembered for a while after. One flight per key, however many ask;
  * it is aborted when nobody waits for it any more. Failures are remembered for a shorter time, so that they are tried again.
  */
-import { recent } from "../common/recent.ts";
+import { recent } from "../common/lruCache.ts";
 
 export interface SingleFlightCache<T> {
   /** The remembered answer, the flight's, or that of a new flight; undefined when `signal` fired first. */

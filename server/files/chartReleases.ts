@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import path from "node:path";
 import { listAt, stringAt, textsAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { GitOpsObject } from "./gitOps.ts";
-import type { ChartRelease } from "./ruleFiles.ts";
+import type { ChartRelease } from "./projectConfig.ts";
 
 /** The only one that a file of a chart is a part of. Of the files with values in its folder each may be for another. */
 export function releaseAmong(objects: readonly GitOpsObject[], file: string): ChartRelease | undefined {

@@ -11,8 +11,8 @@ import { createGitHistory } from "./gitHistory.ts";
 import { changesObjects, createGitOps, type GitOps, type GitOpsObject } from "./gitOps.ts";
 import { createKustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
+import { type ChartRelease, createRuleFiles, type FileRules, ruleFileName } from "./projectConfig.ts";
 import { inTime, type OnUnread, readRegularFile } from "./regularFile.ts";
-import { type ChartRelease, createRuleFiles, type FileRules, ruleFileName } from "./ruleFiles.ts";
 import { createSavedObjects, type SavedObject, type SavedQuery } from "./savedObjects.ts";
 
 /** Why a file is not compared with live objects as it stands. */

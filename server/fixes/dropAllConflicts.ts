@@ -1,6 +1,6 @@
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { type DroppedFields, dropFields } from "../../shared/manifest/dropFields.ts";
-import { once } from "../../shared/ownership/once.ts";
+import { once } from "../../shared/ownership/memoize.ts";
 import { isSelfConflict } from "../../shared/ownership/owners.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";

@@ -9,7 +9,7 @@ import {
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type StatusParams, statusNotification } from "../../shared/messages.ts";
 import { foldFindings } from "../features/foldFindings.ts";
-import type { PlacedFinding, Session } from "../session/model.ts";
+import type { PlacedFinding, Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { toCodeLens, toDiagnostic, toProblemDiagnostic } from "./protocol.ts";
 

@@ -8,7 +8,7 @@ import type { Connection, WorkspaceFolder } from "vscode-languageserver";
 import { type Setting, type Settings, settings } from "../../shared/settings.ts";
 import type { Log } from "../cluster/ports.ts";
 import { safeStack } from "../common/safeStack.ts";
-import type { FolderSettings } from "../session/model.ts";
+import type { FolderSettings } from "../model/session.ts";
 
 export interface AllSettings {
   /** Of the window. */

@@ -59,7 +59,7 @@ import {
   visibleNotification,
 } from "../../shared/messages.ts";
 import { safeStack } from "../common/safeStack.ts";
-import type { Session } from "../session/model.ts";
+import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { createDisplay } from "./display.ts";
 import { askSettings, pathOf, readSettings, rootsOf, sameForAll } from "./editorSettings.ts";
@@ -242,7 +242,7 @@ export function handle(
   );
   connection.onRequest<MoveFilesAnswer, void>(moveFilesRequest, (params: MoveFilesParams, token: CancellationToken) =>
     answer<MoveFilesAnswer>(token, { problem: noAnswer }, async (session) =>
-      (await import("./moves.ts")).moveFiles(session, params, rootsOf(folders), { token, log }),
+      (await import("./migration.ts")).moveFiles(session, params, rootsOf(folders), { token, log }),
     ),
   );
   connection.onRequest<readonly SeenHelmRelease[], void>(

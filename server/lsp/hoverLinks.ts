@@ -14,7 +14,7 @@ import {
 } from "../../shared/messages.ts";
 import type { HoverAction } from "../features/hover.ts";
 import { escaped } from "../features/markdown.ts";
-import type { PlacedHover } from "../session/model.ts";
+import type { PlacedHover } from "../model/session.ts";
 
 /** Fixes beyond these are in the editor's own menu. */
 const max = 3;

@@ -36,7 +36,7 @@ import {
 import type { Severity } from "../../shared/ownership/finding.ts";
 import { oneLine } from "../../shared/ownership/words.ts";
 import { writeDocuments } from "../features/explainWrite.ts";
-import type { ExplainedWrite, PlacedFinding, PlacedFix, PlacedLens, PlacedMenu, VerifyPlan, VerifyReport } from "../session/model.ts";
+import type { ExplainedWrite, PlacedFinding, PlacedFix, PlacedLens, PlacedMenu, VerifyPlan, VerifyReport } from "../model/session.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
   return { start: document.positionAt(start), end: document.positionAt(end) };

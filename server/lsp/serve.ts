@@ -12,7 +12,7 @@ import {
 import type { InitializationOptions } from "../../shared/messages.ts";
 import type { Cluster, Log } from "../cluster/ports.ts";
 import { safeStack } from "../common/safeStack.ts";
-import type { Session, SessionOptions } from "../session/model.ts";
+import type { Session, SessionOptions } from "../model/session.ts";
 import { abilitiesOf, isOurClient } from "./abilities.ts";
 import { type AllSettings, askSettings, readSettings, rootsOf, sameForAll } from "./editorSettings.ts";
 import { handle } from "./handlers.ts";
@@ -66,10 +66,10 @@ async function startSession(
 ): Promise<Session> {
   await new Promise((resolve) => setImmediate(resolve));
   const [{ createSession }, { createFiles }, { createRenderings }, { withReleases }] = await Promise.all([
-    import("../session/session.ts"),
+    import("../service/session.ts"),
     import("../files/files.ts"),
-    import("../render/renderings.ts"),
-    import("../render/releases.ts"),
+    import("../catalog/renderings.ts"),
+    import("../catalog/releases.ts"),
   ]);
   const { trusted = false, connected, contexts, settings: sent } = (params.initializationOptions ?? {}) as Partial<InitializationOptions>;
   // Before anything is asked it must be known of whom: a folder may mean another cluster than the window.

@@ -12,8 +12,8 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { withoutInvisible } from "../common/invisible.ts";
 import { codeOf, readRegularFile } from "../files/regularFile.ts";
 import { applyCommand, commandLine, fileTarget, kubectl, liveTarget, operation, resourceArgument } from "../fixes/kubectl.ts";
-import type { AppliedRelease } from "../session/model.ts";
-import { helmReleaseOf } from "../session/releases.ts";
+import { helmReleaseOf } from "../live/releases.ts";
+import type { AppliedRelease } from "../model/session.ts";
 
 /** What is applied: as kubectl is told, or a chart with the words after it that tell Helm of it. */
 export type MoveSource = readonly ["-f" | "-k", string] | ChartSource;

@@ -11,7 +11,7 @@ import { counted, keyName, oneLine, plural } from "../../shared/ownership/words.
 import type { ObjectKey } from "../cluster/ports.ts";
 import { migrationTexts } from "../features/migration.ts";
 import { commandLine } from "../fixes/kubectl.ts";
-import type { Session } from "../session/model.ts";
+import type { Session } from "../model/session.ts";
 import { chartSource, type MoveSource, moveCommands, undoCommand, wayBack } from "./commands.ts";
 
 /** Holds no live objects: there may be thousands. */

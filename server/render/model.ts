@@ -2,7 +2,7 @@
 import { comparePathElements, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { once } from "../../shared/ownership/once.ts";
+import { once } from "../../shared/ownership/memoize.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf } from "../../shared/typed/atPath.ts";
 

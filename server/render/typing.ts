@@ -4,8 +4,8 @@
  */
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
+import { documentsIn, wholeFile } from "./locatedValues.ts";
 import { pointer, Refused, type RenderedObject, type Rendering, type Source } from "./model.ts";
-import { documentsIn, wholeFile } from "./parts.ts";
 
 /** The rendering as it is with another text of one of its files. */
 export function withText(rendering: Rendering, file: string, text: string): Rendering {

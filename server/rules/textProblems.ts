@@ -2,7 +2,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { pathAt } from "../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestObject, ManifestProblem } from "../../shared/manifest/model.ts";
-import { once } from "../../shared/ownership/once.ts";
+import { once } from "../../shared/ownership/memoize.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Found, Rule } from "./rule.ts";
 

@@ -12,7 +12,7 @@ import { fieldType, resolve } from "../schema/resolve.ts";
 import { compare } from "../typed/compare.ts";
 import { pairs, spellingOf } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { predict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 

@@ -25,7 +25,7 @@ import { fieldSetOf } from "../typed/toFieldSet.ts";
 import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isMarkOf, markerOf } from "./deployers.ts";
 import { argo, knownManager, plainName } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { lastAppliedObject, ownRecord } from "./owners.ts";
 import { dropsUnknown, misfitPath, misfitsOf } from "./schemaProblems.ts";
 import { sentObject, withMarks } from "./sentObject.ts";

@@ -20,7 +20,7 @@ import { comparedWithDefault, type Default, defaultAt, wasSentEmpty } from "./de
 import { isAdopted, isMarkOf, markerOf } from "./deployers.ts";
 import { fieldsText, pathsText } from "./groupByAncestor.ts";
 import { forces, knownManager } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { ownRecord, recordedLeaves } from "./owners.ts";
 import { type FieldConflict, mended, overwrittenFields, predict, withoutFields } from "./predict.ts";
 import { misfitPath, misfitsOf, misspelledFields } from "./schemaProblems.ts";

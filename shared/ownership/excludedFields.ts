@@ -10,7 +10,7 @@ import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { changedPlaces } from "./changedPlaces.ts";
 import { alternatives, isUnset } from "./kindRules.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { ownersAt } from "./owners.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 

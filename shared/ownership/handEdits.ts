@@ -17,7 +17,7 @@ import { comparedWithDefault } from "./defaults.ts";
 import { isAdopted, isMark } from "./deployers.ts";
 import { withoutIgnored } from "./ignoredFields.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** One field that was edited by hand. */

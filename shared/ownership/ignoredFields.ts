@@ -13,7 +13,7 @@ import { matches } from "../schema/pattern.ts";
 import { type Part, partsOf, valueAtPath } from "../typed/atPath.ts";
 import { deployerName, respectsIgnored } from "./deployers.ts";
 import { argo, flux } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** What an object's deployer is told to ignore of it. */

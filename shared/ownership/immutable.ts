@@ -21,7 +21,7 @@ import { indexItems } from "../typed/listItem.ts";
 import { type Difference, firstDifference, isEmpty, pairs } from "./compareValues.ts";
 import { droppedFields } from "./droppedFields.ts";
 import { withoutIgnored } from "./ignoredFields.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { hiddenAsData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 

@@ -9,7 +9,7 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { partsOf, typeAtPath } from "../typed/atPath.ts";
 import { knownManager } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A field, and what fills it in. */

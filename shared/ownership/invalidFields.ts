@@ -11,7 +11,7 @@ import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
 import { isPartial, objectAfter } from "./droppedFields.ts";
 import { brokenRules, childOf, type InvalidField, isUnset, itemsOf, labels, missing, type Place, requiredIn } from "./kindRules.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { predict, refusedPlaces } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 

@@ -17,7 +17,7 @@ import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isMarkOf } from "./deployers.ts";
 import { isPartial } from "./droppedFields.ts";
 import { writesWholeObjects } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { isApplyOf, isOwnButNotApply, lastAppliedObject, ownRecord, recordedLeaves } from "./owners.ts";
 import { withStringData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";

@@ -25,7 +25,7 @@ import { liveForApply } from "./deployers.ts";
 import { droppedFields, type RemovedField } from "./droppedFields.ts";
 import { pathsText } from "./groupByAncestor.ts";
 import { argo, flux, forces, forcingOf, kubectlClientSide } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { outcomeOf, refusedFields } from "./outcome.ts";
 import { lastAppliedObject, recordedLeaves } from "./owners.ts";
 import { type FieldConflict, predict } from "./predict.ts";

@@ -8,7 +8,7 @@ import { recreation } from "./deployers.ts";
 import { exclusionsOf } from "./excludedFields.ts";
 import { frozenChanges } from "./immutable.ts";
 import { invalidFields, invalidMessage } from "./invalidFields.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { type Prediction, predict } from "./predict.ts";
 import { isServerSide, refusedMisfits, schemaCertainty } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";

@@ -15,7 +15,7 @@ import { resolve } from "../schema/resolve.ts";
 import { typeBelow } from "../typed/atPath.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import { isUs, kubectlClientSide } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import type { KindInfo, LiveObject, Snapshot } from "./snapshot.ts";
 
 /** The owners of a path of the live object, by its records. */

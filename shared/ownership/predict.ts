@@ -24,7 +24,7 @@ import { spellingOf } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
 import { liveForApply } from "./deployers.ts";
 import { plainName } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { isOwnRecord, isSelfConflict } from "./owners.ts";
 import { misfitPath, refusedMisfits, unfitPlaceholders } from "./schemaProblems.ts";
 import { hiddenAsData } from "./secrets.ts";

@@ -14,7 +14,7 @@ import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import type { Problem } from "../typed/problem.ts";
 import { type Misfit, misfits } from "../typed/validate.ts";
 import type { Finding } from "./finding.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Where a value has no place in its type, or is none that a type of Kubernetes' own can read: `1GiB` is no amount. */

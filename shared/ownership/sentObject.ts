@@ -20,7 +20,7 @@ import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isMarkOf } from "./deployers.ts";
 import { withoutIgnored } from "./ignoredFields.ts";
 import { flux } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { ownRecord } from "./owners.ts";
 import { hiddenAsData } from "./secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";

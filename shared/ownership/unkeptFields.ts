@@ -10,7 +10,7 @@ import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
 import { ignoredFields } from "./ignoredFields.ts";
 import { flux } from "./managers.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { atomicAncestor } from "./owners.ts";
 import { predict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";

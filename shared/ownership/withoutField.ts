@@ -16,7 +16,7 @@ import { bundledKind } from "../schema/bundled.ts";
 import { typeAtPath } from "../typed/atPath.ts";
 import { liveForApply } from "./deployers.ts";
 import { requiredIn } from "./kindRules.ts";
-import { once } from "./once.ts";
+import { once } from "./memoize.ts";
 import { isApplyOf } from "./owners.ts";
 import type { FieldConflict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";

@@ -9,7 +9,7 @@ import { boundingKeywords } from "./bounds.ts";
 import { bundledType } from "./bundled.ts";
 import { deducedType } from "./deduced.ts";
 import { schemaFromDefinitions } from "./fromOpenApi.ts";
-import { frozenRules, ruled } from "./frozenRules.ts";
+import { frozenRules, ruled } from "./immutableRules.ts";
 import type { Atom, SchemaType } from "./model.ts";
 
 export interface CustomKind {

@@ -8,7 +8,7 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { boundingKeywords } from "./bounds.ts";
 import { commonTypes, deducedRef, untypedRef } from "./deduced.ts";
-import { frozenRules, ruled } from "./frozenRules.ts";
+import { frozenRules, ruled } from "./immutableRules.ts";
 import { type ReportAt, reportMalformed } from "./malformedKeywords.ts";
 import type { Atom, ListType, MapType, Schema, SchemaType, StructField, TypeRef } from "./model.ts";
 import { referredName } from "./reference.ts";

@@ -3,7 +3,7 @@
  * so that a busy machine fails nothing.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Session } from "../../server/session/model.ts";
+import type { Session } from "../../server/model/session.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { bundledKind } from "../../shared/schema/bundled.ts";
 import { liveCluster } from "../support/cluster.ts";

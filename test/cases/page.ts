@@ -18,7 +18,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/cluster/ports.ts";
 import { definitionsIn, kindIn } from "../../server/files/customKinds.ts";
-import type { PlacedFinding, PlacedFix, Session } from "../../server/session/model.ts";
+import type { PlacedFinding, PlacedFix, Session } from "../../server/model/session.ts";
 import type { DecodedObject, ManagerIdentity } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { has as holds, pathsOf } from "../../shared/fieldpath/set.ts";

@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, test } from "vitest";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
-import { createChartRenderer } from "../../server/render/helm.ts";
+import { createChartRenderer } from "../../server/render/helm/renderer.ts";
 import { pointer, type RenderedObject, type Rendering, type Source } from "../../server/render/model.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { folderWith } from "../support/folder.ts";

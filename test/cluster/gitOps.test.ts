@@ -5,8 +5,8 @@
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test, vi } from "vitest";
+import { createRenderings } from "../../server/catalog/renderings.ts";
 import { createFiles } from "../../server/files/files.ts";
-import { createRenderings } from "../../server/render/renderings.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";

@@ -5,8 +5,8 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
+import { createRenderer } from "../../server/render/kustomize/renderer.ts";
 import type { RenderedObject, Source } from "../../server/render/model.ts";
-import { createRenderer } from "../../server/render/render.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";

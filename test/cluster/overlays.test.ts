@@ -5,12 +5,12 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { createRenderings, filesOfKustomization } from "../../server/catalog/renderings.ts";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
-import { createRenderings, filesOfKustomization } from "../../server/render/renderings.ts";
-import type { PlacedFinding, PlacedFix, Session } from "../../server/session/model.ts";
-import { createSession } from "../../server/session/session.ts";
+import type { PlacedFinding, PlacedFix, Session } from "../../server/model/session.ts";
+import { createSession } from "../../server/service/session.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
 import type { ProgramResult } from "./runProgram.ts";

@@ -1,12 +1,12 @@
 /** A session on a folder of its own, offline unless a cluster is given. */
 import path from "node:path";
+import { withReleases } from "../../server/catalog/releases.ts";
+import { createRenderings } from "../../server/catalog/renderings.ts";
 import type { Cluster, Log } from "../../server/cluster/ports.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
-import { withReleases } from "../../server/render/releases.ts";
-import { createRenderings } from "../../server/render/renderings.ts";
-import type { Session } from "../../server/session/model.ts";
-import { createSession } from "../../server/session/session.ts";
+import type { Session } from "../../server/model/session.ts";
+import { createSession } from "../../server/service/session.ts";
 import { folderWith } from "./folder.ts";
 
 export interface SessionFixture {

@@ -3,7 +3,7 @@ import { jsonReport } from "../../../server/cli/jsonReport.ts";
 import type { CheckedFile } from "../../../server/cli/model.ts";
 import { notes } from "../../../server/cli/notes.ts";
 import { textReport } from "../../../server/cli/textReport.ts";
-import type { ObjectReport, PlacedFinding } from "../../../server/session/model.ts";
+import type { ObjectReport, PlacedFinding } from "../../../server/model/session.ts";
 import { lineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { Applier, LiveAnswer } from "../../../shared/ownership/snapshot.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { explainWrite, fieldLines, writeDocuments } from "../../../server/features/explainWrite.ts";
-import { bodyIn } from "../../../server/session/writes.ts";
+import { bodyIn } from "../../../server/queries/writes.ts";
 import type { WriteRequest } from "../../../shared/ownership/predictWrite.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { readSettings } from "../../../server/lsp/editorSettings.ts";
-import { createSession } from "../../../server/session/session.ts";
+import { createSession } from "../../../server/service/session.ts";
 import { folderWith } from "../../support/folder.ts";
 import { startSession } from "../../support/session.ts";
 

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { createRenderings } from "../../../server/catalog/renderings.ts";
 import { createFiles } from "../../../server/files/files.ts";
-import { createRenderings } from "../../../server/render/renderings.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { folderWith } from "../../support/folder.ts";
 

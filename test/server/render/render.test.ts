@@ -2,9 +2,9 @@
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { createRenderer, type RenderOptions } from "../../../server/render/kustomize/renderer.ts";
 import type { RenderedObject, Rendering } from "../../../server/render/model.ts";
 import { sourceAt } from "../../../server/render/model.ts";
-import { createRenderer, type RenderOptions } from "../../../server/render/render.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { bundledKind } from "../../../shared/schema/bundled.ts";

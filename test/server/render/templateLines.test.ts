@@ -1,6 +1,6 @@
 /** Which lines of a template get a mark, shown as `#`. */
 import { expect, test } from "vitest";
-import { createTemplateLines } from "../../../server/render/templateLines.ts";
+import { createTemplateLines } from "../../../server/render/helm/templateLines.ts";
 
 const templates: Readonly<Record<string, string>> = {
   "keys and items, but not what only prints": `

@@ -1,6 +1,6 @@
 /** A text is changed, and the last rendering with it: it must be the one that a new rendering gives. */
 import { expect, test } from "vitest";
-import { createRenderer } from "../../../server/render/render.ts";
+import { createRenderer } from "../../../server/render/kustomize/renderer.ts";
 import { withText } from "../../../server/render/typing.ts";
 import { folderWith } from "../../support/folder.ts";
 

@@ -1,7 +1,7 @@
 /** Which overlay the live objects tell. */
 import { expect, test } from "vitest";
 import type { GitOpsObject } from "../../../server/files/gitOps.ts";
-import { chosenByCluster } from "../../../server/session/choosing.ts";
+import { chosenByCluster } from "../../../server/units/chooseOverlay.ts";
 import { plainValue, type Value } from "../../../shared/fieldpath/value.ts";
 import { decodeLive, type LiveAnswer } from "../../../shared/ownership/snapshot.ts";
 

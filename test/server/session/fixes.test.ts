@@ -1,6 +1,6 @@
 /** Fixes of whole files, as the session answers for them. */
 import { afterEach, expect, test } from "vitest";
-import type { Session } from "../../../server/session/model.ts";
+import type { Session } from "../../../server/model/session.ts";
 import { applied } from "../../support/check.ts";
 import { startSession } from "../../support/session.ts";
 

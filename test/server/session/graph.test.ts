@@ -1,7 +1,7 @@
 /** A derived value is what a fresh computation would give, whatever happened to its inputs, and is not computed without need. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { areSame, createGraph } from "../../../server/session/graph.ts";
+import { areSame, createGraph } from "../../../server/common/graph.ts";
 
 test("computed when asked for, and again only when something that it read says something else", () => {
   const { input, derived } = createGraph();

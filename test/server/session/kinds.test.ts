@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import type { ClusterKind, ClusterTarget } from "../../../server/cluster/ports.ts";
-import { createGraph } from "../../../server/session/graph.ts";
-import { createKinds, type KindsOptions } from "../../../server/session/kinds.ts";
+import { createGraph } from "../../../server/common/graph.ts";
+import { createKinds, type KindsOptions } from "../../../server/live/kinds.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { bundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createGraph } from "../../../server/session/graph.ts";
-import { OpenFile, partAt, type Surroundings } from "../../../server/session/openFile.ts";
+import { createGraph } from "../../../server/common/graph.ts";
+import { OpenFile, partAt, type Surroundings } from "../../../server/documents/openFile.ts";
 
 const surroundings: Surroundings = {
   role: { kind: "manifest" },

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Cluster, ClusterAnswer, WatchListener } from "../../../server/cluster/ports.ts";
 import { readSettings } from "../../../server/lsp/editorSettings.ts";
-import type { Session } from "../../../server/session/model.ts";
+import type { Session } from "../../../server/model/session.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { playedCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createTargetChanges } from "../../../server/session/clusters.ts";
+import { createTargetChanges } from "../../../server/live/clusters.ts";
 import { description } from "../../support/cluster.ts";
 
 const current = { kubeconfig: undefined, context: undefined, namespace: undefined };

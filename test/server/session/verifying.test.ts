@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Cluster, ClusterAnswer, DryRun, DryRunAnswer } from "../../../server/cluster/ports.ts";
-import type { Session, VerifyReport } from "../../../server/session/model.ts";
+import type { Session, VerifyReport } from "../../../server/model/session.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { playedCluster } from "../../support/cluster.ts";

@@ -1,0 +1,184 @@
+/**
+ * Who applies the objects of the open files. Each object's own record is asked first, without the others: the folder's vote counts those
+ * answers, and only who is undecided goes by the vote. So nothing goes round in a circle.
+ */
+import { applierOfNew, chooseApplier, createFolderVotes, inferApplier, type Vote } from "../../shared/ownership/applier.ts";
+import { asAnnotated, deployerName } from "../../shared/ownership/deployers.ts";
+import { once } from "../../shared/ownership/memoize.ts";
+import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import { areSame, type Derived, type Graph } from "../common/graph.ts";
+import { applierBy, deployedBy, isOfOtherCluster, keyOf, liveDeployer, markOf } from "../deployers/deployedBy.ts";
+import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
+import type { ObjectSummary, OpenFile, PlacedObject } from "../documents/openFile.ts";
+import type { Deployer } from "../files/gitOps.ts";
+import type { Kinds } from "../live/kinds.ts";
+import type { LiveStore } from "../live/liveStore.ts";
+
+export interface Appliers {
+  of(object: PlacedObject): Applier;
+  /** The Flux or Argo CD object that applies an object of a file, if only one can. */
+  deployerOf(file: OpenFile, answer: LiveAnswer): Deployer | undefined;
+  /** Whether this one applies the file, but in another cluster. */
+  isElsewhere(file: OpenFile, deployer: Deployer): boolean;
+  /** Counts the votes of a file's objects, once each was looked at: until then what was counted last holds. */
+  count(file: OpenFile): void;
+  /** The file was saved: what is remembered of objects that it no longer names goes. */
+  forgetGone(file: OpenFile): void;
+  /** A file was closed: its vote stays as long as its folder has open files, or closing it would change their answers. */
+  closed(file: OpenFile, open: readonly OpenFile[]): void;
+  /** There is no such file any more, and it has no vote. */
+  gone(file: OpenFile): void;
+  /** The live objects are those of another cluster. */
+  startOver(): void;
+}
+
+export interface AppliersOptions {
+  readonly live: LiveStore;
+  readonly kinds: Kinds;
+  readonly documentCache: DocumentCache;
+}
+
+interface Inferred {
+  readonly applier: Applier;
+  /** The live object's managers; undefined while there is none. */
+  readonly managers: string | undefined;
+}
+
+export function createAppliers(graph: Graph, { live, kinds, documentCache }: AppliersOptions): Appliers {
+  const inferredIn = once((_: OpenFile) => new Map<string, Derived<Inferred>>());
+  const folders = new Map<string, ReturnType<typeof createFolder>>();
+  const closed = new WeakSet<OpenFile>();
+
+  function createFolder() {
+    // How many agree is said in a sentence only: each file that is opened would change the answers of all others for it.
+    const isSameVote = (before: Vote | undefined, after: Vote | undefined): boolean =>
+      before?.manager === after?.manager && before?.with === after?.with && before?.isClear === after?.isClear;
+    return {
+      votes: createFolderVotes(),
+      byFile: new Map<string, readonly Applier[]>(),
+      vote: graph.input<Vote | undefined>(undefined, isSameVote),
+    };
+  }
+
+  function folderOf(file: OpenFile) {
+    const folder = folders.get(folderName(file)) ?? createFolder();
+    folders.set(folderName(file), folder);
+    return folder;
+  }
+
+  /** What an object's own record says. It rests on the saved text and stays until the live object's managers change: it must not flicker while somebody types. */
+  function own(file: OpenFile, { id, key }: ObjectSummary): Applier {
+    const ofFile = inferredIn(file);
+    const known =
+      ofFile.get(id) ??
+      graph.derived<Inferred>((before) => {
+        const answer = live.answer(file.target, key);
+        const managers = managersOf(answer);
+        if (before?.applier.decided === true && before.managers === managers) return before;
+        return { applier: infer(file, { id, key }, answer, undefined), managers };
+      });
+    ofFile.set(id, known);
+    return known.get().applier;
+  }
+
+  function infer(file: OpenFile, { id, key }: Pick<ObjectSummary, "id" | "key">, answer: LiveAnswer, vote: Vote | undefined): Applier {
+    const isLive = answer.state === "live" || answer.state === "ownersUnknown";
+    // Without a live object nobody looks at the text.
+    const saved = isLive ? documentCache.valuesIn(file.savedParts, id) : [null];
+    return inferApplier({
+      objects: saved.length > 0 ? saved : documentCache.valuesIn(file.parts, id),
+      live: isLive ? answer.live : undefined,
+      kind: kinds.info(file.target, key.apiVersion, key.kind),
+      vote,
+    });
+  }
+
+  const votersOf = once((file: OpenFile) =>
+    graph.derived<readonly Applier[]>(() => {
+      const objects = documentCache.objectsOf(file).flatMap((ofPart) => ofPart.filter((object) => isCompared(object, file.role)));
+      return [...new Set(objects.map((object) => own(file, object)))];
+    }, areSame),
+  );
+
+  function isElsewhere({ target }: OpenFile, deployer: Deployer): boolean {
+    const key = deployer.sameName.size > 1 ? keyOf(deployer) : undefined;
+    return key !== undefined && isOfOtherCluster(deployer, live.answer(target, key));
+  }
+
+  function deployerOf({ deployers, target }: OpenFile, answer: LiveAnswer): Deployer | undefined {
+    const object = "live" in answer ? answer.live.object : undefined;
+    const isInCluster = (one: Deployer): boolean => liveDeployer(live, target, one) !== undefined;
+    return deployedBy(deployers, object) ?? deployedBy(deployers.filter(isInCluster), object);
+  }
+
+  function countAs(file: OpenFile, now: readonly Applier[]): void {
+    const { votes, byFile, vote } = folderOf(file);
+    const before = byFile.get(file.uri) ?? [];
+    if (before === now) return;
+    for (const applier of before) votes.remove(applier);
+    for (const applier of now) votes.add(applier);
+    byFile.set(file.uri, now);
+    vote.set(votes.result());
+  }
+
+  return {
+    deployerOf,
+    isElsewhere,
+    of({ file, part, item, summary }) {
+      const answer = live.answer(file.target, summary.key);
+      const before = answer.state === "live" ? answer.live.object : undefined;
+      const deployer = deployerOf(file, answer);
+      if (deployer !== undefined && isElsewhere(file, deployer))
+        return {
+          decided: false,
+          ask: false,
+          candidates: [],
+          evidence: `${deployerName(deployer.value)} applies another folder in this cluster`,
+        };
+      const recorded = own(file, summary);
+      const isMarked = deployer !== undefined && markOf(deployer, before) !== undefined;
+      const isOpen = !recorded.decided && (recorded.ask || before === undefined || isMarked);
+      const found = deployer !== undefined && isOpen ? applierBy(deployer) : recorded;
+      const vote = found.decided ? undefined : folderOf(file).vote.get();
+      const createdBy = found.decided ? undefined : found.createdBy;
+      const isFirst = !found.decided && (answer.state === "absent" || createdBy !== undefined);
+      const inferred = isFirst ? applierOfNew(vote, createdBy) : vote === undefined ? found : infer(file, summary, answer, vote);
+      const directives = { ...file.head, ...summary.directives };
+      const chosen = chooseApplier(directives, file.applier, inferred);
+      const manifest = documentCache.document(part).objects[item]?.value ?? null;
+      const isWaySaid = directives.applyWith !== undefined || file.applier.with !== undefined;
+      return asAnnotated(chosen, manifest, before, isWaySaid ? "said" : "found", deployer?.value);
+    },
+    count(file) {
+      if (!closed.has(file)) countAs(file, votersOf(file).get());
+    },
+    forgetGone(file) {
+      const named = new Set([...file.savedParts, ...file.parts].flatMap((part) => documentCache.summary(part).objects.map(({ id }) => id)));
+      for (const id of inferredIn(file).keys()) if (!named.has(id)) inferredIn(file).delete(id);
+    },
+    closed(file, open) {
+      closed.add(file);
+      if (!open.some((other) => folderName(other) === folderName(file))) folders.delete(folderName(file));
+    },
+    gone(file) {
+      closed.add(file);
+      countAs(file, []);
+    },
+    startOver() {
+      for (const { vote } of folders.values()) vote.set(undefined);
+      folders.clear();
+    },
+  };
+}
+
+/** Who writes the live object, as far as it matters to who applies it: times and fields change with every write. */
+function managersOf(answer: LiveAnswer): string | undefined {
+  if (answer.state !== "live") return undefined;
+  const names = answer.live.managedFields.map(({ manager, operation, subresource }) => `${manager}/${operation}/${subresource}`);
+  return names.sort().join("\n");
+}
+
+/** Files without a path have a folder each. */
+function folderName({ path, uri }: OpenFile): string {
+  return path === undefined ? uri : path.replace(/[^\\/]*$/, "");
+}

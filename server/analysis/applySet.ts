@@ -1,0 +1,121 @@
+/**
+ * What is applied together: which of the objects name one and the same, and which namespaces and kinds some bring that others need.
+ * Found from the summaries of the documents; objects that stand alone cost nothing.
+ */
+import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
+import type { FilePart, ObjectSummary, OpenFile } from "../documents/openFile.ts";
+import { idOf } from "../documents/targets.ts";
+
+export interface ApplySet {
+  /** By the document that is read, and the object's index in it. */
+  readonly duplicates: ReadonlyMap<FilePart, ReadonlyMap<number, DuplicateObject>>;
+  /** The namespaces and kinds that are brought into the cluster; see `ObjectSummary.brings`. */
+  readonly provided: ReadonlySet<string>;
+}
+
+/** A place of an object in its file. */
+export interface Place {
+  readonly file: OpenFile;
+  readonly part: FilePart;
+  readonly item: number;
+}
+
+/** One of several places of an object, in the order in which they are applied. */
+export interface DuplicateObject {
+  readonly first: Place;
+  /** The one right before it; undefined for the first. */
+  readonly before: Place | undefined;
+  /** How many follow. */
+  readonly after: number;
+}
+
+export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set() };
+
+/** What is known from the names alone, which few edits change. */
+export interface NamedTogether extends Pick<ApplySet, "provided"> {
+  /** Of objects that are named more than once. */
+  readonly several: ReadonlySet<string>;
+}
+
+/** `oneCommand`: it applies all the files, but for those that a kustomization lists. */
+export function namedTogether(files: readonly OpenFile[], documentCache: DocumentCache, oneCommand: boolean): NamedTogether {
+  const provided = new Set<string>();
+  const seen = new Set<string>();
+  const several = new Set<string>();
+  for (const file of files) {
+    const isManifest = file.role.kind === "manifest";
+    for (const summary of documentCache.objectsOf(file).flat()) {
+      if (isManifest) for (const id of summary.brings) provided.add(id);
+      const id = idAmong(file, summary, oneCommand);
+      if (seen.has(id) && isCompared(summary, file.role)) several.add(id);
+      seen.add(id);
+    }
+  }
+  return { provided, several };
+}
+
+export function isSameNames(a: NamedTogether, b: NamedTogether): boolean {
+  return isSameSet(a.provided, b.provided) && isSameSet(a.several, b.several);
+}
+
+export function applySetOf(
+  { provided, several }: NamedTogether,
+  files: readonly OpenFile[],
+  documentCache: DocumentCache,
+  oneCommand: boolean,
+): ApplySet {
+  if (several.size === 0) return { provided, duplicates: emptyApplySet.duplicates };
+  const places = new Map<string, Place[]>([...several].map((id) => [id, []]));
+  for (const file of files) {
+    for (const part of file.parts) {
+      for (const [item, summary] of documentCache.summary(part).objects.entries()) {
+        if (isCompared(summary, file.role)) places.get(idAmong(file, summary, oneCommand))?.push({ file, part, item });
+      }
+    }
+  }
+  return { provided, duplicates: byPlace(places.values(), documentCache) };
+}
+
+function byPlace(all: Iterable<readonly Place[]>, documentCache: DocumentCache): ApplySet["duplicates"] {
+  const duplicates = new Map<FilePart, Map<number, DuplicateObject>>();
+  for (const places of all) {
+    const [first] = places;
+    if (first === undefined || places.length < 2) continue;
+    for (const [index, { part, item }] of places.entries()) {
+      const read = documentCache.readFor(part);
+      const ofPart = duplicates.get(read) ?? new Map<number, DuplicateObject>();
+      duplicates.set(read, ofPart.set(item, { first, before: places[index - 1], after: places.length - 1 - index }));
+    }
+  }
+  return duplicates;
+}
+
+/** Equal for objects that are one where their files are applied together. */
+function idAmong({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, oneCommand: boolean): string {
+  const isListed = role.kind === "manifest" && role.listedBy !== undefined;
+  const appliedBy = isListed ? role.listedBy : oneCommand ? "" : uri;
+  // What is written without a namespace goes into that of its file's target.
+  const own = key.namespace !== undefined || target.namespace === undefined ? id : idOf({ ...key, namespace: target.namespace });
+  return `${appliedBy}\n${own}`;
+}
+
+export function isSameApplySet(a: ApplySet, b: ApplySet): boolean {
+  if (a.duplicates.size !== b.duplicates.size || !isSameSet(a.provided, b.provided)) return false;
+  return [...a.duplicates].every(([part, items]) => {
+    const others = b.duplicates.get(part);
+    return others?.size === items.size && [...items].every(([item, duplicate]) => isSameDuplicate(duplicate, others.get(item)));
+  });
+}
+
+export function isSameDuplicate(a: DuplicateObject | undefined, b: DuplicateObject | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return isSamePlace(a.first, b.first) && isSamePlace(a.before, b.before) && a.after > 0 === b.after > 0;
+}
+
+function isSamePlace(a: Place | undefined, b: Place | undefined): boolean {
+  return a?.part === b?.part && a?.item === b?.item;
+}
+
+function isSameSet(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
+  return a === b || (a.size === b.size && [...a].every((id) => b.has(id)));
+}

@@ -1,0 +1,62 @@
+/** From offsets within a document to offsets within its file. */
+import { printPath } from "../../shared/fieldpath/printPath.ts";
+import type { Range } from "../../shared/manifest/model.ts";
+import type { FilePart, OpenFile } from "../documents/openFile.ts";
+import { rangeInEditor } from "../documents/unfinished.ts";
+import type { Offer } from "../fixes/fix.ts";
+import type { PlacedFinding, PlacedFix, PlacedNote } from "../model/session.ts";
+import type { PartAnalysis } from "./analysis.ts";
+import type { Place } from "./applySet.ts";
+
+/** What was found in a document, the one at this index of its file. */
+export function findingsIn(found: PartAnalysis | undefined, part: FilePart, index: number): readonly PlacedFinding[] {
+  const placed = (range: Range): Range => moved(rangeInEditor(part.standIn, range), part.start);
+  return (found?.findings ?? []).flatMap(({ finding, item, elsewhere = [] }) => {
+    const object = part.summary?.objects[item]?.key;
+    if (object === undefined) return [];
+    const related: PlacedNote[] = finding.related.map(({ message, range }) => ({ message, range: placed(range) }));
+    for (const { place, message, uri } of elsewhere) related.push({ message, range: firstLine(place), ...(uri !== undefined && { uri }) });
+    return [{ ...finding, object, document: index, item, range: placed(finding.range), related }];
+  });
+}
+
+/** The first line of an object, wherever its document is by now. */
+function firstLine({ part, item }: Place): Range {
+  const start = part.summary?.ranges[item]?.start ?? 0;
+  const length = part.text.slice(start).search(/\r?\n|$/);
+  return moved({ start, end: start + length }, part.start);
+}
+
+/** The findings of a document by what a fix says of them. */
+export function indexed(findings: readonly PlacedFinding[]): ReadonlyMap<string, PlacedFinding> {
+  return new Map(findings.map((finding) => [keyOf(finding), finding]));
+}
+
+/** A fix with its place in the file; `among`: the document's findings. */
+export function placedFix(file: OpenFile, part: FilePart, offer: Offer, among: ReadonlyMap<string, PlacedFinding>): PlacedFix {
+  const findings = offer.resolves.flatMap(
+    ({ snapshot, code, path }) => among.get(keyOf({ item: snapshot.document.objects.indexOf(snapshot.object), code, path })) ?? [],
+  );
+  return {
+    id: offer.id,
+    title: offer.title,
+    ...(offer.link !== undefined && { link: offer.link }),
+    preferred: offer.preferred,
+    findings,
+    edits: offer.edits.map(({ range, newText }) => ({ range: moved(range, part.start), newText })),
+    ...(offer.copies !== undefined && { copies: offer.copies }),
+    version: file.version,
+  };
+}
+
+function keyOf({ item, code, path }: Pick<PlacedFinding, "item" | "code" | "path">): string {
+  return `${item} ${code} ${printPath(path)}`;
+}
+
+export function moved({ start, end }: Range, by: number): Range {
+  return { start: start + by, end: end + by };
+}
+
+export function touches(a: Range, b: Range): boolean {
+  return a.start <= b.end && b.start <= a.end;
+}

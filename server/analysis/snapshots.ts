@@ -1,0 +1,188 @@
+/**
+ * The snapshot of an object: everything that is known of it now, frozen. It is made from facts: all that is known besides the text, the
+ * schema and the settings, small enough to be kept for every object, so that nothing is made anew as long as they are the same.
+ */
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import type { ManifestObject } from "../../shared/manifest/model.ts";
+import { isSuspended } from "../../shared/ownership/deployers.ts";
+import { type Applier, currentObject, type LiveAnswer, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { age } from "../../shared/ownership/words.ts";
+import { areSame, isSameText } from "../common/graph.ts";
+import { liveDeployer, settingsKeyOf } from "../deployers/deployedBy.ts";
+import { type DocumentCache, isCompared, kindId, namespaceId } from "../documents/documentCache.ts";
+import type { History } from "../documents/history.ts";
+import type { OpenFile, PlacedObject } from "../documents/openFile.ts";
+import { optsOutOfVariables } from "../files/gitOps.ts";
+import type { Definitions } from "../live/crds.ts";
+import type { Kinds } from "../live/kinds.ts";
+import type { WithObject } from "../live/liveAnswers.ts";
+import type { Known, LiveStore } from "../live/liveStore.ts";
+import type { Namespaces } from "../live/namespaces.ts";
+import type { Releases } from "../live/releases.ts";
+import type { Appliers } from "./appliers.ts";
+import { type ApplySet, type DuplicateObject, isSameDuplicate } from "./applySet.ts";
+import type { Pruning } from "./pruning.ts";
+
+export interface SnapshotSources {
+  readonly live: LiveStore;
+  readonly kinds: Kinds;
+  readonly documentCache: DocumentCache;
+  readonly appliers: Appliers;
+  readonly namespaces: Namespaces;
+  readonly definitions: Definitions;
+  readonly history: History;
+  readonly pruning: Pruning;
+  /** See `Snapshot.namespaceFlag`. */
+  readonly namespaceFlag: string | undefined;
+  readonly releases: Pick<Releases, "valueOf">;
+  /** Milliseconds since the epoch, roughly, as an input. */
+  readonly clock: () => number;
+}
+
+/** Who applies an object, and the times of which its findings tell how long ago they were. */
+export interface Who {
+  readonly applier: Applier;
+  /** Which of the file's `deployers` applies it; -1: none, as far as is known. */
+  readonly deployer: number;
+  readonly times: readonly (string | number)[];
+}
+
+export interface Facts
+  extends Pick<Snapshot, "applier" | "deployedBy" | "isSuspended" | "argoSettings" | "replaces" | "namespaceTrouble" | "definesKind"> {
+  readonly known: Known;
+  readonly duplicate: DuplicateObject | undefined;
+  /** When this was found out. */
+  readonly now: number;
+  /** How long ago those times were then, in words. Only where these are others does it matter that time passed. */
+  readonly ages: string;
+}
+
+/**
+ * Undefined where the object is neither compared nor judged. Found apart from the other facts, since it takes the parsed text and the whole
+ * live object: when only time passed, neither is read again.
+ */
+export function whoApplies({ live, appliers }: SnapshotSources, object: PlacedObject): Who | undefined {
+  const { file, summary } = object;
+  if (isCompared(summary, file.role)) {
+    const answer = live.answer(file.target, summary.key);
+    const deployer = appliers.deployerOf(file, answer);
+    return {
+      applier: appliers.of(object),
+      deployer: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
+      times: "live" in answer ? toldTimes(answer) : [],
+    };
+  }
+  const { nameless } = summary;
+  if (file.role.kind !== "manifest" || nameless === undefined) return undefined;
+  return { applier: { decided: false, ask: false, candidates: [], evidence: nameless }, deployer: -1, times: [] };
+}
+
+/** When its deletion was asked for, and when an object was read that can't be read again. */
+function toldTimes({ live, readAt, ...answer }: WithObject): readonly (string | number)[] {
+  const deletedAt = stringAt(live.object, "metadata", "deletionTimestamp");
+  return [...(deletedAt === undefined ? [] : [deletedAt]), ...(answer.state === "live" && answer.stale !== undefined ? [readAt] : [])];
+}
+
+export function factsOf(
+  sources: SnapshotSources,
+  object: PlacedObject,
+  { applier, deployer, times }: Who,
+  { duplicates, provided }: ApplySet,
+): Facts {
+  const { live, definitions, namespaces, pruning } = sources;
+  const now = sources.clock();
+  const { file, part, item, summary } = object;
+  const { key, nameless } = summary;
+  // Of an object whose name nobody knows yet schema and text can be judged, and there is nothing to compare it with.
+  if (nameless !== undefined) return { applier, known: { state: "off", message: nameless }, duplicate: undefined, now, ages: "" };
+  const known = live.known(file.target, key);
+  const by = file.deployers[deployer];
+  const settingsKey = by && settingsKeyOf(by);
+  const argoSettings = settingsKey && currentObject(live.answer(file.target, settingsKey));
+  const replaces = pruning.replacedBy(file, key);
+  const state = "state" in known ? known.state : "live";
+  // As long as nobody knows whether the workspace brings it, nothing is missing.
+  const isProvided = (name: string): boolean => provided.has(namespaceId(name)) || definitions.hasNamespace(name) !== false;
+  const trouble = state === "absent" ? namespaces.trouble({ target: file.target, key }, isProvided) : undefined;
+  const isDefined = (): boolean =>
+    provided.has(kindId(key.apiVersion, key.kind)) || definitions.hasKind(key.apiVersion, key.kind) !== false;
+  return {
+    applier,
+    known,
+    duplicate: duplicates.get(part)?.get(item),
+    now,
+    ages: times.map((time) => age(time, now)).join(),
+    ...(by !== undefined && { deployedBy: by.value }),
+    ...(by !== undefined && [by.value, liveDeployer(live, file.target, by)].some(isSuspended) && { isSuspended: true }),
+    ...(argoSettings !== undefined && { argoSettings }),
+    ...(replaces.length > 0 && { replaces }),
+    ...(trouble !== undefined && { namespaceTrouble: trouble }),
+    ...(state === "noSuchKind" && isDefined() && { definesKind: true }),
+  };
+}
+
+export function isSameFacts(a: Facts | undefined, b: Facts | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return (
+    (a.known === b.known || ("state" in a.known && a.known.state === "off" && isSameText(a.known, b.known))) &&
+    a.applier === b.applier &&
+    a.deployedBy === b.deployedBy &&
+    a.isSuspended === b.isSuspended &&
+    a.argoSettings === b.argoSettings &&
+    areSame(a.replaces ?? [], b.replaces ?? []) &&
+    a.ages === b.ages &&
+    a.namespaceTrouble === b.namespaceTrouble &&
+    a.definesKind === b.definesKind &&
+    isSameDuplicate(a.duplicate, b.duplicate)
+  );
+}
+
+export function snapshotOf(sources: SnapshotSources, { file, part, item, summary }: PlacedObject, facts: Facts): Snapshot | undefined {
+  const { live, kinds, documentCache, history, releases, namespaceFlag } = sources;
+  const document = documentCache.document(part);
+  const written = document.objects[item];
+  if (written === undefined) return undefined;
+  const { levels, ignores, names, target, rendered } = file;
+  const { applier, duplicate, known, ages: _, ...others } = facts;
+  const answer = "state" in known && known.state === "off" ? known : live.answer(target, summary.key);
+  const compared = comparedWith(answer, applier);
+  const released = releases.valueOf({ target, key: summary.key }, written.value, { applier, live: compared });
+  return {
+    document,
+    object: isSubstituted(sources, file, written) ? { ...written, substituted: true } : written,
+    kind: kinds.info(target, written.apiVersion, written.kind),
+    live: compared,
+    applier,
+    earlier: () => history.valuesOf(file, summary),
+    levels,
+    ignores,
+    names,
+    ...others,
+    ...(rendered !== undefined && { rendered }),
+    ...(duplicate !== undefined && { duplicates: duplicatesAt(documentCache, file, duplicate) }),
+    ...(namespaceFlag !== undefined && { namespaceFlag }),
+    ...(released !== undefined && { released }),
+  };
+}
+
+/** A client-side apply asks nobody who set what: a saved object that does not say it will do. */
+function comparedWith(answer: LiveAnswer, applier: Applier): LiveAnswer {
+  const isEnough = answer.state === "ownersUnknown" && applier.decided && applier.with !== "server-side";
+  return isEnough ? { ...answer, state: "live" } : answer;
+}
+
+/** Whether Flux fills in variables of the object, which may opt out of it. */
+function isSubstituted({ definitions }: SnapshotSources, { path }: OpenFile, { source: { text, root }, value }: ManifestObject): boolean {
+  if (path === undefined || !text.slice(root.start, root.end).includes("${")) return false;
+  return !optsOutOfVariables(value) && definitions.hasVariables(path);
+}
+
+function duplicatesAt(
+  documentCache: DocumentCache,
+  file: OpenFile,
+  { before, after }: DuplicateObject,
+): NonNullable<Snapshot["duplicates"]> {
+  if (before === undefined) return { before: undefined, after };
+  const value: Value = documentCache.document(before.part).objects[before.item]?.value ?? null;
+  return { before: value, after, ...(before.file !== file && { beforeIn: before.file.uri }) };
+}

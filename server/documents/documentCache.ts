@@ -1,0 +1,222 @@
+/**
+ * Documents parsed, with the values of Secrets hidden. Only the last few stay parsed: a file of 2,500 documents would fill the memory.
+ * What must be known of all of them is kept as a summary.
+ */
+import { isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
+import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
+import { hookReason } from "../../shared/ownership/deployers.ts";
+import { once } from "../../shared/ownership/memoize.ts";
+import { maskSecret, saysSecret } from "../../shared/ownership/secrets.ts";
+import { bundledKind } from "../../shared/schema/bundled.ts";
+import { kindNamesOf } from "../../shared/schema/fromCrd.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import { areSame, type Graph, isSameText } from "../common/graph.ts";
+import { recent } from "../common/lruCache.ts";
+import type { FileRole } from "../files/files.ts";
+import { processDigest } from "../files/processDigest.ts";
+import type { FilePart, ObjectSummary, OpenFile, StandIn, Summary } from "./openFile.ts";
+import { idOf } from "./targets.ts";
+import { awaitsValue, isReadWithGaps, rangeInEditor, remainderOf, standInAfter, typedLine } from "./unfinished.ts";
+
+export interface DocumentCache {
+  /** What the text says. */
+  written(part: FilePart): ManifestDocument;
+  /** What is read of it: while somebody types, what its stand-in says. */
+  document(part: FilePart): ManifestDocument;
+  /** Its kind is that of the text, its objects are those that are read. */
+  summary(part: FilePart): Summary;
+  /** What each of a file's documents names: the same thing as long as no edit changes that. */
+  objectsOf(file: OpenFile): readonly (readonly ObjectSummary[])[];
+  /** The document that is read for it: itself, or its stand-in. */
+  readFor(part: FilePart): FilePart;
+  /** The values that these documents give the object of this id, in text order: all that name it count together. */
+  valuesIn(parts: readonly FilePart[], id: string): readonly Value[];
+  /** Somebody typed in the file. Each edit is looked at, since only one at a time tells what is being typed; long texts are not. */
+  typed(file: OpenFile): void;
+  /** What these documents say makes no sense yet: as long as somebody types, what they said before is read. */
+  hold(file: OpenFile, parts: readonly FilePart[]): void;
+  /** Nobody types in the file any more. */
+  paused(file: OpenFile): void;
+  /** It was saved: what can be read is finished. */
+  saved(file: OpenFile): void;
+}
+
+/** As many documents as stay parsed. */
+export const maxParsed = 32;
+/** Documents longer than this are looked at when typing pauses. */
+export const longText: number = 1024 * 1024;
+
+/** `recovers`: somebody looks on who wants to know of the rest of a document that cannot be read. */
+export function createDocumentCache(graph: Graph, { recovers }: { readonly recovers: boolean }): DocumentCache {
+  const parsed = recent<FilePart, ManifestDocument>(maxParsed);
+
+  function written(part: FilePart): ManifestDocument {
+    const known = parsed.get(part);
+    if (known !== undefined) return known;
+    const fresh = part.text.includes("apiVersion") ? hideSecrets(parseDocument(part.text)) : notOurs(part.text);
+    parsed.set(part, fresh);
+    return fresh;
+  }
+
+  const holdsObjects = (part: FilePart): boolean => written(part).objects.length > 0;
+
+  function standInOf(part: FilePart): StandIn | undefined {
+    if (part.standIn === undefined) {
+      part.standIn = findStandIn(part) ?? null;
+      // Else every text since would be kept.
+      if (part.before !== undefined) part.before.before = undefined;
+    }
+    return part.standIn ?? undefined;
+  }
+
+  function findStandIn(part: FilePart): StandIn | undefined {
+    const { before } = part;
+    const { kind, objects } = written(part);
+    if (before !== undefined) part.typed = typedLine(before, part);
+    const wasRead = before !== undefined && isWhole(before);
+    const isFinished = kind === "empty" || (objects.length > 0 && !(wasRead && part.typed !== undefined && awaitsValue(part, part.typed)));
+    if (wasRead && !isFinished) return standInAfter(before, part, holdsObjects);
+    return kind === "broken" && recovers ? remainderOf(part) : undefined;
+  }
+
+  /** Whether all of its objects are known, from its text or from before. */
+  const isWhole = (part: FilePart): boolean => summary(part).objects.length > 0 && !isReadWithGaps(part);
+
+  const readFor = (part: FilePart): FilePart => standInOf(part)?.part ?? part;
+
+  function summary(part: FilePart): Summary {
+    if (part.summary !== undefined) return part.summary;
+    const standIn = standInOf(part);
+    const { objects, ranges } = standIn === undefined ? summaryOf(written(part)) : summary(standIn.part);
+    const before = part.before?.summary?.objects;
+    part.summary = {
+      kind: written(part).kind,
+      objects: before !== undefined && isSameText(before, objects) ? before : objects,
+      ranges: ranges.map((range) => rangeInEditor(standIn, range)),
+    };
+    return part.summary;
+  }
+
+  const named = once((file: OpenFile) => graph.derived(() => file.parts.map((part) => summary(part).objects), areSame));
+
+  /** The documents that name each object. */
+  const indexOf = once((parts: readonly FilePart[]) => {
+    const index = new Map<string, FilePart[]>();
+    for (const part of parts) {
+      for (const { id } of summary(part).objects) {
+        const known = index.get(id);
+        if (known === undefined) index.set(id, [part]);
+        else known.push(part);
+      }
+    }
+    return index;
+  });
+
+  return {
+    written,
+    document: (part) => written(readFor(part)),
+    summary,
+    objectsOf: (file) => named(file).get(),
+    readFor,
+    valuesIn(parts, id) {
+      return (indexOf(parts).get(id) ?? []).flatMap((part) => {
+        const { objects } = summary(part);
+        return written(readFor(part))
+          .objects.filter((_, item) => objects[item]?.id === id)
+          .map(({ value }) => value);
+      });
+    },
+    typed({ parts }) {
+      for (const part of parts) if (part.before !== undefined && part.text.length < longText) standInOf(part);
+    },
+    hold(file, parts) {
+      readAs(file, (part) => {
+        if (!parts.includes(part) || part.before === undefined || !isWhole(part.before)) return undefined;
+        return { ...standInAfter(part.before, part, holdsObjects), isHeld: true };
+      });
+    },
+    paused: (file) => readAs(file, ({ standIn }) => (standIn?.isHeld === true ? null : undefined)),
+    saved: (file) => readAs(file, (part) => (standInOf(part) !== undefined && written(part).kind !== "broken" ? null : undefined)),
+  };
+}
+
+/** From now on something else is read of some of its documents: `standInOf` gives what; undefined leaves one as it is. */
+function readAs(file: OpenFile, standInOf: (part: FilePart) => StandIn | null | undefined): void {
+  const parts = file.parts.map((part): FilePart => {
+    const standIn = standInOf(part);
+    return standIn === undefined ? part : { ...part, standIn, summary: undefined };
+  });
+  if (!areSame(file.parts, parts)) file.parts = parts;
+}
+
+/** Whether an object is compared with the live object of its name, in a file of this role. */
+export function isCompared(object: ObjectSummary, role: FileRole): boolean {
+  return role.kind === "manifest" && object.nameless === undefined && !isLiveObject(object, role);
+}
+
+/**
+ * An object as a cluster gave it: it shows owners and is compared with nothing. A uid alone is not enough, since people also
+ * turn exports into manifests: it must stand in a file of saved objects, or have a status.
+ */
+export function isLiveObject(object: ObjectSummary, role: FileRole): boolean {
+  return object.hasUid && (object.hasStatus || role.kind === "savedLive");
+}
+
+/** Values files, package.json and all the other YAML and JSON of a workspace are not worth parsing. */
+function notOurs(text: string): ManifestDocument {
+  const blank = /^(?:---)?(?:\s|#[^\n]*\n)*$/.test(`${text}\n`);
+  return { text, kind: blank ? "empty" : "other", problems: [], objects: [] };
+}
+
+export function hideSecrets(document: ManifestDocument): ManifestDocument {
+  const objects = document.objects.map((object) => {
+    const value = maskSecret(object.value, processDigest, saysSecret(object.source.root));
+    return value === object.value ? object : { ...object, value, hidesValues: true };
+  });
+  return { ...document, objects };
+}
+
+function summaryOf(document: ManifestDocument): Summary {
+  return { kind: document.kind, objects: document.objects.map(summaryOfObject), ranges: document.objects.map(({ range }) => range) };
+}
+
+function summaryOfObject(object: ManifestObject): ObjectSummary {
+  const { apiVersion, kind, name, generateName, directives, value } = object;
+  // Where the kind has none, a namespace is written in vain: with another, or without, it is the same object.
+  const namespace = bundledKind(apiVersion, kind)?.namespaced === false ? undefined : object.namespace;
+  const key = { apiVersion, kind, namespace, name: name ?? "" };
+  const open = [apiVersion, kind, namespace ?? "", name ?? ""].find(isPlaceholderName);
+  return {
+    key,
+    id: idOf(key),
+    directives,
+    nameless: namelessReason(open, name, generateName) ?? hookReason(value),
+    brings: bringsOf(key, value),
+    hasUid: stringAt(value, "metadata", "uid") !== undefined,
+    hasStatus: isMap(valueAt(value, "status")),
+  };
+}
+
+/** What stands for a namespace among the things that objects bring. */
+export function namespaceId(name: string): string {
+  return `namespace ${name}`;
+}
+
+/** The same for a kind. */
+export function kindId(apiVersion: string, kind: string): string {
+  return `kind ${apiVersion} ${kind}`;
+}
+
+function bringsOf({ apiVersion, kind, name }: ObjectKey, value: Value): readonly string[] {
+  if (apiVersion === "v1" && kind === "Namespace") return [namespaceId(name)];
+  if (kind !== "CustomResourceDefinition" || apiVersion !== "apiextensions.k8s.io/v1") return [];
+  return kindNamesOf(value).map((defined) => kindId(defined.apiVersion, defined.kind));
+}
+
+function namelessReason(open: string | undefined, name: string | undefined, generateName: string | undefined): string | undefined {
+  if (open !== undefined) return `"${open}" is filled in before the file is applied`;
+  if (name !== undefined) return undefined;
+  return generateName === undefined ? "the object has no name" : "the server makes the name up (generateName)";
+}

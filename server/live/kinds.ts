@@ -1,0 +1,184 @@
+/**
+ * What is known of kinds. The cluster's word counts most, since it does the merging; then the bundled schema, or that of a definition in
+ * the workspace; what nobody described is deduced, and marked so.
+ * Invariant: a built-in kind is never waited for: its bundled schema serves until the server's is there, which seldom differs.
+ */
+import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
+import type { KindInfo } from "../../shared/ownership/snapshot.ts";
+import { bundledKind } from "../../shared/schema/bundled.ts";
+import { deducedType } from "../../shared/schema/deduced.ts";
+import type { CustomKind } from "../../shared/schema/fromCrd.ts";
+import type { SchemaType } from "../../shared/schema/model.ts";
+import type { Cluster, ClusterKind, ClusterTarget, Log } from "../cluster/ports.ts";
+import type { Derived, Graph } from "../common/graph.ts";
+import { recent } from "../common/lruCache.ts";
+import { safeStack } from "../common/safeStack.ts";
+
+export interface Kinds {
+  info(target: ClusterTarget, apiVersion: string, kind: string): KindInfo;
+  /** The cluster's own words about a kind that isn't built in; undefined where it was not asked or did not answer. */
+  described(target: ClusterTarget, apiVersion: string, kind: string): ClusterKind | undefined;
+  /**
+   * Asks the cluster for a kind, each time: it remembers what it may. Resolves when there is something to work with, at the latest after a
+   * moment: what comes later is a change. Where there is something already, it is asked a little later: first findings go first.
+   */
+  learn(cluster: Cluster, target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<void>;
+  /** Asks again for the kinds that are still used. */
+  relearn(isUsed: (target: ClusterTarget, kind: string) => boolean): void;
+  /** Until the cluster has answered all that it was asked. */
+  settled(): Promise<void>;
+  /** The clusters may describe the kinds otherwise now, or are others. */
+  forget(): void;
+}
+
+export interface KindsOptions {
+  /** A kind that a definition in the workspace describes. */
+  readonly custom: (apiVersion: string, kind: string) => CustomKind | undefined;
+  /** A cluster described a kind, or describes it otherwise now. */
+  readonly onChange: () => void;
+  readonly log: Log;
+}
+
+interface Asked {
+  readonly cluster: Cluster;
+  readonly target: ClusterTarget;
+  readonly apiVersion: string;
+  readonly kind: string;
+}
+
+/** How long a live object waits for the schema of its kind, which may be large. */
+const patienceMs = 1_500;
+/** Reading the cluster's schema of a kind takes as long as finding out all that is wrong with an object. */
+const laterMs = 300;
+/** More than anybody has open. While somebody types, each keystroke names another kind. */
+const maxKinds = 500;
+
+export function createKinds(graph: Graph, { custom, onChange, log }: KindsOptions): Kinds {
+  const asked = recent<string, Asked>(maxKinds);
+  const learnt = graph.table<ClusterKind>(isSame);
+  const infos = recent<string, Derived<KindInfo>>(maxKinds);
+  const flights = new Map<string, Promise<void>>();
+  const waiting = new Map<string, Asked>();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let abort = new AbortController();
+
+  function make(target: ClusterTarget, apiVersion: string, kind: string): KindInfo {
+    const { type, source } = schemaOf(target, apiVersion, kind);
+    const known = learnt.get(keyOf(target, apiVersion, kind)) ?? bundledKind(apiVersion, kind) ?? custom(apiVersion, kind);
+    const subresources = known?.subresources ?? [];
+    const served = learnt.get(keyOf(target, apiVersion, kind))?.served;
+    return {
+      type,
+      schemaSource: source,
+      typeAt: (version) => {
+        const found = schemaOf(target, version, kind);
+        return found.source === "deduced" ? undefined : found.type;
+      },
+      resetFields: resetFieldsOf(apiVersion, kind, "", subresources.includes("status")),
+      namespaced: known?.namespaced ?? true,
+      subresources,
+      ...(served !== undefined && { served }),
+    };
+  }
+
+  function schemaOf(target: ClusterTarget, apiVersion: string, kind: string): { type: SchemaType; source: KindInfo["schemaSource"] } {
+    const server = learnt.get(keyOf(target, apiVersion, kind))?.type;
+    const bundled = bundledKind(apiVersion, kind)?.type;
+    if (server !== undefined) return { type: server, source: "server" };
+    if (bundled !== undefined) return { type: bundled, source: "bundled" };
+    const type = custom(apiVersion, kind)?.type;
+    return type === undefined || type === deducedType ? { type: deducedType, source: "deduced" } : { type, source: "workspace" };
+  }
+
+  async function ask(key: string, one: Asked, signal: AbortSignal): Promise<void> {
+    const found = await one.cluster.kind(one.target, one.apiVersion, one.kind, signal);
+    const known = learnt.get(key);
+    if (signal.aborted || found === undefined || (known !== undefined && isSame(known, found))) return;
+    learnt.set(key, found);
+    onChange();
+  }
+
+  function flightOf(key: string, one: Asked): Promise<void> {
+    const under = flights.get(key);
+    if (under !== undefined) return under;
+    const flight = ask(key, one, abort.signal)
+      .catch((error: unknown) => log("error", `The schema of ${one.kind} could not be read. ${safeStack(error)}`))
+      .finally(() => {
+        if (flights.get(key) === flight) flights.delete(key);
+      });
+    flights.set(key, flight);
+    return flight;
+  }
+
+  function askLater(key: string, one: Asked): void {
+    waiting.set(key, one);
+    timer ??= setTimeout(askWaiting, laterMs);
+  }
+
+  function askWaiting(): void {
+    clearTimeout(timer);
+    timer = undefined;
+    for (const [key, one] of waiting) void flightOf(key, one);
+    waiting.clear();
+  }
+
+  return {
+    info(target, apiVersion, kind) {
+      const key = keyOf(target, apiVersion, kind);
+      const info = infos.get(key) ?? graph.derived(() => make(target, apiVersion, kind));
+      infos.set(key, info);
+      return info.get();
+    },
+    described: (target, apiVersion, kind) =>
+      bundledKind(apiVersion, kind) === undefined ? learnt.get(keyOf(target, apiVersion, kind)) : undefined,
+    async learn(cluster, target, apiVersion, kind, signal) {
+      if (signal.aborted) return;
+      const key = keyOf(target, apiVersion, kind);
+      const one = { cluster, target, apiVersion, kind };
+      asked.set(key, one);
+      const isKnown = bundledKind(apiVersion, kind) !== undefined || learnt.get(key) !== undefined;
+      if (isKnown) askLater(key, one);
+      else await atMost(patienceMs, flightOf(key, one), signal);
+    },
+    relearn(isUsed) {
+      for (const one of asked.values()) {
+        if (isUsed(one.target, one.kind)) void flightOf(keyOf(one.target, one.apiVersion, one.kind), one);
+      }
+    },
+    async settled() {
+      askWaiting();
+      while (flights.size > 0) await Promise.all(flights.values());
+    },
+    forget() {
+      abort.abort();
+      abort = new AbortController();
+      clearTimeout(timer);
+      timer = undefined;
+      for (const known of [flights, waiting, asked, learnt]) known.clear();
+    },
+  };
+}
+
+/** Until it is done, nobody waits any more, or it takes too long. */
+function atMost(ms: number, done: Promise<void>, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", end);
+      resolve();
+    };
+    const timer = setTimeout(end, ms);
+    signal.addEventListener("abort", end);
+    void done.then(end);
+  });
+}
+
+function isSame(a: ClusterKind, b: ClusterKind): boolean {
+  const rest = ({ type, ...others }: ClusterKind): string => JSON.stringify(others);
+  return a.type === b.type && rest(a) === rest(b);
+}
+
+/** A cluster has one description of a kind, whatever the namespace. */
+function keyOf({ kubeconfig, context }: ClusterTarget, apiVersion: string, kind: string): string {
+  return [kubeconfig ?? "", context ?? "", apiVersion, kind].join("\n");
+}

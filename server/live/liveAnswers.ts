@@ -1,0 +1,146 @@
+/** From what a cluster or a saved file says to what a snapshot knows. */
+import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { ownershipChangesAfter } from "../../shared/ownership/ownershipChanges.ts";
+import { maskSecret } from "../../shared/ownership/secrets.ts";
+import { decodeLive, type LiveAnswer, type LiveObject } from "../../shared/ownership/snapshot.ts";
+import type { Settings } from "../../shared/settings.ts";
+import type { ClusterAnswer, ClusterKind, ObjectKey } from "../cluster/ports.ts";
+import { isSameText } from "../common/graph.ts";
+import { processDigest } from "../files/processDigest.ts";
+import type { SavedObject } from "../files/savedObjects.ts";
+
+/** A cluster's answer, decoded, the values of Secrets hidden. */
+export function fromCluster(answer: ClusterAnswer): LiveAnswer {
+  if (answer.state !== "live") return answer;
+  return { state: "live", live: decodeLive(maskSecret(answer.object, processDigest)), source: answer.source, readAt: answer.readAt };
+}
+
+/** Where the API server keeps no record of owners, the object says nothing about them. `kind`: as the cluster describes it, if it did. */
+export function unlessUntracked(answer: LiveAnswer, key: ObjectKey, kind: ClusterKind | undefined): LiveAnswer {
+  if (answer.state !== "live" || kind === undefined) return answer;
+  const { kind: name, apiVersion } = key;
+  if (!kind.verbs.includes("patch")) {
+    return {
+      state: "ownersNotTracked",
+      source: answer.source,
+      message: `The API server of ${apiVersion} does not let anybody patch a ${name}`,
+    };
+  }
+  const recorded = valueAt(answer.live.object, "metadata", "managedFields") !== undefined;
+  if (kind.type !== undefined || recorded) return answer;
+  return {
+    state: "ownersNotTracked",
+    source: answer.source,
+    message: `The API server of ${apiVersion} publishes no schema and keeps no managed fields of a ${name}`,
+  };
+}
+
+/** No kind has that many, but a hostile record may name any: each costs requests and a copy of the object. */
+const maxVersions = 8;
+
+/** Versions other than that of the object at which records are kept: the object must be known there to judge them. */
+export function versionsToRead(answer: LiveAnswer, { apiVersion }: ObjectKey): readonly string[] {
+  if (answer.state !== "live") return [];
+  const versions = new Set(answer.live.managedFields.map((entry) => entry.apiVersion));
+  return [...versions].filter((version) => version !== apiVersion).slice(0, maxVersions);
+}
+
+/** The live object with what it is at other versions; an answer that failed, or that is of a later write, says nothing. */
+export function withVersions(answer: LiveAnswer, others: readonly (readonly [apiVersion: string, answer: LiveAnswer])[]): LiveAnswer {
+  if (answer.state !== "live" || others.length === 0) return answer;
+  const atVersions = new Map<string, Value>();
+  for (const [apiVersion, other] of others) {
+    if (other.state === "live" && isSame(answer, other)) atVersions.set(apiVersion, other.live.object);
+  }
+  return { ...answer, live: { ...answer.live, atVersions } };
+}
+
+/** What is known where there is a live object. */
+export type WithObject = Extract<LiveAnswer, { readonly live: LiveObject }>;
+
+export function fromFile({ file, readAt, value }: SavedObject): WithObject {
+  return savedAnswer(maskSecret(value(), processDigest), file, readAt);
+}
+
+/**
+ * Of an object whose secret values are hidden already. One without managedFields was saved without `--show-managed-fields`, as kubectl does by
+ * default; unless it has nothing but a name, which nobody can own.
+ */
+export function savedAnswer(object: Value, file: string, readAt: number): WithObject {
+  const recorded = valueAt(object, "metadata", "managedFields") !== undefined || isHollow(object);
+  return { state: recorded ? "live" : "ownersUnknown", live: decodeLive(object), source: { from: "file", file }, readAt };
+}
+
+/** Whether an object has nothing but a name and what the server gives to all of its kind. */
+function isHollow(object: Value): boolean {
+  const isNamespace = stringAt(object, "kind") === "Namespace";
+  const without = (value: Value | undefined, keys: readonly string[]): Value =>
+    isMap(value) ? new Map([...value].filter(([key]) => !keys.includes(key))) : (value ?? null);
+  const own = without(object, ["apiVersion", "kind", "metadata", "status", ...(isNamespace ? ["spec"] : [])]);
+  const metadata = without(valueAt(object, "metadata"), [...identity, ...(isNamespace ? ["labels"] : [])]);
+  return isEmpty(own) && isEmpty(metadata);
+}
+
+const identity = ["creationTimestamp", "generation", "name", "namespace", "resourceVersion", "selfLink", "uid"];
+
+function isEmpty(value: Value): boolean {
+  return value === null || (isMap(value) && [...value.values()].every(isEmpty)) || (isList(value) && value.length === 0);
+}
+
+/** The same version of the same object, or the same reason: nothing to tell anybody. A stale object grows older, which is to be told. */
+export function isSame(before: LiveAnswer, after: LiveAnswer): boolean {
+  if (before.state !== after.state || isStale(before) || isStale(after)) return false;
+  if (!("live" in before) || !("live" in after)) return isSameText(before, after);
+  return uidOf(before.live) === uidOf(after.live) && versionOf(before.live) === versionOf(after.live);
+}
+
+/** Whether an answer tells of an earlier state of the same object: watches lag behind reads, and reads may overtake each other. */
+export function isOlder(answer: LiveAnswer, known: LiveAnswer): boolean {
+  if (answer.state !== "live" || known.state !== "live" || uidOf(answer.live) !== uidOf(known.live)) return false;
+  const [version = "", than = ""] = [versionOf(answer.live), versionOf(known.live)];
+  return /^\d{1,20}$/.test(version) && /^\d{1,20}$/.test(than) && BigInt(version) < BigInt(than);
+}
+
+/** What is known after an answer: of a newer version whose it is now, and where the cluster could not be asked, what was seen last, marked. */
+export function afterAnswer(known: LiveAnswer, answer: LiveAnswer): LiveAnswer {
+  if (known.state !== "live") return answer;
+  if (answer.state === "live" && uidOf(known.live) === uidOf(answer.live)) {
+    const ownershipChanges = ownershipChangesAfter(known.ownershipChanges ?? [], known.live, answer.live);
+    return ownershipChanges.length === 0 ? answer : { ...answer, ownershipChanges };
+  }
+  const { state } = answer;
+  if (state !== "signedOut" && state !== "unreachable" && state !== "slow") return answer;
+  return { ...known, stale: { state, message: answer.message } };
+}
+
+/** The answer, known to be the newest at this time. */
+export function asOfNow(answer: LiveAnswer, readAt: number): LiveAnswer {
+  if (answer.state !== "live") return answer;
+  const { stale, ...fresh } = answer;
+  return { ...fresh, readAt };
+}
+
+export function isStale(answer: LiveAnswer): boolean {
+  return answer.state === "live" && answer.stale !== undefined;
+}
+
+/** Whether the last try got no answer, whatever is known from before. */
+export function isOutOfReach(answer: LiveAnswer): boolean {
+  const state = answer.state === "live" ? answer.stale?.state : answer.state;
+  return state === "unreachable" || state === "slow";
+}
+
+function uidOf({ object }: LiveObject): string | undefined {
+  return stringAt(object, "metadata", "uid");
+}
+
+function versionOf({ object }: LiveObject): string | undefined {
+  return stringAt(object, "metadata", "resourceVersion");
+}
+
+/** Where live objects are saved in files, the one to look for is missing there too, whatever else keeps it from being read. */
+export function orUnsaved(answer: LiveAnswer, settings: Settings): LiveAnswer {
+  if (answer.state !== "off" || answer.connect !== undefined || settings["live.files"].length === 0) return answer;
+  const remedy = "Save it with kubectl get -o yaml --show-managed-fields, or connect to a cluster";
+  return { ...answer, message: `no saved live object of it was found. ${remedy} (${answer.message})` };
+}

@@ -1,0 +1,137 @@
+/** What is known of live objects: saved files first, then the cluster. Answers are looked up at once; only `ask` reaches out. */
+import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
+import { type Derived, type Graph, isSameText } from "../common/graph.ts";
+import { recent } from "../common/lruCache.ts";
+import { type Configured, idIn, type Targeted } from "../documents/targets.ts";
+import type { Files } from "../files/files.ts";
+import type { SavedObject } from "../files/savedObjects.ts";
+import { switchedOff, untrusted } from "./consent.ts";
+import type { Kinds } from "./kinds.ts";
+import { fromFile, orUnsaved } from "./liveAnswers.ts";
+import { createLiveReads } from "./liveReads.ts";
+
+export interface LiveStore {
+  answer(target: ClusterTarget, key: ObjectKey): LiveAnswer;
+  /** The namespace in which a cluster lacks the object; undefined where it has it, nobody knows, or the kind has no namespaces. */
+  absentFrom(target: ClusterTarget, key: ObjectKey): string | undefined;
+  /** What the answer is made from: the same thing as long as it says the same, and small. */
+  known(target: ClusterTarget, key: ObjectKey): Known;
+  /** When a live object was last known to be the newest. */
+  readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
+  /** Whether asking could bring more than is known. */
+  wants(target: ClusterTarget, key: ObjectKey, olderThan: number): boolean;
+  /** Reads from the cluster; resolves when answered. Does nothing for objects that are saved in files. `urgent`: somebody waits for it. */
+  ask(target: ClusterTarget, key: ObjectKey, urgent?: boolean): Promise<void>;
+  /** The read under way, if any. */
+  flight(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
+  /** These are watched where the cluster lets us, and no others. */
+  keepFresh(objects: readonly Targeted[]): void;
+  /** Saved objects were read again. */
+  filesChanged(): void;
+  /** Forgets all objects but these (see `idIn`), and stops reading them. */
+  keepOnly(ids: ReadonlySet<string>): void;
+  dispose(): void;
+}
+
+export interface LiveStoreOptions {
+  readonly files: Files;
+  readonly kinds: Kinds;
+  readonly loadCluster: (() => Promise<Cluster>) | undefined;
+  readonly configured: () => Configured;
+  readonly now: () => number;
+  readonly clock: () => number;
+  readonly log: Log;
+}
+
+export type Known = SavedObject | LiveAnswer;
+
+/** Decoded saved objects that are kept; the others are decoded again when needed. */
+const maxDecoded = 64;
+
+export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, clock, log, configured }: LiveStoreOptions): LiveStore {
+  let cluster: Promise<Cluster> | undefined;
+  const reads = createLiveReads(graph, { cluster: () => (cluster ??= loadCluster?.()), kinds, now, clock, log });
+  const disk = graph.elsewhere();
+  const objects = new Map<string, { readonly saved: Derived<SavedObject | undefined>; readonly known: Derived<Known> }>();
+  const decoded = recent<SavedObject, LiveAnswer>(maxDecoded);
+
+  function objectOf(target: ClusterTarget, key: ObjectKey) {
+    const id = idIn(target, key);
+    const made = objects.get(id);
+    if (made !== undefined) return made;
+    const saved = graph.derived<SavedObject | undefined>(
+      () => {
+        disk.read();
+        // Whoever chose a cluster in the editor wants that one.
+        if (target.insteadOf !== undefined) return undefined;
+        return files.saved({ ...key, namespace: key.namespace ?? target.namespace });
+      },
+      (before, after) => before?.version === after?.version,
+    );
+    const known = graph.derived<Known>(() => saved.get() ?? unsaved(target, reads.answer(id)), isSameKnown);
+    objects.set(id, { saved, known });
+    return { saved, known };
+  }
+
+  const savedOf = (target: ClusterTarget, key: ObjectKey): SavedObject | undefined => objectOf(target, key).saved.get();
+
+  function unsaved({ insteadOf }: ClusterTarget, answer: LiveAnswer = refusal() ?? { state: "pending" }): LiveAnswer {
+    return insteadOf === undefined ? orUnsaved(answer, configured().settings) : answer;
+  }
+
+  /** Why the cluster may not be asked, if so. */
+  function refusal(): Extract<LiveAnswer, { readonly state: "untrusted" | "off" }> | undefined {
+    const { settings, trusted } = configured();
+    if (settings["cluster.connect"] === "off") return { state: "off", message: switchedOff };
+    if (loadCluster === undefined) return { state: "off", message: "no cluster is asked here" };
+    if (!trusted) return { state: "untrusted", message: untrusted };
+    return undefined;
+  }
+
+  /** Saved objects win over the cluster's. */
+  function mayAsk(target: ClusterTarget, key: ObjectKey): boolean {
+    return savedOf(target, key) === undefined && refusal() === undefined;
+  }
+
+  return {
+    answer(target, key) {
+      const known = objectOf(target, key).known.get();
+      if ("state" in known) return known;
+      const answer = decoded.get(known) ?? fromFile(known);
+      decoded.set(known, answer);
+      return answer;
+    },
+    known: (target, key) => objectOf(target, key).known.get(),
+    readAt: (target, key) => savedOf(target, key)?.readAt ?? reads.readAt(idIn(target, key)),
+    absentFrom(target, key) {
+      if (savedOf(target, key) !== undefined) return undefined;
+      const answer = reads.answer(idIn(target, key));
+      return answer?.state === "absent" && answer.source.from === "cluster" ? answer.source.namespace : undefined;
+    },
+    wants: (target, key, olderThan) => mayAsk(target, key) && reads.isDue(idIn(target, key), olderThan),
+    async ask(target, key, urgent = false) {
+      if (mayAsk(target, key)) await reads.ask({ id: idIn(target, key), target, key }, urgent);
+    },
+    flight: (target, key) => reads.flight(idIn(target, key)),
+    keepFresh(objects) {
+      const asked = objects.filter(({ target, key }) => mayAsk(target, key));
+      reads.keepFresh(asked.map(({ target, key }) => ({ id: idIn(target, key), target, key })));
+    },
+    filesChanged: disk.changed,
+    keepOnly(ids) {
+      reads.keepOnly(ids);
+      for (const id of objects.keys()) if (!ids.has(id)) objects.delete(id);
+    },
+    dispose() {
+      reads.keepOnly(new Set());
+      void cluster?.then((room) => room.dispose()).catch(() => undefined);
+    },
+  };
+}
+
+function isSameKnown(before: Known, after: Known): boolean {
+  if (before === after) return true;
+  if (!("state" in before) || !("state" in after)) return !("state" in before || "state" in after) && before.version === after.version;
+  return !("live" in before) && !("live" in after) && isSameText(before, after);
+}

@@ -1,0 +1,106 @@
+/**
+ * The live object of a manifest, or of a saved object that is open itself, as a document to read, and what the move to server-side apply makes of it;
+ * or why there is none.
+ */
+import { pathAt } from "../../shared/manifest/locate.ts";
+import type { ComparedStates, LiveObjectAnswer, NoLiveObject } from "../../shared/messages.ts";
+import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { sourceName } from "../../shared/ownership/words.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import type { SnapshotSources } from "../analysis/snapshots.ts";
+import { isCompared, isLiveObject } from "../documents/documentCache.ts";
+import type { PlacedObject } from "../documents/openFile.ts";
+import { type KnownLiveObject, liveDocument } from "../features/liveObject.ts";
+import { moveDocuments } from "../features/migration.ts";
+import { savedAnswer, type WithObject } from "../live/liveAnswers.ts";
+import { notChecked, roleReason } from "./skipping.ts";
+
+/** `offset`: in the object's document; the field there is shown first. Waits for a live object that was not read yet. */
+export async function liveDocumentOf(
+  analysis: Analysis,
+  sources: SnapshotSources,
+  placed: PlacedObject,
+  offset = 0,
+): Promise<LiveObjectAnswer> {
+  const { file, part, item, summary } = placed;
+  const { key, id } = summary;
+  const object = sources.documentCache.document(part).objects[item];
+  const path = object && pathAt(object, offset, sources.kinds.info(file.target, key.apiVersion, key.kind).type)?.path;
+  const title = titleOf(placed);
+  const answer = (known: KnownLiveObject): LiveObjectAnswer => {
+    const shown = liveDocument(known, path ?? []);
+    return shown === undefined ? { problem: `${title} is too large to be shown: read it with kubectl get` } : { id, title, ...shown };
+  };
+
+  if (object !== undefined && isLiveObject(summary, file.role)) {
+    const kind = sources.kinds.info(file.target, object.apiVersion, object.kind);
+    const name = (file.path ?? file.uri).replace(/^.*[\\/]/s, "");
+    return answer({ object, kind, names: file.names, live: savedAnswer(object.value, name, Number.NaN) });
+  }
+  const found = await withLive(analysis, sources, placed);
+  return "problem" in found ? found : answer(found);
+}
+
+/** The live object before the move to server-side apply and after it, as documents to compare. */
+export async function moveOf(analysis: Analysis, sources: SnapshotSources, placed: PlacedObject): Promise<ComparedStates> {
+  const found = await withLive(analysis, sources, placed);
+  if ("problem" in found) return found;
+  const title = titleOf(placed);
+  const move = moveDocuments(found);
+  return "problem" in move ? { problem: `${title}: ${move.problem}` } : { title, ...move };
+}
+
+function titleOf({ summary: { key } }: PlacedObject): string {
+  return `${key.kind} ${key.name}`;
+}
+
+/** What is known of an object that has a live one. Waits for that where it was not read yet. */
+async function withLive(
+  analysis: Analysis,
+  sources: SnapshotSources,
+  placed: PlacedObject,
+): Promise<(Snapshot & { readonly live: WithObject }) | NoLiveObject> {
+  const snapshot = await comparedSnapshot(analysis, sources, placed);
+  if ("problem" in snapshot) return snapshot;
+  const { live } = snapshot;
+  return "live" in live ? { ...snapshot, live } : { problem: whyNone(live, titleOf(placed)), next: "chooseCluster" };
+}
+
+/** The object as it is compared with its live object, once that was read or is known to be missing; or why neither is so. */
+export async function comparedSnapshot(
+  analysis: Analysis,
+  sources: SnapshotSources,
+  placed: PlacedObject,
+): Promise<Snapshot | NoLiveObject> {
+  const { file, summary } = placed;
+  const { key } = summary;
+  if (isCompared(summary, file.role) && sources.live.answer(file.target, key).state === "pending") {
+    await sources.live.ask(file.target, key, true);
+    await analysis.bringUpToDate(file);
+  }
+  const snapshot = analysis.snapshot(placed);
+  if (snapshot === undefined) return { problem: notChecked(roleReason(file.role) ?? summary.nameless ?? "it has no name") };
+  const { live } = snapshot;
+  if ("live" in live || live.state === "absent") return snapshot;
+  const problem = whyNone(live, titleOf(placed));
+  if (live.state === "untrusted" || live.state === "pending") return { problem };
+  return { problem, next: live.state === "off" && live.connect !== undefined ? "connect" : "chooseCluster" };
+}
+
+/** With what to do about it. */
+function whyNone(live: Exclude<LiveAnswer, { readonly live: unknown }>, title: string): string {
+  switch (live.state) {
+    case "absent":
+      return `${title} is not in ${sourceName(live.source)} yet: the first apply creates it`;
+    case "pending":
+      return `${title} is still being read: try again in a moment`;
+    case "off":
+      return live.connect === undefined
+        ? `The cluster was not asked for ${title}: ${live.message}`
+        : `You are not connected to ${live.connect.context}: connect to see ${title} there`;
+    case "untrusted":
+      return `The cluster was not asked for ${title}: ${live.message}`;
+    default:
+      return `${title} can't be read in ${sourceName(live.source)}: ${live.message}`;
+  }
+}

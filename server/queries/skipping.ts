@@ -1,0 +1,108 @@
+/** Why a document, or an object in it, is not checked: one sentence each. */
+import { type LineIndex, lineIndex } from "../../shared/manifest/lineIndex.ts";
+import type { Range } from "../../shared/manifest/model.ts";
+import { readPathRules } from "../../shared/manifest/pathRules.ts";
+import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
+import { moved } from "../analysis/locations.ts";
+import { type DocumentCache, isLiveObject } from "../documents/documentCache.ts";
+import type { FilePart, OpenFile } from "../documents/openFile.ts";
+import type { FileRole } from "../files/files.ts";
+import type { SkippedDocument } from "../model/session.ts";
+
+export const notChecked = (reason: string): string => `Not checked: ${reason}`;
+
+/** `problem`: why nobody knows what is built of the file. */
+export function skippedIn(
+  documentCache: DocumentCache,
+  file: OpenFile,
+  part: FilePart,
+  problem: string | undefined,
+): readonly SkippedDocument[] {
+  const { kind, objects, ranges } = documentCache.summary(part);
+  const whole: Range = { start: part.start, end: part.start + part.text.length };
+  if (file.role.kind === "rules") return rulesSkipped(file);
+  if (kind === "empty") return [];
+  const misconfigured = file.role.kind === "misconfigured";
+  const ofFile = problem ?? roleReason(file.role);
+  if (ofFile !== undefined && (kind === "objects" || (kind !== "broken" && !misconfigured))) {
+    const isApplied = problem !== undefined || ["overlayInput", "template", "unread"].includes(file.role.kind);
+    return [{ range: whole, reason: ofFile, broken: misconfigured, isApplied }];
+  }
+  if (kind !== "objects") {
+    const broken = kind === "broken";
+    return [{ range: whole, reason: documentReason(documentCache, file, part), broken, isApplied: !broken && kind !== "other" }];
+  }
+  return objects.flatMap((object, item) => {
+    const live = isLiveObject(object, file.role) || file.role.kind === "savedLive";
+    const reason = live ? "this is a live object" : object.nameless;
+    // A hook, or what gets its name from the server, is new each time.
+    const isApplied = !live && Object.values(object.key).some((name = "") => isPlaceholderName(name));
+    return reason === undefined ? [] : [{ range: moved(ranges[item] ?? whole, part.start), reason, broken: false, isApplied }];
+  });
+}
+
+/** A `.field-ownership.yaml` is passed over in silence, unless it is wrong. */
+function rulesSkipped(file: OpenFile): readonly SkippedDocument[] {
+  const errors = readPathRules(file.text).problems.filter(({ severity }) => severity === "error");
+  return errors.map(({ range, message }) => ({
+    range,
+    reason: atLine(file, range.start, message),
+    broken: true,
+  }));
+}
+
+/** Why nothing of a file is checked; undefined for manifests. */
+export function roleReason(role: FileRole): string | undefined {
+  switch (role.kind) {
+    case "overlayInput":
+      return `input of the overlay ${role.of}, which changes it before it is applied`;
+    case "kustomization":
+      return "a kustomization, which is built before it is applied";
+    case "values":
+      return "values of a Helm chart";
+    case "chart":
+      return "the description of a Helm chart";
+    case "template":
+      return "a template of a Helm chart, which is rendered before it is applied";
+    case "expectation":
+      return "what a test expects to find, which nobody applies";
+    case "misconfigured":
+      return role.problem;
+    case "unread":
+      return "the disk has not answered yet";
+    case "manifest":
+    case "savedLive":
+    case "rules":
+      return undefined;
+  }
+}
+
+function documentReason(documentCache: DocumentCache, file: OpenFile, part: FilePart): string {
+  const { kind, problems } = documentCache.written(part);
+  switch (kind) {
+    case "template":
+      return "a template, which is rendered before it is applied";
+    case "encrypted":
+      return "encrypted with SOPS";
+    case "tooLarge":
+      return "larger than 3 MiB";
+    case "broken": {
+      const [first] = problems;
+      if (first === undefined) return "does not parse";
+      return atLine(file, part.start + first.range.start, first.message);
+    }
+    case "other":
+    case "objects":
+    case "empty":
+      return "no Kubernetes object";
+  }
+}
+
+function atLine({ parts, text }: OpenFile, offset: number, problem: string): string {
+  const lines = indexes.get(parts) ?? lineIndex(text);
+  indexes.set(parts, lines);
+  return `line ${lines.positionAt(offset).line + 1}: ${problem}`;
+}
+
+/** Of the text that the parts make up. */
+const indexes = new WeakMap<readonly FilePart[], LineIndex>();

@@ -1,0 +1,259 @@
+/** The status item of a file: one answer for all its objects, and what its menu offers. */
+import type { AppliedBy, ApplierChoice, ComparedWith, Status, StatusIcon } from "../../shared/messages.ts";
+import { mayApply, wayOf } from "../../shared/ownership/managers.ts";
+import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { commonest, counted, listed, namespaceOrigin, oneLine, plural, sourceName } from "../../shared/ownership/words.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import { findingsIn } from "../analysis/locations.ts";
+import type { Pruning } from "../analysis/pruning.ts";
+import type { ClusterTarget } from "../cluster/ports.ts";
+import { type DocumentCache, isCompared, isLiveObject } from "../documents/documentCache.ts";
+import type { OpenFile, PlacedObject } from "../documents/openFile.ts";
+import { applyText, type ObjectState, type ObjectStatus, objectStates } from "../features/objectStatus.ts";
+import type { Files } from "../files/files.ts";
+import type { FileRules } from "../files/projectConfig.ts";
+import type { Clusters } from "../live/clusters.ts";
+import { decidingRelease } from "../live/releases.ts";
+import type { PlacedMenu } from "../model/session.ts";
+import type { Builds } from "../units/builds.ts";
+import { notChecked, skippedIn } from "./skipping.ts";
+
+export interface StatusItems {
+  /** Undefined where the file holds nothing of ours. */
+  of(file: OpenFile): Status | undefined;
+  /** `object`: the one at the cursor. */
+  menu(file: OpenFile, object: PlacedObject | undefined): Promise<PlacedMenu>;
+}
+
+export interface StatusItemsOptions {
+  readonly analysis: Analysis;
+  readonly builds: Pick<Builds, "problemOf" | "foldersOf">;
+  readonly pruning: Pick<Pruning, "deletedOf">;
+  readonly documentCache: DocumentCache;
+  readonly clusters: Pick<Clusters, "contextsFor">;
+  readonly files: Pick<Files, "rulesOf">;
+}
+
+/** Nobody reads more in one menu; all of them are in the Problems panel. */
+const maxErrors = 20;
+
+export function createStatusItems({ analysis, builds, pruning, documentCache, clusters, files }: StatusItemsOptions): StatusItems {
+  const statusesOf = (file: OpenFile): readonly ObjectStatus[] =>
+    analysis.of(file).flatMap(({ statuses }) => statuses.filter((status) => status !== undefined));
+
+  function of(file: OpenFile): Status | undefined {
+    const own = statusesOf(file);
+    const deleted = pruning.deletedOf(file);
+    const whole = { state: "deletes", sentence: undefined, place: own[0]?.place, appliedBy: undefined, canMove: false } as const;
+    const all = deleted === undefined ? own : [...own, { ...whole, ...deleted }];
+    return all.length > 0 ? combined(all, file.ruleWarnings) : passedOver(documentCache, file, builds);
+  }
+
+  /** The object whose applier is asked for, else the one at the cursor, else the first. */
+  function subjectOf(file: OpenFile, atCursor: PlacedObject | undefined): Snapshot | undefined {
+    const all = file.parts.flatMap((part) => analysis.objects(file, part)).filter(({ summary }) => isCompared(summary, file.role));
+    const states = analysis.of(file).flatMap(({ statuses }) => statuses);
+    const asking = file.parts.flatMap((part) => analysis.objects(file, part))[states.findIndex((status) => status?.state === "asks")];
+    const chosen = asking ?? atCursor ?? all[0];
+    return chosen && analysis.snapshot(chosen);
+  }
+
+  return {
+    of,
+    async menu(file, object) {
+      const found = analysis.of(file);
+      const errors = file.parts
+        .flatMap((part, index) => findingsIn(found[index], part, index))
+        .filter(({ severity }) => severity === "error")
+        .slice(0, maxErrors);
+      const snapshot = subjectOf(file, object);
+      const status = of(file);
+      const { target, path } = file;
+      const rules = path === undefined ? undefined : files.rulesOf(path);
+      const { live } = snapshot ?? {};
+      const release = snapshot && decidingRelease(snapshot);
+      const isFresh = live?.state === "absent" || (live?.state === "live" && live.stale === undefined);
+      return {
+        ...(status?.icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
+        ...((status?.icon === "unreachable" || status?.icon === "notConnected") && { opensAt: "comparedWith" }),
+        errors: errors.map(({ message, range }) => ({ message: oneLine(message.replace(/^Apply will fail: /, "")), range })),
+        ...(rules && { ruleFile: rules.file }),
+        ...(snapshot && { appliedBy: appliedBy(snapshot, file.text, rules) }),
+        comparedWith: {
+          text: oneLine(comparedWith(snapshot)),
+          contexts: await clusters.contextsFor(target),
+          insteadOf: target.insteadOf ?? target.context ?? "",
+          isChosen: target.insteadOf !== undefined,
+          ...(snapshot && namesNoNamespace(snapshot) && { namespace: namespaceOf(snapshot, target, rules) }),
+        },
+        ...(release && live?.state === "live" && live.source.from === "cluster" && { release }),
+        canCheck:
+          isFresh && live.source.from === "cluster" && snapshot?.applier.decided === true && snapshot.applier.with === "server-side",
+        hasLive: live?.state === "live" || live?.state === "ownersUnknown",
+        canMove: live?.state === "live" && isAppliedClientSide(live.live),
+        canConnect: live?.state === "off" && live.connect !== undefined,
+      };
+    },
+  };
+}
+
+/** Behind the words "Applied by". */
+function appliedByText(applier: Parameters<typeof applyText>[0]): string {
+  return applyText(applier).replace(/^by /, "");
+}
+
+function appliedBy({ applier, live }: Snapshot, text: string, rules: FileRules | undefined): NonNullable<PlacedMenu["appliedBy"]> {
+  const comment = text.search(/^#[ \t]*field-manager:/m);
+  return {
+    text: oneLine(applier.decided ? appliedByText(applier) : applier.isExempt ? "nobody" : "not known"),
+    evidence: oneLine(applier.evidence),
+    choices: choicesOf(live),
+    isRuled: rules?.manager !== undefined,
+    comment: comment < 0 ? undefined : comment,
+  };
+}
+
+/** Then the namespace is the user's to choose. */
+function namesNoNamespace({ object, kind }: Snapshot): boolean {
+  return kind.namespaced && object.namespace === undefined;
+}
+
+function namespaceOf(
+  { live }: Snapshot,
+  { namespace }: ClusterTarget,
+  rules: FileRules | undefined,
+): NonNullable<ComparedWith["namespace"]> {
+  const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
+  const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${namespaceOrigin(source)})`;
+  return { text: oneLine(text), isRuled: rules?.namespace !== undefined };
+}
+
+/** Who set fields of the object and may be the one who applies it, most fields first; then kubectl. */
+function choicesOf(live: Snapshot["live"]): AppliedBy["choices"] {
+  const records =
+    live.state === "live" ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApply(manager)) : [];
+  const seen = records.map(({ manager, operation }): ApplierChoice => {
+    const applyWith = operation === "Apply" ? "server-side" : wayOf(manager);
+    return { manager, applyWith, text: oneLine(appliedByText({ manager, with: applyWith })), detail: "seen on the object" };
+  });
+  const kubectl: readonly ApplierChoice[] = [
+    { manager: "kubectl", applyWith: "server-side", text: "server-side as kubectl", detail: "kubectl apply --server-side" },
+    { manager: "kubectl-client-side-apply", applyWith: "client-side", text: "client-side by kubectl", detail: "kubectl apply" },
+  ];
+  const all = [...seen, ...kubectl];
+  return all.filter((choice, index) => all.findIndex(({ text }) => text === choice.text) === index);
+}
+
+function comparedWith(snapshot: Snapshot | undefined): string {
+  const live = snapshot?.live;
+  if (live === undefined) return "nothing";
+  if (!("source" in live)) return "connect" in live && live.connect !== undefined ? `${live.connect.context} (not connected)` : "nothing";
+  if (live.source.from === "file") return sourceName(live.source);
+  const { context, namespace, namespaceAssumed } = live.source;
+  if (namespace === undefined) return context;
+  return `${context} / ${namespace}${namespaceAssumed ? ` (${namespaceOrigin(live.source)})` : ""}`;
+}
+
+/** What most need to know of several objects; how many it holds for is counted. */
+function combined(all: readonly ObjectStatus[], warnings: readonly string[]): Status {
+  const state = objectStates.find((one) => all.some((status) => status.state === one)) ?? "unchanged";
+  const alike = all.filter((status) => status.state === state);
+  const count = alike.reduce((sum, status) => sum + status.count, 0);
+  const places = [...new Set(alike.flatMap(({ place }) => place ?? []))];
+  const [first] = alike;
+  const text =
+    first?.text ?? [stateText(state, count, alike.length), ...(state === "asks" || places.length !== 1 ? [] : places)].join(" · ");
+  const ways = [...new Set(all.flatMap(({ appliedBy }) => appliedBy ?? []))];
+  const lines = [
+    "Read-only: never applies anything",
+    ...(ways.length === 0 ? [] : [`Applied ${listed(ways, 2)}`]),
+    ...[all.find((status) => status.state === "deletes")?.reason, mostFrequent(all), ...warnings, soFar(all)]
+      .flatMap((line) => line ?? [])
+      .slice(0, 1),
+  ];
+  const canMove = all.some((status) => status.canMove);
+  return { icon: icons[state], text: oneLine(text), tooltip: lines.map(oneLine).join("\n"), ...(canMove && { canMove }) };
+}
+
+function stateText(state: ObjectState, count: number, objects: number): string {
+  switch (state) {
+    case "fails":
+      return count === 0 ? "apply will fail" : counted(count, "apply conflict");
+    case "asks":
+      return "choose which tool applies this file";
+    case "deletes":
+      return `${counted(count, "object")} would be deleted`;
+    case "changes":
+      return `${count === 0 ? counted(objects, "object") : counted(count, "field")} would change`;
+    case "creates":
+      return counted(objects, "new object");
+    case "unchanged":
+      return "no change";
+    case "reading":
+      return "reading the live object";
+    default:
+      return "not checked";
+  }
+}
+
+const icons: Readonly<Record<ObjectState, StatusIcon>> = {
+  fails: "fails",
+  asks: "question",
+  deletes: "changes",
+  changes: "changes",
+  creates: "changes",
+  unreachable: "unreachable",
+  notConnected: "notConnected",
+  notChecked: "information",
+  unchanged: "unchanged",
+  reading: "information",
+};
+
+/** In a long file not all objects are read at once. */
+function soFar(all: readonly ObjectStatus[]): string | undefined {
+  const compared = all.filter(({ state }) => state !== "reading").length;
+  return compared === 0 || compared === all.length ? undefined : `${compared} of ${all.length} objects are checked so far`;
+}
+
+/** "35 objects: connection refused" */
+function mostFrequent(all: readonly ObjectStatus[]): string | undefined {
+  const { text: reason, count } = commonest(all.map((status) => status.reason).filter((one) => one !== undefined));
+  return count === 0 ? undefined : plural(all.length, reason, `${counted(count, "object")}: ${reason}`);
+}
+
+/** Why nothing in the file is compared, where it looks like Kubernetes objects at all. */
+function passedOver(documentCache: DocumentCache, file: OpenFile, builds: StatusItemsOptions["builds"]): Status | undefined {
+  const problem = builds.problemOf(file);
+  const isOpen = problem !== undefined && builds.foldersOf(file).length > 1;
+  for (const part of file.parts) {
+    const { kind, objects } = documentCache.summary(part);
+    if (kind === "other" || kind === "empty") continue;
+    if (kind === "objects" && objects.some((object) => isLiveObject(object, file.role)))
+      return { icon: "information", text: "live object", tooltip: "A live object: hovers show who set its fields" };
+    const [skipped] = skippedIn(documentCache, file, part, problem);
+    if (isOpen && skipped !== undefined)
+      return { icon: "question", text: "choose an overlay", tooltip: oneLine(notChecked(skipped.reason)) };
+    if (skipped === undefined || !part.text.includes("apiVersion")) continue;
+    const isBroken = file.role.kind === "misconfigured";
+    const isOfChart = file.role.kind === "template";
+    if (isOfChart && problem === undefined) return releaseWanted;
+    const text = isBroken ? ".field-ownership.yaml is broken" : kind === "objects" || isOfChart ? "not checked" : shortWords[kind];
+    return { icon: isBroken ? "fails" : "information", text, tooltip: oneLine(notChecked(skipped.reason)) };
+  }
+  return undefined;
+}
+
+const releaseWanted: Status = {
+  icon: "information",
+  text: "chart: name its release",
+  tooltip: "Not checked yet: click and name the Helm release, then you see what an upgrade would do",
+};
+
+/** The few words of the status bar. */
+const shortWords = {
+  template: "template: render first",
+  encrypted: "encrypted",
+  broken: "does not parse",
+  tooLarge: "too large to check",
+} as const;

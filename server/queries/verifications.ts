@@ -1,0 +1,249 @@
+/**
+ * What stands above each object: what an apply would do, and the check with its cluster, or how that came out.
+ * Invariant: a result is shown as long as the text, the live object and the applier are those that it is about, and no longer.
+ */
+import type { Value } from "../../shared/fieldpath/value.ts";
+import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import type { PlannedDryRun } from "../../shared/messages.ts";
+import { maskSecret } from "../../shared/ownership/secrets.ts";
+import { sentObject } from "../../shared/ownership/sentObject.ts";
+import type { Applier, DryRunOutcome, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { type Verification, verify } from "../../shared/ownership/verification.ts";
+import { nameInNamespace, sourceName, whoIsNotKnown } from "../../shared/ownership/words.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import { moved } from "../analysis/locations.ts";
+import type { Cluster, ClusterTarget, ObjectKey, TargetDescription } from "../cluster/ports.ts";
+import { areSame, isSameText } from "../common/graph.ts";
+import { isCompared } from "../documents/documentCache.ts";
+import type { FilePart, OpenFile, PlacedObject } from "../documents/openFile.ts";
+import type { ObjectStatus } from "../features/objectStatus.ts";
+import { verificationText } from "../features/verificationText.ts";
+import { processDigest } from "../files/processDigest.ts";
+import type { LiveStore } from "../live/liveStore.ts";
+import type { PlacedLens, VerifyPlan, VerifyReport } from "../model/session.ts";
+
+export interface Verifications {
+  /** `parts`: of these documents only. */
+  lensesOf(file: OpenFile, parts?: readonly FilePart[]): readonly PlacedLens[];
+  plan(object: PlacedObject): Promise<VerifyPlan>;
+  /** How it came out, as long as it holds. */
+  reportOf(object: PlacedObject): VerifyReport | undefined;
+  /** Sends the dry run, once at a time per object, provided that it is still what the user agreed to. */
+  run(object: PlacedObject, agreed: PlannedDryRun): Promise<VerifyReport>;
+  /** Verifies the objects of a file that were not since they changed. */
+  runAll(file: OpenFile): Promise<void>;
+  dispose(): void;
+}
+
+export interface VerificationsOptions {
+  readonly analysis: Analysis;
+  readonly live: LiveStore;
+  /** Undefined: no cluster may be asked. */
+  readonly cluster: () => Promise<Cluster> | undefined;
+  /** See `Builds.isHeld`. */
+  readonly isHeld: (file: OpenFile) => boolean;
+  /** Of one file at a time. */
+  readonly maxObjects: number;
+  readonly onChange: (uri: string) => void;
+}
+
+interface Known {
+  /** What it is about, besides the text. */
+  readonly about: readonly unknown[];
+  /** Undefined while it is under way. */
+  readonly report: VerifyReport | undefined;
+  readonly done: Promise<VerifyReport>;
+}
+
+export function createVerifications({ analysis, live, cluster, isHeld, maxObjects, onChange }: VerificationsOptions): Verifications {
+  const known = new WeakMap<FilePart, Map<number, Known>>();
+  const shown = new WeakMap<OpenFile, readonly (readonly PlacedLens[])[]>();
+  const stop = new AbortController();
+
+  function aboutOf(object: PlacedObject): Known["about"] {
+    const found = analysis.snapshot(object);
+    return [live.known(object.file.target, object.summary.key), found?.applier, found?.namespaceTrouble];
+  }
+
+  /** Those of a file that are compared with a live object. */
+  function objectsOf(file: OpenFile, parts = file.parts): readonly PlacedObject[] {
+    const all = parts.flatMap((part) => (part.standIn == null ? analysis.objects(file, part) : []));
+    return all.filter((object) => isCompared(object.summary, file.role)).slice(0, maxObjects);
+  }
+
+  function canCheck(object: PlacedObject): boolean {
+    const snapshot = isOnServer(object) ? analysis.snapshot(object) : undefined;
+    return snapshot !== undefined && obstacle(snapshot) === undefined;
+  }
+
+  function isOnServer({ file, summary }: PlacedObject): boolean {
+    const answer = live.answer(file.target, summary.key);
+    const isKnown = answer.state === "absent" || (answer.state === "live" && answer.stale === undefined);
+    return isKnown && answer.source.from === "cluster";
+  }
+
+  function knownOf(object: PlacedObject): Known | undefined {
+    const found = known.get(object.part)?.get(object.item);
+    return found !== undefined && areSame(found.about, aboutOf(object)) ? found : undefined;
+  }
+
+  function subjectOf(object: PlacedObject): VerifySubject | undefined {
+    const snapshot = analysis.snapshot(object);
+    if (snapshot === undefined) return undefined;
+    const { file, part, item, summary } = object;
+    const { document } = snapshot;
+    // What is read in place of an unfinished text is not what the user would apply.
+    const written = part.standIn == null && !isHeld(file) ? snapshot : { ...snapshot, document: { ...document, kind: "broken" as const } };
+    return { snapshot: written, item, key: summary.key, target: file.target };
+  }
+
+  async function send(object: PlacedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
+    const subject = subjectOf(object);
+    const room = await cluster();
+    if (subject === undefined || room === undefined) return failed(notOfCluster);
+    const plan = verifyPlan(subject, room.describe(subject.target));
+    if ("problem" in plan) return failed(plan.problem);
+    if (!isWanted(plan)) return failed("what would be sent where changed meanwhile");
+    const result = await verifyOnServer(subject, room, stop.signal);
+    if ("problem" in result) return failed(result.problem);
+    const { outcome, answer } = result.verification;
+    return { outcome, accepted: answer.kind === "accepted", ...verificationText(result.verification) };
+  }
+
+  function start(object: PlacedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
+    const { part, item, file } = object;
+    const about = aboutOf(object);
+    const running = knownOf(object);
+    if (running !== undefined && running.report === undefined) return running.done;
+    const ofPart = known.get(part) ?? new Map<number, Known>();
+    known.set(part, ofPart);
+    const done = send(object, isWanted).then((report) => {
+      ofPart.set(item, { about, report, done });
+      onChange(file.uri);
+      return report;
+    });
+    ofPart.set(item, { about, report: undefined, done });
+    onChange(file.uri);
+    return done;
+  }
+
+  /** Lines that come and go would move the text under the fingers: what does not parse for the moment keeps the lenses it had. */
+  function lensesOf(file: OpenFile, parts = file.parts): readonly PlacedLens[] {
+    const objects = objectsOf(file, parts);
+    const before = shown.get(file) ?? [];
+    const found = analysis.of(file);
+    const now = file.parts.map((part, index) => {
+      if (part.standIn != null || part.summary?.kind === "broken") return before[index] ?? [];
+      return objects.filter((object) => object.part === part).flatMap((object) => lensesAbove(object, found[index]?.statuses[object.item]));
+    });
+    shown.set(file, now);
+    return file.parts.flatMap(({ start }, index) => (now[index] ?? []).map((lens) => ({ ...lens, range: moved(lens.range, start) })));
+  }
+
+  function lensesAbove(object: PlacedObject, status: ObjectStatus | undefined): readonly PlacedLens[] {
+    const { range } = object;
+    if (status?.sentence === undefined) return [];
+    const verdict: PlacedLens = { range, title: status.sentence, opens: "menu" };
+    return canCheck(object) ? [verdict, { range, ...checkLens(knownOf(object)) }] : [verdict];
+  }
+
+  return {
+    lensesOf,
+    reportOf: (object) => knownOf(object)?.report,
+    async plan(object) {
+      const subject = subjectOf(object);
+      const room = await cluster();
+      if (subject === undefined || room === undefined) return { problem: notOfCluster };
+      return verifyPlan(subject, room.describe(subject.target));
+    },
+    run: (object, agreed) => start(object, (plan) => isSameText(plan, agreed)),
+    async runAll(file) {
+      for (const object of objectsOf(file)) {
+        if (isOnServer(object) && knownOf(object) === undefined) await start(object, () => true);
+      }
+    },
+    dispose() {
+      stop.abort();
+    },
+  };
+}
+
+/** There was nothing to compare. */
+export function failed(problem: string): VerifyReport {
+  return { outcome: "failed", accepted: undefined, summary: `Not checked with the cluster: ${problem}`, details: [] };
+}
+
+function checkLens(found: Known | undefined): Pick<PlacedLens, "title" | "opens"> {
+  if (found === undefined) return { title: "Try a dry run", opens: "check" };
+  const { report } = found;
+  if (report === undefined) return { title: "Dry run: waiting for the cluster …", opens: "check" };
+  if (report.outcome === "failed") return { title: "The dry run didn't work: try again", opens: "check" };
+  if (report.outcome === "agrees") return { title: "Confirmed by the cluster", opens: "answer" };
+  return { title: report.accepted ? "The cluster would accept it" : "The cluster would refuse it", opens: "answer" };
+}
+
+const notOfCluster = "It is not compared with an object of a cluster";
+
+/** Everything that a verification is about. */
+interface VerifySubject {
+  readonly snapshot: Snapshot;
+  /** The object's index in its document. */
+  readonly item: number;
+  readonly key: ObjectKey;
+  readonly target: ClusterTarget;
+}
+
+/** The server's answer beside the prediction, or why there is none. */
+type VerifyResult = { readonly verification: Verification } | { readonly problem: string };
+
+/** What would be sent where. Asks nobody. */
+function verifyPlan({ snapshot }: VerifySubject, description: TargetDescription): VerifyPlan {
+  const problem = obstacle(snapshot);
+  if (problem !== undefined) return { problem };
+  if ("problem" in description) return description;
+  const { manager, force } = snapshot.applier as DecidedApplier;
+  const { context, server } = description;
+  return { object: nameInNamespace(snapshot), context, server, as: force === true ? `${manager} with force` : manager };
+}
+
+/** Sends the dry run. */
+async function verifyOnServer(
+  { snapshot, item, key, target }: VerifySubject,
+  cluster: Pick<Cluster, "dryRun">,
+  signal: AbortSignal,
+): Promise<VerifyResult> {
+  const problem = obstacle(snapshot);
+  if (problem !== undefined) return { problem };
+  const { manager, force } = snapshot.applier as DecidedApplier;
+  // The snapshot's own values of Secrets are hidden.
+  const readable = parseDocument(snapshot.document.text).objects[item];
+  if (readable === undefined) return { problem: "The text changed" };
+  const object = sentObject({ ...snapshot, object: readable });
+  const request = { object, manager, force: force === true, creates: snapshot.live.state === "absent" };
+  const answer = await cluster.dryRun(target, key, request, signal);
+  if (answer.state !== "answered") return { problem: answer.message };
+  return { verification: verify(snapshot, hidden(answer.outcome, object)) };
+}
+
+type DecidedApplier = Applier & { readonly decided: true };
+
+/** Why a dry run could not be compared with anything. */
+function obstacle({ applier, live, object, document }: Snapshot): string | undefined {
+  if (document.kind !== "objects") return "The text does not parse";
+  if (live.state === "live" || live.state === "ownersUnknown") {
+    if (live.source.from === "file") return `It is compared with ${sourceName(live.source)}, not with a cluster`;
+  } else if (live.state !== "absent") return "message" in live ? live.message : "The live object was not read yet";
+  if (!applier.decided) return whoIsNotKnown(applier);
+  if (applier.with !== "server-side")
+    return `${applier.manager} applies it client-side: a dry run of a server-side apply would answer another question`;
+  return holdsPlaceholder(object) ? "The text holds values that are filled in before it is applied" : undefined;
+}
+
+/** What the server quotes of a Secret it must not quote to others. */
+function hidden(outcome: DryRunOutcome, sent: Value): DryRunOutcome {
+  if (outcome.kind === "accepted") return { kind: "accepted", object: maskSecret(outcome.object, processDigest) };
+  if (maskSecret(sent, processDigest) === sent || outcome.code === 409) return outcome;
+  const fields = [...new Set(outcome.causes.map(({ field }) => field))].join(", ");
+  return { ...outcome, message: `HTTP ${outcome.code}${fields === "" ? "" : `: ${fields}`}`, causes: [] };
+}

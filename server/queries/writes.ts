@@ -1,0 +1,67 @@
+/** Writes that a user asks about: their bodies, with the values of Secrets hidden as they are in live objects, and what they would do. */
+import { isList, isMap, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
+import { readTrees } from "../../shared/manifest/documents.ts";
+import { maskSecret } from "../../shared/ownership/secrets.ts";
+import { evaluate } from "../../shared/yaml/evaluate.ts";
+import { YamlError } from "../../shared/yaml/node.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import type { SnapshotSources } from "../analysis/snapshots.ts";
+import type { PlacedObject } from "../documents/openFile.ts";
+import { explainWrite } from "../features/explainWrite.ts";
+import { processDigest } from "../files/processDigest.ts";
+import type { ExplainedWrite, GivenWrite } from "../model/session.ts";
+import { comparedSnapshot } from "./liveDocuments.ts";
+
+/** The body that a text means, or why it is none. The values of Secrets are readable in it. */
+export function bodyIn(text: string): { readonly body: Value } | { readonly problem: string } {
+  const { roots, error } = readTrees(text);
+  if (error !== undefined) return { problem: error.message };
+  const [root, ...more] = roots;
+  if (root === undefined || more.length > 0) return { problem: root === undefined ? "it is empty" : "it holds several values" };
+  try {
+    return { body: evaluate(root).value };
+  } catch (thrown) {
+    if (thrown instanceof YamlError) return { problem: thrown.message };
+    throw thrown;
+  }
+}
+
+/** Waits for a live object that was not read yet. */
+export async function explainGivenWrite(
+  analysis: Analysis,
+  sources: SnapshotSources,
+  object: PlacedObject,
+  { text, ...write }: GivenWrite,
+): Promise<ExplainedWrite> {
+  const snapshot = await comparedSnapshot(analysis, sources, object);
+  if ("problem" in snapshot) return snapshot;
+  const { value, kind } = snapshot.object;
+  const read = text === undefined ? { body: value } : bodyIn(text);
+  if ("problem" in read) return { problem: `What is written can't be read: ${read.problem}` };
+  const body = text === undefined ? value : withoutSecrets(read.body, kind);
+  return { snapshot, explanation: explainWrite(snapshot, { ...write, body }) };
+}
+
+/** A patch may leave out what it is of. The operations of a JSON patch are looked at as what they write, where they write it. */
+function withoutSecrets(body: Value, kind: string): Value {
+  if (isMap(body)) return masked(body, kind);
+  if (!isList(body)) return body;
+  return body.map((operation) => {
+    const written = isMap(operation) ? operation.get("value") : undefined;
+    if (!isMap(operation) || written === undefined) return operation;
+    const names = (stringAt(operation, "path") ?? "")
+      .split("/")
+      .slice(1)
+      .map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
+    const whole = names.reduceRight<Value>((below, name) => new Map([[name, below]]), written);
+    if (!isMap(whole)) return operation;
+    // What is hidden may have lost its name.
+    const hidden = names.reduce<Value>((at, _) => (isMap(at) ? ([...at.values()][0] ?? null) : null), masked(whole, kind));
+    return new Map(operation).set("value", hidden);
+  });
+}
+
+function masked(part: ValueMap, kind: string): Value {
+  const hidden = maskSecret(new Map([["kind", kind], ...part]), processDigest, kind === "Secret");
+  return part.has("kind") || !isMap(hidden) ? hidden : new Map([...hidden].filter(([key]) => key !== "kind"));
+}

@@ -1,0 +1,261 @@
+/**
+ * Copies of a tree of kustomizations, for kustomize to build: each kustomization written anew from what we read, each file under a new name,
+ * so that nothing in them leads anywhere else.
+ */
+import path from "node:path";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { documentsIn, fieldsOf, itemsOf, type PlacedValue, textInside } from "../locatedValues.ts";
+import { Refused } from "../model.ts";
+import { fileSource, isInline, isLayer, type Layer, type NamedFile } from "./layers.ts";
+import type { Marks } from "./sentinels.ts";
+
+const maxCopies = 12;
+
+/** Contents by their paths, and the folder to build. */
+export interface Copy {
+  readonly folder: string;
+  readonly files: ReadonlyMap<string, string | Buffer>;
+  /** What a path in it, relative to the folder, is a copy of. */
+  originOf(path: string): Layer | NamedFile | undefined;
+}
+
+/**
+ * `isLeftOut`: files that the copy lacks. `marks`: for a copy whose values tell where they come from; `origins`: for one whose objects get
+ * annotations that tell it.
+ */
+export function copyOf(root: Layer, isLeftOut: (documents: readonly PlacedValue[]) => boolean, marks?: Marks | "origins"): Copy {
+  return writtenCopy(root, isLeftOut, marks === "origins" ? undefined : marks, marks === "origins");
+}
+
+function writtenCopy(
+  root: Layer,
+  isLeftOut: (documents: readonly PlacedValue[]) => boolean,
+  marks: Marks | undefined,
+  tellsOrigins: boolean,
+): Copy {
+  const files = new Map<string, string | Buffer>();
+  const origins = new Map<string, Layer | NamedFile>();
+  const done = new Set<Layer>();
+  let copies = 0;
+
+  /** Each may double an object. */
+  function countCopies(patches: readonly PlacedValue[]): void {
+    copies += patches.flatMap(itemsOf).filter(({ value }) => stringAt(value, "op") === "copy").length;
+    if (copies > maxCopies) throw new Refused("tooLarge", `Not checked: its patches copy more than ${maxCopies} times`, root.file);
+  }
+
+  function write(layer: Layer): void {
+    if (done.has(layer)) return;
+    done.add(layer);
+    // Outer layers last, so that theirs are the later marks.
+    for (const below of [...layer.resources, ...layer.components]) if (isLayer(below)) write(below);
+    const at = `${nameOf(layer)}/kustomization.yaml`;
+    origins.set(at, layer);
+    files.set(at, `${printJson(writtenAnew(layer))}\n`);
+  }
+
+  function writtenAnew(layer: Layer): Value {
+    const put = (file: NamedFile, kind: string, marked: ((marks: Marks) => string) | undefined): string => {
+      const name = `${kind}${file.id}.yaml`;
+      const at = `${nameOf(layer)}/${name}`;
+      origins.set(at, file);
+      if (!files.has(at)) files.set(at, marks === undefined || marked === undefined ? file.content : marked(marks));
+      return `./${name}`;
+    };
+    const input = (name: Value, kind: string, marked?: (marks: Marks, file: NamedFile) => string): Value => {
+      const file = typeof name === "string" ? layer.inputs.get(name) : undefined;
+      return file === undefined ? name : put(file, kind, marked && ((by) => marked(by, file)));
+    };
+    const patchFile = (name: Value): Value => {
+      countCopies((typeof name === "string" && layer.inputs.get(name)?.documents) || []);
+      return input(name, "patch", (by, { documents }) => by.documents(documents, "patches"));
+    };
+    const patchText = (part: PlacedValue): Value => {
+      const { text, place } = textInside(part);
+      const documents = documentsIn(text, place);
+      countCopies(documents);
+      return marks === undefined ? part.value : marks.documents(documents, "patches");
+    };
+    const marked = (part: PlacedValue): Value => marks?.value(part) ?? part.value;
+    const markedFields = (part: PlacedValue): Value => changed(part, marked);
+    const patch = (entry: PlacedValue): Value =>
+      changed(entry, (part, name) => (name === "path" ? patchFile(part.value) : name === "patch" ? patchText(part) : part.value));
+    const options = (part: PlacedValue): Value =>
+      changed(part, (below, name) => (name === "labels" || name === "annotations" ? markedFields(below) : below.value));
+
+    const literal = (part: PlacedValue): Value => {
+      const [key = ""] = String(part.value).split("=", 1);
+      return marks === undefined ? part.value : `${key}=${marks.literal(part)}`;
+    };
+    const content = (part: PlacedValue): Value => {
+      const { key, path } = fileSource(String(part.value));
+      return `${key}=${String(input(path, "content", (by, file) => by.content(file)))}`;
+    };
+    const variables = (part: PlacedValue): Value => input(part.value, "variables", (by, file) => by.variables(file));
+    const generator = (entry: PlacedValue): Value => {
+      const written = changed(entry, (part, name) => {
+        if (name === "literals") return itemsOf(part).map(literal);
+        if (name === "files") return itemsOf(part).map(content);
+        if (name === "envs") return itemsOf(part).map(variables);
+        if (name === "env") return variables(part);
+        return name === "options" ? options(part) : part.value;
+      });
+      if (marks === undefined || !isMap(written)) return written;
+      const literals = written.get("literals");
+      return new Map([...written, ["literals", [...(Array.isArray(literals) ? (literals as Value[]) : []), `${marks.key(entry)}=`]]]);
+    };
+    const image = (entry: PlacedValue): Value =>
+      changed(entry, (part, name) => (name === "newTag" || name === "digest" || name === "tagSuffix" ? marked(part) : part.value));
+    const count = (entry: PlacedValue): Value => changed(entry, (part, name) => (name === "count" ? marked(part) : part.value));
+    const inTransformer = (part: PlacedValue, name: string): Value => {
+      if (name === "labels" || name === "annotations") return markedFields(part);
+      return name === "imageTag" ? image(part) : name === "replica" ? count(part) : part.value;
+    };
+    /** Written anew like the kustomization: kustomize must not find in it what we did not. */
+    const transformer = ({ value }: PlacedValue): Value => {
+      const { id, documents = [] } = layer.inputs.get(String(value)) ?? {};
+      const name = `transformer${id}.yaml`;
+      files.set(`${nameOf(layer)}/${name}`, documents.map((one) => `${printJson(changed(one, inTransformer))}\n`).join("---\n"));
+      return `./${name}`;
+    };
+
+    const resource = (one: Layer | NamedFile): string =>
+      isLayer(one) ? `../${nameOf(one)}` : put(one, "object", (by) => by.documents(one.documents, "objects"));
+    const resources = layer.resources.filter((one) => isLayer(one) || !isLeftOut(one.documents));
+    const written = new Map<string, Value>([
+      ["resources", (tellsOrigins ? resources : withFilesJoined(resources)).map(resource)],
+      ["components", layer.components.map((one) => `../${nameOf(one)}`)],
+    ]);
+    for (const [name, part] of layer.fields) {
+      const entries = (write: (entry: PlacedValue) => Value): Value => itemsOf(part).map(write);
+      if (part.value === null) continue;
+      switch (name) {
+        case "resources":
+        case "bases":
+        case "components":
+          break;
+        case "crds":
+        case "configurations":
+          written.set(
+            name,
+            entries(({ value }) => input(value, "other")),
+          );
+          break;
+        case "openapi":
+          written.set(
+            name,
+            changed(part, ({ value }, key) => (key === "path" ? input(value, "other") : value)),
+          );
+          break;
+        case "patches":
+        case "patchesJson6902":
+          written.set(name, entries(patch));
+          break;
+        case "patchesStrategicMerge":
+          written.set(
+            name,
+            entries((entry) => (isInline(entry.value) ? patchText(entry) : patchFile(entry.value))),
+          );
+          break;
+        case "replacements":
+          written.set(
+            name,
+            entries((entry) => changed(entry, ({ value }, key) => (key === "path" ? input(value, "other") : value))),
+          );
+          break;
+        case "configMapGenerator":
+        case "secretGenerator":
+          written.set(name, entries(generator));
+          break;
+        case "generatorOptions":
+          written.set(name, options(part));
+          break;
+        case "images":
+        case "imageTags":
+          written.set(name, entries(image));
+          break;
+        case "replicas":
+          written.set(name, entries(count));
+          break;
+        case "transformers":
+          written.set(name, entries(transformer));
+          break;
+        case "labels":
+          written.set(
+            name,
+            entries((entry) => changed(entry, (below, key) => (key === "pairs" ? markedFields(below) : below.value))),
+          );
+          break;
+        case "commonLabels":
+        case "commonAnnotations":
+          written.set(name, markedFields(part));
+          break;
+        default:
+          written.set(name, part.value);
+      }
+    }
+    if (tellsOrigins && layer === root) written.set("buildMetadata", ["originAnnotations"]);
+    return written;
+  }
+
+  write(root);
+  return { folder: nameOf(root), files, originOf: (name) => origins.get(path.posix.join(nameOf(root), name)) };
+}
+
+/** Files that follow each other as one, since a hundred take long to write, to read and to remove. */
+function withFilesJoined(resources: Layer["resources"]): Layer["resources"] {
+  const groups: (Layer | NamedFile | [NamedFile, ...NamedFile[]])[] = [];
+  for (const one of resources) {
+    const last = groups.at(-1);
+    if (isLayer(one) || !isSameAmongOthers(one)) groups.push(one);
+    else if (Array.isArray(last)) last.push(one);
+    else groups.push([one]);
+  }
+  return groups.map((group) => {
+    if (!Array.isArray(group)) return group;
+    const text = group.map((file) => file.text).join("---\n");
+    return { ...group[0], text, content: Buffer.from(text), documents: group.flatMap((file) => file.documents) };
+  });
+}
+
+/**
+ * Not where a line break at its end would become part of a value, or its bytes are not just its text. kustomize reads a List in another way where it is
+ * alone in its file, and what follows `---` in the first line.
+ */
+function isSameAmongOthers({ text, documents }: NamedFile): boolean {
+  const areObjects = documents.every(({ value }) => stringAt(value, "kind")?.endsWith("List") === false);
+  return documents.length > 0 && areObjects && text.endsWith("\n") && !/^--- |[\uFEFF\uFFFD]/.test(text);
+}
+
+/** A map with other values. */
+function changed(part: PlacedValue, change: (field: PlacedValue, name: string) => Value): Value {
+  if (!isMap(part.value)) return part.value;
+  return new Map([...fieldsOf(part)].map(([name, field]) => [name, change(field, name)]));
+}
+
+function nameOf({ id }: Layer): string {
+  return `layer${id}`;
+}
+
+/** What marks must leave alone in a tree, because something in it compares with it. */
+export function comparedIn(layers: Iterable<Layer>): { readonly kept: ReadonlySet<string>; readonly delimiters: readonly string[] } {
+  const kept = new Set<string>();
+  const delimiters = new Set<string>();
+  const look = (value: Value): void => {
+    const visit = (name: string, found: Value): void => {
+      if (name === "labelSelector" && found !== "") kept.add("labels");
+      if (name === "annotationSelector" && found !== "") kept.add("annotations");
+      if (name === "delimiter" && typeof found === "string" && found !== "") delimiters.add(found);
+      if (typeof found === "string") for (const [, key = ""] of found.matchAll(/\[([\w./-]+)=/g)) kept.add(key);
+      look(found);
+    };
+    if (isMap(value)) for (const [name, below] of value) visit(name, below);
+    else if (Array.isArray(value)) for (const item of value as readonly Value[]) visit("", item);
+  };
+  for (const { fields, inputs } of layers) {
+    for (const name of ["patches", "patchesJson6902", "replacements"]) look(fields.get(name)?.value ?? null);
+    for (const { documents } of inputs.values()) for (const { value } of documents) if (stringAt(value, "kind") === undefined) look(value);
+  }
+  return { kept, delimiters: [...delimiters] };
+}

@@ -1,0 +1,250 @@
+/**
+ * Kustomizations that need no kustomize: those that only list their resources, or set a namespace, labels or images. All others are left to it, and
+ * so is every case in which it does more than these words say.
+ * Counterpart in Go: kustomize's namespace, label and image filters, for as much.
+ */
+import path from "node:path";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { targetOf } from "../../../shared/yaml/node.ts";
+import { fieldsOf, itemsOf, type PlacedValue } from "../locatedValues.ts";
+import { pointer, Refused, type RenderedObject, type Source } from "../model.ts";
+import { isLayer, type Layer } from "./layers.ts";
+import { imageName } from "./sentinels.ts";
+import { sourceOfPart } from "./sources.ts";
+
+/** Fields that change no object. */
+const harmless: ReadonlySet<string> = new Set([
+  ...["apiVersion", "kind", "metadata", "resources", "bases", "components", "sortOptions", "crds", "openapi", "generatorOptions"],
+]);
+
+/** Fields that change objects, in a way that we know too. */
+const understood: ReadonlySet<string> = new Set(["namespace", "labels", "images"]);
+
+/** Fields that change no definition of a kind, unless they name one. */
+const harmlessToDefinitions: ReadonlySet<string> = new Set([
+  ...["namePrefix", "nameSuffix", "replicas", "vars", "configMapGenerator", "secretGenerator"],
+  ...["patches", "patchesStrategicMerge", "patchesJson6902", "replacements"],
+]);
+
+/** An object while something is done to it. */
+export interface Growing {
+  value: Value;
+  readonly sources: Map<string, Source>;
+}
+
+/** Thrown where kustomize is needed. */
+const beyondUs = new Error("kustomize is needed");
+
+/** The objects, or undefined where kustomize is needed. */
+export function renderPlainly(root: Layer): readonly RenderedObject[] | undefined {
+  return tried(() => grow(root, [], false));
+}
+
+/**
+ * Only the definitions of kinds, from files that hold nothing else: they are long and hardly ever changed, and kustomize is several times faster
+ * without them. Undefined where one of them needs it.
+ */
+export function definitionsIn(root: Layer, layers: readonly Layer[]): readonly RenderedObject[] | undefined {
+  return layers.some(namesDefinitions) ? undefined : tried(() => grow(root, [], true));
+}
+
+/** Whether a file holds definitions of kinds and nothing else. */
+export function holdsDefinitions(documents: readonly PlacedValue[]): boolean {
+  return documents.length > 0 && documents.every(({ value }) => isDefinition(value));
+}
+
+function isDefinition(object: Value): boolean {
+  return stringAt(object, "kind") === "CustomResourceDefinition";
+}
+
+/** Whether a patch or replacement may be for a definition: it says so, or doesn't say for which kind it is. */
+function namesDefinitions({ fields, inputs }: Layer): boolean {
+  const isFor = (target: Value | undefined): boolean => /^$|Custom|[^A-Za-z]/.test(stringAt(target, "kind") ?? "");
+  const documents = [...inputs.values()].flatMap((file) => file.documents.map(({ value }) => value));
+  const entries = ["patches", "patchesJson6902"].flatMap((name) => listAt(fields, name));
+  const texts = [...listAt(fields, "patchesStrategicMerge"), ...entries.map((entry) => valueAt(entry, "patch"))];
+  const replacements = [...listAt(fields, "replacements"), ...documents.flat()];
+  const targets = replacements.flatMap((one) => {
+    const listed = valueAt(one, "targets");
+    return isList(listed) ? listed.map((target) => valueAt(target, "select")) : [];
+  });
+  return (
+    documents.some(isDefinition) ||
+    texts.some((text) => typeof text === "string" && text.includes("CustomResourceDefinition")) ||
+    entries.some((entry) => isMap(valueAt(entry, "target")) && isFor(valueAt(entry, "target"))) ||
+    targets.some(isFor)
+  );
+}
+
+function listAt(fields: ReadonlyMap<string, PlacedValue>, name: string): readonly Value[] {
+  const value = fields.get(name)?.value;
+  return isList(value) ? value : [];
+}
+
+function tried(work: () => readonly Growing[]): readonly RenderedObject[] | undefined {
+  try {
+    const objects = work();
+    refuseTwins(objects);
+    return objects;
+  } catch (error) {
+    if (error === beyondUs) return undefined;
+    throw error;
+  }
+}
+
+/** kustomize refuses two objects of one name, but names our copies of the files. */
+function refuseTwins(objects: readonly Growing[]): void {
+  const files = new Map<string, string>();
+  for (const { value, sources } of objects) {
+    const { file = "" } = sources.get("") ?? {};
+    const [id, name] = [idOf(value), `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`];
+    const other = files.get(id);
+    if (other !== undefined) {
+      const places = other === file ? `twice in ${path.basename(file)}` : `in ${path.basename(other)} and ${path.basename(file)}`;
+      throw new Refused("failed", `Not checked: ${name} stands ${places}, which kustomize refuses`, file);
+    }
+    files.set(id, file);
+  }
+}
+
+function idOf(object: Value): string {
+  const group = stringAt(object, "apiVersion")?.replace(/\/?[^/]*$/, "");
+  return [group, stringAt(object, "kind"), stringAt(object, "metadata", "namespace"), stringAt(object, "metadata", "name")].join(" ");
+}
+
+/** `before`: the objects of those who list a component, which changes them too. */
+function grow(layer: Layer, before: readonly Growing[], onlyDefinitions: boolean): readonly Growing[] {
+  const isIdle = (name: string): boolean => harmless.has(name) || (onlyDefinitions && harmlessToDefinitions.has(name));
+  const changes = [...layer.fields].filter(([name, { value }]) => !isIdle(name) && !isEmpty(value));
+  if (changes.some(([name]) => !understood.has(name))) throw beyondUs;
+  const own = layer.resources.flatMap((one) => {
+    if (isLayer(one)) return grow(one, [], onlyDefinitions);
+    return onlyDefinitions && !holdsDefinitions(one.documents) ? [] : one.documents.map(objectOf);
+  });
+  let objects: readonly Growing[] = [...before, ...own];
+  for (const component of layer.components) objects = grow(component, objects, onlyDefinitions);
+  for (const [name, part] of changes) {
+    if (name === "namespace") for (const object of objects) setNamespace(object, part);
+    if (name === "labels") for (const entry of itemsOf(part)) setLabels(objects, entry, onlyDefinitions);
+    if (name === "images") for (const entry of itemsOf(part)) for (const object of objects) setImage(object, entry);
+  }
+  return objects;
+}
+
+function isEmpty(value: Value): boolean {
+  return value === null || value === "" || (isList(value) && value.length === 0) || (isMap(value) && value.size === 0);
+}
+
+function objectOf(part: PlacedValue): Growing {
+  const { value } = part;
+  const [kind, name] = [stringAt(value, "kind") ?? "", stringAt(value, "metadata", "name") ?? ""];
+  // Lists are taken apart.
+  if (name === "" || kind === "" || (stringAt(value, "apiVersion") ?? "") === "" || kind.endsWith("List")) throw beyondUs;
+  const annotations = valueAt(value, "metadata", "annotations");
+  // Words of kustomize's own.
+  if (isMap(annotations) && [...annotations.keys()].some((one) => /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(one)))
+    throw beyondUs;
+  const sources = new Map<string, Source>();
+  addSources(part, "", sources);
+  return { value, sources };
+}
+
+function addSources(part: PlacedValue, at: string, sources: Map<string, Source>): void {
+  const node = targetOf(part.node);
+  // kustomize reads some texts in its own way: `yes` is no boolean, a date is a time, and a folded text gets more line breaks.
+  if (node.kind === "scalar" && node.style === "plain" && /^(?:y|n|yes|no|on|off|[\d-]+-\d+.*|0\d.*)$/i.test(node.text)) throw beyondUs;
+  if (node.kind === "scalar" && node.style === "folded" && /\n\s/.test(node.text)) throw beyondUs;
+  sources.set(at, sourceOfPart(part, part.value));
+  for (const [name, field] of fieldsOf(part)) addSources(field, pointer(at, name), sources);
+  for (const [index, item] of itemsOf(part).entries()) {
+    if (item.value === null) throw beyondUs;
+    addSources(item, `${at}/${index}`, sources);
+  }
+}
+
+/** Kinds that name the namespaces of others, which kustomize changes with those. */
+const namesNamespaces = /^(?:(?:Cluster)?RoleBinding|\w+WebhookConfiguration|APIService|CustomResourceDefinition|PersistentVolume)$/;
+
+function setNamespace(object: Growing, part: PlacedValue): void {
+  const [apiVersion, kind] = [stringAt(object.value, "apiVersion") ?? "", stringAt(object.value, "kind") ?? ""];
+  const namespace = part.value;
+  if (apiVersion === "v1" && kind === "Namespace") setAt(object, ["metadata", "name"], namespace, sourceOfPart(part, namespace));
+  if (namesNamespaces.test(kind) && refersElsewhere(object.value, namespace)) throw beyondUs;
+  if (bundledKind(apiVersion, kind)?.namespaced !== false)
+    setAt(object, ["metadata", "namespace"], namespace, sourceOfPart(part, namespace));
+}
+
+/** Whether it refers to something that is in another namespace, or doesn't say in which. `name`: the key at which the value stands. */
+function refersElsewhere(value: Value, namespace: Value, name = ""): boolean {
+  if (isList(value)) return value.some((item) => refersElsewhere(item, namespace, name));
+  if (!isMap(value) || name === "schema") return false;
+  const refers = name === "service" || name === "claimRef" || (name === "subjects" && value.get("kind") === "ServiceAccount");
+  if (refers && value.get("namespace") !== namespace) return true;
+  return [...value].some(([key, below]) => refersElsewhere(below, namespace, key));
+}
+
+function setLabels(objects: readonly Growing[], entry: PlacedValue, onlyDefinitions: boolean): void {
+  const fields = fieldsOf(entry);
+  const isPlain = [...fields].every(([name, { value }]) => name === "pairs" || isEmpty(value) || value === false);
+  if (!isPlain && !(onlyDefinitions && !fields.has("fields"))) throw beyondUs;
+  const pairs = fields.get("pairs");
+  if (pairs === undefined) return;
+  for (const [name, label] of fieldsOf(pairs))
+    for (const object of objects) setAt(object, ["metadata", "labels", name], label.value, sourceOfPart(label, label.value));
+}
+
+function setImage(object: Growing, entry: PlacedValue): void {
+  if (isDefinition(object.value)) return;
+  const fields = fieldsOf(entry);
+  const text = (name: string): string => {
+    const value = fields.get(name)?.value ?? "";
+    if (typeof value !== "string") throw beyondUs;
+    return value;
+  };
+  const [name, newName, newTag, digest] = [text("name"), text("newName"), text("newTag"), text("digest")];
+  // To kustomize the name is a pattern.
+  if (fields.has("tagSuffix") || name === "" || !/^[\w./:-]+$/.test(name)) throw beyondUs;
+  for (const { path, image } of imagesIn(object.value, [], "")) {
+    const own = imageName(image);
+    if (own !== name) continue;
+    const version = newTag + digest === "" ? image.slice(own.length) : `${newTag && ":"}${newTag}${digest && "@"}${digest}`;
+    const renamed = newName || own;
+    const part = fields.get(newTag !== "" ? "newTag" : digest !== "" ? "digest" : "newName");
+    const value = renamed + version;
+    if (part !== undefined && value !== image) setAt(object, path, value, sourceOfPart(part, value));
+  }
+}
+
+/** The images of all containers, wherever they stand. `name`: the key at which the value stands. */
+function* imagesIn(
+  value: Value,
+  path: readonly string[],
+  name: string,
+): Generator<{ readonly path: readonly string[]; readonly image: string }> {
+  const isContainers = isList(value) && (name === "containers" || name === "initContainers");
+  if (!isMap(value) && !isList(value)) return;
+  for (const [key, below] of value.entries()) {
+    const image = isContainers ? valueAt(below, "image") : undefined;
+    if (isContainers && isMap(below) && typeof image !== "string") throw beyondUs;
+    if (typeof image === "string") yield { path: [...path, String(key), "image"], image };
+    // A volume can be an image too.
+    if (key === "reference" && name === "image") throw beyondUs;
+    yield* imagesIn(below, [...path, String(key)], typeof key === "string" ? key : "");
+  }
+}
+
+/** Writes a value, and the maps above it where they are missing. */
+export function setAt(object: Growing, path: readonly string[], value: Value, source: Source): void {
+  const write = (at: Value | undefined, depth: number, above: string): Value => {
+    const name = path[depth];
+    if (!object.sources.has(above)) object.sources.set(above, source);
+    if (name === undefined) return value;
+    const below = pointer(above, name);
+    if (isList(at)) return at.map((item, index) => (String(index) === name ? write(item, depth + 1, below) : item));
+    if (at !== undefined && at !== null && !isMap(at)) throw beyondUs;
+    return new Map([...(at ?? []), [name, write(at?.get(name), depth + 1, below)]]);
+  };
+  object.value = write(object.value, 0, "");
+  object.sources.set(path.reduce(pointer, ""), source);
+}

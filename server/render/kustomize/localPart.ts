@@ -1,0 +1,134 @@
+/**
+ * A tree of kustomizations without what lies elsewhere, which is never fetched.
+ * Invariant: each object that is left becomes the same as with the rest. Where that can't be told, nothing is left, or not that object.
+ */
+import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { documentsIn, fieldsOf, itemsOf, listOf, type PlacedValue, placeOf, textInside } from "../locatedValues.ts";
+import type { Refusal } from "../model.ts";
+import { isInline, isLayer, type Layer } from "./layers.ts";
+
+export interface LocalPart {
+  readonly root: Layer;
+  /** What is left out besides: patches for objects that are not here. */
+  readonly leftOut: readonly Refusal[];
+  /** What an object names that may get another name where it comes from; undefined where there is no such thing. */
+  namesElsewhere(object: Value): string | undefined;
+}
+
+/** By these anything may change its name, or take values from anywhere. */
+const farReaching: readonly string[] = ["namePrefix", "nameSuffix", "replacements", "vars", "configurations", "openapi", "transformers"];
+
+/** Undefined where all that is here may depend on the rest. */
+export function localPart(root: Layer, layers: readonly Layer[]): LocalPart | undefined {
+  if (layers.some(({ fields }) => farReaching.some((name) => !isNothing(fields.get(name)?.value)))) return undefined;
+  const here = new Set(layers.flatMap(namesIn));
+  const isHere = (object: Value): boolean => here.has(`${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`);
+  const names = new Set([...here].map((one) => one.replace(/^\S* /, "")));
+  const hasName = (name: Value | undefined): boolean => names.has(String(name));
+  const leftOut: Refusal[] = [];
+  let isMixed = false;
+
+  /** Whether a patch is for objects that are here; those that name a target do no harm without one. */
+  function isWanted(layer: Layer, name: string, entry: PlacedValue): boolean {
+    if (name === "replicas") return hasName(valueAt(entry.value, "name"));
+    if (name.endsWith("Generator")) return isNothing(valueAt(entry.value, "behavior")) || hasName(valueAt(entry.value, "name"));
+    if (isMap(valueAt(entry.value, "target"))) return true;
+    const patches = patchesIn(layer, entry).map(({ value }) => isHere(value));
+    if (patches.includes(true) && patches.includes(false)) isMixed = true;
+    return !patches.includes(false);
+  }
+
+  function fieldsIn(layer: Layer): Layer["fields"] {
+    return new Map(
+      [...layer.fields].map(([name, part]) => {
+        if (!selective.includes(name)) return [name, part];
+        const wanted = itemsOf(part).filter((entry) => {
+          const isLeft = isWanted(layer, name, entry);
+          if (!isLeft) leftOut.push(refusalOf(entry, "it is for an object that lies elsewhere, which is not read"));
+          return isLeft;
+        });
+        return [name, listOf(wanted, part)];
+      }),
+    );
+  }
+
+  const known = new Map<Layer, Layer>();
+  const localOf = (layer: Layer): Layer => {
+    const made = known.get(layer) ?? {
+      ...layer,
+      fields: fieldsIn(layer),
+      resources: layer.resources.map((one) => (isLayer(one) ? localOf(one) : one)),
+      components: layer.components.map(localOf),
+    };
+    known.set(layer, made);
+    return made;
+  };
+  const local = localOf(root);
+  return isMixed ? undefined : { root: local, leftOut, namesElsewhere: (object) => referenceBeyond(object, "", here) };
+}
+
+const selective: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
+
+export function refusalOf(part: PlacedValue, reason: string): Refusal {
+  const { file, value } = placeOf(part);
+  return { code: "remote", message: `Not checked: ${reason}`, file, range: value };
+}
+
+function isNothing(value: Value | undefined): boolean {
+  return value === undefined || value === null || value === "" || (isList(value) && value.length === 0);
+}
+
+function patchesIn({ inputs }: Layer, entry: PlacedValue): readonly PlacedValue[] {
+  const inline = isMap(entry.value) ? fieldsOf(entry).get("patch") : isInline(entry.value) ? entry : undefined;
+  if (inline !== undefined) {
+    const { text, place } = textInside(inline);
+    return documentsIn(text, place);
+  }
+  const file = isMap(entry.value) ? stringAt(entry.value, "path") : entry.value;
+  return (typeof file === "string" && inputs.get(file)?.documents) || [];
+}
+
+/** "ConfigMap settings", of all that a layer lists or generates itself. */
+function namesIn({ resources, fields }: Layer): readonly string[] {
+  const listed = resources.flatMap((one) => (isLayer(one) ? [] : one.documents));
+  const generated = (name: string, kind: string): readonly string[] => {
+    const part = fields.get(name);
+    const entries = part === undefined ? [] : itemsOf(part).filter(({ value }) => isNothing(valueAt(value, "behavior")));
+    return entries.map(({ value }) => `${kind} ${stringAt(value, "name")}`);
+  };
+  return [
+    ...listed.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`),
+    ...generated("configMapGenerator", "ConfigMap"),
+    ...generated("secretGenerator", "Secret"),
+  ];
+}
+
+/** By the key at which they are named: generated ConfigMaps and Secrets get a hash behind their name. */
+const kindsByKey: ReadonlyMap<string, string> = new Map([
+  ...["configMap", "configMapRef", "configMapKeyRef"].map((key) => [key, "ConfigMap"] as const),
+  ...["secret", "secretRef", "secretKeyRef", "imagePullSecrets", "secrets"].map((key) => [key, "Secret"] as const),
+  // These are named with their namespace, which changes with theirs.
+  ...[["service", "Service"] as const, ["claimRef", "PersistentVolumeClaim"] as const, ["subjects", "ServiceAccount"] as const],
+]);
+
+/** `key`: the one at which the value stands. */
+function referenceBeyond(value: Value, key: string, here: ReadonlySet<string>): string | undefined {
+  if (isList(value)) return firstOf(value, (item) => referenceBeyond(item, key, here));
+  if (!isMap(value)) return undefined;
+  const [kind, name, secret] = [kindsByKey.get(key), stringAt(value, "name"), stringAt(value, "secretName")];
+  // An Ingress names a Service of its own namespace, and a subject may be a person.
+  const isReference = key === "service" ? value.has("namespace") : key !== "subjects" || stringAt(value, "kind") === "ServiceAccount";
+  const named = [
+    ...(kind === undefined || name === undefined || !isReference ? [] : [`${kind} ${name}`]),
+    ...(secret === undefined ? [] : [`Secret ${secret}`]),
+  ];
+  return named.find((one) => !here.has(one)) ?? firstOf([...value], ([below, field]) => referenceBeyond(field, below, here));
+}
+
+function firstOf<T>(all: readonly T[], find: (one: T) => string | undefined): string | undefined {
+  for (const one of all) {
+    const found = find(one);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

@@ -1,0 +1,55 @@
+/**
+ * Where a marked copy can't be built: kustomize itself says from which file each object comes. What is applied as it stands there is written there;
+ * whatever else the object has somebody above it sets, and nobody can tell the line.
+ */
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { fieldsOf, itemsOf, type PlacedValue, placeOf } from "../locatedValues.ts";
+import { pointer, type RenderedObject, type Source } from "../model.ts";
+import { isLayer, type Layer, type NamedFile } from "./layers.ts";
+
+/** `annotated`: the same objects with kustomize's annotations; none where not even those could be built. `originOf`: a file of the copy. */
+export function withOrigins(
+  plain: readonly Value[],
+  annotated: readonly Value[],
+  originOf: (path: string) => Layer | NamedFile | undefined,
+  root: Layer,
+): readonly RenderedObject[] {
+  return plain.map((value, index) => {
+    const text = stringAt(annotated[index], "metadata", "annotations", "config.kubernetes.io/origin") ?? "";
+    const [, path = ""] = /^(?:path|configuredIn): (.*)$/m.exec(text) ?? [];
+    const origin = originOf(path) ?? root;
+    const sources = new Map<string, Source>([["", { ...unknown, file: origin.file }]]);
+    const part = isLayer(origin) ? undefined : documentOf(value, origin.documents);
+    if (part !== undefined) addEqual(value, part, "", sources);
+    return { value, sources };
+  });
+}
+
+/** No edit is worked out for a place that a patch may set too. */
+const unknown = { value: { start: 0, end: 0 }, key: undefined, isText: false, around: undefined };
+
+/** The one that the object was made of: its name may have got a prefix and a suffix. */
+function documentOf(object: Value, documents: readonly PlacedValue[]): PlacedValue | undefined {
+  const name = stringAt(object, "metadata", "name") ?? "";
+  const nameOf = ({ value }: PlacedValue): string => stringAt(value, "metadata", "name") ?? "";
+  return documents
+    .filter((one) => stringAt(one.value, "kind") === stringAt(object, "kind") && name.includes(nameOf(one)))
+    .toSorted((a, b) => nameOf(b).length - nameOf(a).length)[0];
+}
+
+function addEqual(value: Value, part: PlacedValue, at: string, sources: Map<string, Source>): void {
+  const isWhole = isMap(value) || isList(value);
+  if (!isWhole && !equalValues(value, part.value)) return;
+  sources.set(at, { ...placeOf(part), isText: false, around: undefined });
+  if (isMap(value)) {
+    for (const [name, field] of fieldsOf(part)) {
+      const below = value.get(name);
+      if (below !== undefined) addEqual(below, field, pointer(at, name), sources);
+    }
+  }
+  if (!isList(value)) return;
+  const items = itemsOf(part);
+  if (items.length === value.length)
+    for (const [index, item] of items.entries()) addEqual(value[index] ?? null, item, `${at}/${index}`, sources);
+}

@@ -1,0 +1,161 @@
+/**
+ * From a kustomization to the objects that are applied, and for each of their fields the place that sets it.
+ * Invariants: kustomize never sees the user's folder, only copies of what we read and understood; it runs in trusted workspaces only, and not
+ * where we know its answer.
+ */
+import { createHash } from "node:crypto";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { lastMade } from "../../common/lruCache.ts";
+import { fieldsOf, itemsOf, type PlacedValue, placeOf } from "../locatedValues.ts";
+import { type Refusal, Refused, type RenderedObject, type Rendering } from "../model.ts";
+import type { AloneOptions } from "../runIsolated.ts";
+import type { Applying } from "./additions.ts";
+import { afterBuild } from "./afterBuild.ts";
+import { type Copy, comparedIn, copyOf } from "./copies.ts";
+import { definitionsIn, holdsDefinitions, renderPlainly } from "./inProcess.ts";
+import { isLayer, type Layer, type ReadOptions, readLayers } from "./layers.ts";
+import { type LocalPart, localPart } from "./localPart.ts";
+import { withOrigins } from "./origins.ts";
+import { createKustomize, type Kustomize } from "./runKustomize.ts";
+import { createMarks } from "./sentinels.ts";
+import { type NamespaceSetting, withSources } from "./sources.ts";
+
+export interface RenderOptions extends ReadOptions, AloneOptions {
+  /** Until the workspace is trusted nothing is run. */
+  readonly trusted: boolean;
+}
+
+export interface Renderer {
+  /** Renders the kustomization in a folder; the files are read each time, and what they gave before is kept. */
+  render(folder: string, options: RenderOptions): Promise<Rendering>;
+}
+
+export function createRenderer(): Renderer {
+  const kept = lastMade<readonly RenderedObject[]>();
+  return {
+    async render(folder, options) {
+      try {
+        const { root, files, applying, leftOut } = await readLayers(folder, options);
+        const layers = [...layersFrom(root)];
+        const asApplied = (objects: readonly RenderedObject[], more: readonly Refusal[] = []): Rendering => ({
+          objects: applying === undefined ? objects : afterBuild(objects, applying),
+          files,
+          ...(options.by && { outside: outsideOf(files, [options.by.file, ...layers.flatMap(filesOf)]) }),
+          ...(leftOut && { leftOut: [leftOut.refusal, ...more] }),
+        });
+        const plainly = renderPlainly(root);
+        const local = leftOut === undefined || plainly !== undefined ? undefined : localPart(root, layers);
+        if (leftOut !== undefined && (plainly ?? []).length === 0 && local === undefined) throw leftOut;
+        if (plainly !== undefined) return asApplied(plainly);
+        if (!options.trusted)
+          throw new Refused("kubectl", "Not checked: this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
+        const built = local?.root ?? root;
+        const name = [folder, options.by?.file, options.by?.namespace, options.by?.name].join("\n");
+        const known = kept(name, digestOf(layers, files, applying), () => build(built, [...layersFrom(built)], createKustomize(options)));
+        if (local === undefined) return asApplied(await known);
+        const objects = await known.catch((error: unknown) => {
+          throw error instanceof Refused && error.refusal.code === "failed" ? leftOut : error;
+        });
+        const unsure = objects.flatMap((object) => unsureOf(object, local) ?? []);
+        const sure = objects.filter((object) => unsureOf(object, local) === undefined);
+        if (sure.length === 0) throw leftOut;
+        return asApplied(sure, [...local.leftOut, ...unsure]);
+      } catch (error) {
+        if (error instanceof Refused) return { objects: [], files: new Map(), refusal: error.refusal };
+        throw error;
+      }
+    },
+  };
+}
+
+/** Whether something can be said of what is here without what lies elsewhere. */
+export function standsAlone(root: Layer): boolean {
+  return (renderPlainly(root) ?? []).length > 0 || localPart(root, [...layersFrom(root)]) !== undefined;
+}
+
+/** Why an object may not be what is applied, where another that lies elsewhere decides. */
+function unsureOf({ value, sources }: RenderedObject, { namesElsewhere }: LocalPart): Refusal | undefined {
+  const [name, source] = [namesElsewhere(value), sources.get("")];
+  if (name === undefined) return undefined;
+  const message = `Not checked: it names ${name}, which may come from elsewhere under another name`;
+  return { code: "remote", message, file: source?.file ?? "", range: source?.value ?? { start: 0, end: 0 } };
+}
+
+async function build(root: Layer, layers: readonly Layer[], kustomize: Kustomize): Promise<readonly RenderedObject[]> {
+  const definitions = definitionsIn(root, layers);
+  const isLeftOut = definitions === undefined ? (): boolean => false : holdsDefinitions;
+  const compared = comparedIn(layers);
+  const markedWith = (keys: boolean): { marks: ReturnType<typeof createMarks>; built: ReturnType<Kustomize["build"]> } => {
+    const marks = createMarks({ keys, ...compared });
+    return { marks, built: kustomize.build(copyOf(root, isLeftOut, marks)) };
+  };
+  const first = markedWith(true);
+  const [plain, marked] = await Promise.all([kustomize.build(copyOf(root, isLeftOut)), first.built]);
+  if ("problem" in plain) {
+    // It changes what others list.
+    const problem = root.isComponent && !plain.isMissing ? "no kustomization uses this component" : plain.problem;
+    throw new Refused(plain.isMissing ? "kubectl" : "failed", `Not checked: ${problem}`, root.file);
+  }
+  // Something may not like a key that it does not know.
+  const { marks, built } = "objects" in marked ? first : markedWith(false);
+  const twins = await built;
+  const all = plain.objects;
+  const objects =
+    "objects" in twins
+      ? withSources(all, twins.objects, marks, namespacesIn(layers))
+      : await withOriginsBy(kustomize, copyOf(root, isLeftOut, "origins"), all, root);
+  return [...(definitions ?? []), ...objects];
+}
+
+async function withOriginsBy(kustomize: Kustomize, copy: Copy, all: readonly Value[], root: Layer): Promise<readonly RenderedObject[]> {
+  const built = await kustomize.build(copy);
+  return withOrigins(all, "objects" in built ? built.objects : [], copy.originOf, root);
+}
+
+/** Equal for equal files, and equal settings of who applies them. */
+function digestOf(layers: readonly Layer[], files: ReadonlyMap<string, string>, applying: Applying | undefined): string {
+  const hash = createHash("sha256");
+  for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(`${file}\0${text.length}\0${text}`);
+  // What is no text.
+  for (const { inputs } of layers)
+    for (const { file, content } of inputs.values()) hash.update(`${file}\0${content.length}\0`).update(content);
+  const add = (part: PlacedValue): void => {
+    const { file, value } = placeOf(part);
+    hash.update(`${file}\0${value.start}\0${isMap(part.value) || isList(part.value) ? "" : printJson(part.value)}\0`);
+    for (const [name, field] of fieldsOf(part)) {
+      hash.update(`${name}\0`);
+      add(field);
+    }
+    for (const item of itemsOf(part)) add(item);
+  };
+  if (applying !== undefined) add(applying.settings);
+  return hash.digest("base64");
+}
+
+/** All layers, each once, the outermost first. */
+function layersFrom(root: Layer): ReadonlySet<Layer> {
+  const all = new Set([root]);
+  for (const layer of all) for (const below of [...layer.resources, ...layer.components]) if (isLayer(below)) all.add(below);
+  return all;
+}
+
+function filesOf({ file, resources, inputs }: Layer): readonly string[] {
+  return [file, ...[...resources, ...inputs.values()].map((one) => one.file)];
+}
+
+function outsideOf(files: ReadonlyMap<string, string>, own: readonly string[]): ReadonlySet<string> {
+  const inside = new Set(own);
+  return new Set([...files.keys()].filter((file) => !inside.has(file)));
+}
+
+function namespacesIn(layers: readonly Layer[]): readonly NamespaceSetting[] {
+  return layers.flatMap((layer) => {
+    const part = layer.fields.get("namespace");
+    if (part === undefined) return [];
+    const below = [...layersFrom(layer)].flatMap(({ file, resources }) => [file, ...resources.map((one) => one.file)]);
+    const files = new Set(below);
+    // A component changes what others list.
+    return [{ part, reaches: (file: string) => layer.isComponent || files.has(file) }];
+  });
+}

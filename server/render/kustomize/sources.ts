@@ -1,0 +1,182 @@
+/**
+ * From a plain and a marked building of the same kustomization to the places of all fields: both have the same paths, and where one has a value the
+ * other has the mark of the place that set it.
+ */
+import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
+import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
+import { fieldsOf, inPlaceOf, listOf, mapOf, type PlacedValue, placeOf, type TextPlace, wholeFile } from "../locatedValues.ts";
+import { pointer, type RenderedObject, type Rendering, type Source } from "../model.ts";
+import type { Marked, Marks } from "./sentinels.ts";
+
+/** The `namespace` of a kustomization, which can have no mark: objects are found by it. */
+export interface NamespaceSetting {
+  readonly part: PlacedValue;
+  /** Whether it is set on the objects of a file. */
+  reaches(file: string): boolean;
+}
+
+export function withSources(
+  plain: readonly Value[],
+  marked: readonly Value[],
+  marks: Marks,
+  /** The outermost first. */
+  namespaces: readonly NamespaceSetting[],
+): readonly RenderedObject[] {
+  const byName = new Map(marked.map((object) => [identityOf(object, false), object]));
+  const withoutHash = new Map(marked.map((object) => [identityOf(object, true), object]));
+  return plain.map((value) => {
+    const twin = byName.get(identityOf(value, false)) ?? withoutHash.get(identityOf(value, true));
+    return { value, sources: twin === undefined ? new Map() : sourcesOf(value, twin, marks, namespaces) };
+  });
+}
+
+/** Generated objects have a hash of their content behind their name, which is another in a marked copy. */
+function identityOf(object: Value, withoutHash: boolean): string {
+  const name = stringAt(object, "metadata", "name") ?? "";
+  const parts = [stringAt(object, "apiVersion"), stringAt(object, "kind"), stringAt(object, "metadata", "namespace")];
+  return [...parts, withoutHash ? name.replace(/-[a-z0-9]{10}$/, "") : name].join(" ");
+}
+
+function sourcesOf(object: Value, twin: Value, marks: Marks, namespaces: readonly NamespaceSetting[]): ReadonlyMap<string, Source> {
+  const sources = new Map<string, Source>();
+  const marksIn = (value: Value | undefined): readonly Marked[] =>
+    isMap(value) ? [...value.keys()].flatMap((name) => marks.ofKey(name) ?? []) : [];
+  // A generated object is marked in its data only.
+  const generated = marksIn(valueAt(twin, "data"));
+  const isSecret = stringAt(object, "kind") === "Secret";
+  // It is renamed too.
+  const isNamespace = stringAt(object, "kind") === "Namespace";
+  const origin = marksIn(twin)[0] ?? generated[0];
+
+  /** `around`: what the map that holds the value is made of. */
+  function visit(value: Value, other: Value | undefined, at: string, name: string, around: readonly Marked[]): Source | undefined {
+    const source = isMap(value) || isList(value) ? collection(value, other, at, name, around) : scalar(value, other, at, name, around);
+    if (source !== undefined) sources.set(at, source);
+    return source;
+  }
+
+  function collection(
+    value: Exclude<Value, null | boolean | number | bigint | string>,
+    other: Value | undefined,
+    at: string,
+    name: string,
+    around: readonly Marked[],
+  ): Source | undefined {
+    const own = marksIn(other);
+    let first: Source | undefined;
+    if (isMap(value)) {
+      const makers = own.length > 0 ? own : at === "" || at === "/metadata" ? generated : [];
+      for (const [key, below] of value) {
+        const source = visit(below, isMap(other) ? other.get(key) : undefined, pointer(at, key), key, makers);
+        first ??= source;
+      }
+    } else {
+      const twins = isList(other) && other.length === value.length ? other : [];
+      for (const [index, below] of value.entries()) {
+        const source = visit(below, twins[index], `${at}/${index}`, "", []);
+        first ??= source;
+      }
+    }
+    const [maker] = own;
+    if (maker !== undefined) return asWritten(maker);
+    const written = around.flatMap(({ part }) => {
+      const field = part && fieldsOf(part).get(name);
+      return field === undefined ? [] : sourceOfPart(field, field.value);
+    });
+    const holding = written.find(
+      (one) => first !== undefined && one.file === first.file && one.value.start <= first.value.start && first.value.end <= one.value.end,
+    );
+    return holding ?? written.at(-1) ?? first;
+  }
+
+  function scalar(value: Value, other: Value | undefined, at: string, name: string, around: readonly Marked[]): Source | undefined {
+    const isEncoded = isSecret && at.startsWith("/data/") && typeof other === "string";
+    const found = marks.in(isEncoded ? Buffer.from(other, "base64").toString("utf8") : (other ?? null));
+    const [mark] = found;
+    if ((name === "namespace" && mark?.written !== value) || (isNamespace && at === "/metadata/name")) {
+      const set = namespaces.find(({ part, reaches }) => part.value === value && origin !== undefined && reaches(origin.file));
+      if (set !== undefined) return sourceOfPart(set.part, value);
+    }
+    if (mark !== undefined) return found.every((one) => one === mark) ? sourceOf(mark, value) : { ...asWritten(mark), around: undefined };
+    const written = around.flatMap(({ part }) => {
+      const field = part && fieldsOf(part).get(name);
+      return field === undefined ? [] : sourceOfPart(field, value);
+    });
+    const [maker] = generated.length > 0 ? around : [];
+    return (
+      written.find((one) => one.around?.before === "" && one.around.after === "") ??
+      written.find((one) => one.around !== undefined) ??
+      // What a generator adds by itself.
+      (maker && { ...asWritten(maker), around: undefined })
+    );
+  }
+
+  visit(object, twin, "", "", []);
+  return sources;
+}
+
+/** A rendered object as a part, with the places of all that it is made of. */
+export function partOfRendered({ value, sources }: RenderedObject, files: Rendering["files"]): PlacedValue {
+  const places = new Map([...files].map(([file, text]) => [file, wholeFile(file, text)]));
+  const partAt = (below: Value, at: string, around: PlacedValue): PlacedValue => {
+    const source = sources.get(at);
+    const place = source && places.get(source.file);
+    const here: PlacedValue =
+      source === undefined || place === undefined
+        ? { ...around, value: below, text: inPlaceOf(around) }
+        : partOfSource(below, source, place, files.get(source.file) ?? "");
+    if (isMap(below)) return mapOf(new Map([...below].map(([name, field]) => [name, partAt(field, pointer(at, name), here)])), here);
+    return isList(below)
+      ? listOf(
+          [...below.entries()].map(([index, item]) => partAt(item, `${at}/${index}`, here)),
+          here,
+        )
+      : here;
+  };
+  return partAt(value, "", { value, node: scalarNode({ start: 0, end: 0 }), key: undefined, text: wholeFile("", "") });
+}
+
+function partOfSource(value: Value, { value: range, key, isText, around }: Source, text: TextPlace, content: string): PlacedValue {
+  const style = styles.get(content[range.start] ?? "") ?? "plain";
+  const part: PlacedValue = { value, node: scalarNode(range, style, value), key: key && scalarNode(key), text };
+  return !isText && around?.before === "" && around.after === "" ? part : { ...part, text: inPlaceOf(part) };
+}
+
+const styles: ReadonlyMap<string, ScalarStyle> = new Map([
+  ["|", "literal"],
+  [">", "folded"],
+  ['"', "double"],
+  ["'", "single"],
+]);
+
+function scalarNode({ start, end }: Range, style: ScalarStyle = "plain", value: Value = ""): ScalarNode {
+  return { kind: "scalar", style, text: typeof value === "string" ? value : "", start, end, anchor: undefined, tag: undefined, uses: [] };
+}
+
+const unchanged = { before: "", after: "" };
+
+/** The place of a mark, whatever became of what is written there. */
+function asWritten({ file, value, key, part, isMerged }: Marked): Source {
+  const isText = part === undefined || part.text.isText === true;
+  const around = part?.text.isOnePlace === true ? undefined : unchanged;
+  return { file, value, key, isText, around, ...(isMerged && { isMerged }) };
+}
+
+function sourceOf(mark: Marked, rendered: Value): Source {
+  const source = asWritten(mark);
+  return { ...source, around: source.around && aroundOf(mark.written, rendered) };
+}
+
+/** The place of a part of a kustomization or manifest, for the value that became of it. */
+export function sourceOfPart(part: PlacedValue, rendered: Value): Source {
+  return sourceOf({ ...placeOf(part), written: part.value, part }, rendered);
+}
+
+/** What stands around the written value in the rendered one. */
+function aroundOf(written: Value, rendered: Value): Source["around"] {
+  if (written === rendered) return unchanged;
+  if (typeof written !== "string" || typeof rendered !== "string" || written === "") return undefined;
+  const start = rendered.indexOf(written);
+  return start < 0 ? undefined : { before: rendered.slice(0, start), after: rendered.slice(start + written.length) };
+}

@@ -1,0 +1,141 @@
+/**
+ * When the cluster is asked, and for what: only for visible files, once typing has paused, and in a long file only for its first objects,
+ * those in edited documents and those somebody hovers. A file's own answers never wait for it. Where a user looks on, what was read is
+ * watched, and what can't be watched is read again now and then.
+ */
+import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import type { Pruning } from "../analysis/pruning.ts";
+import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
+import type { FilePart, ObjectSummary, OpenFile } from "../documents/openFile.ts";
+import { deployersOf } from "../documents/openFiles.ts";
+import type { Targeted } from "../documents/targets.ts";
+import type { LiveStore } from "../live/liveStore.ts";
+import type { Namespaces } from "../live/namespaces.ts";
+
+export interface PollScheduler {
+  /** Asks once the file is quiet, for what is older than `ageMs`. */
+  schedule(file: OpenFile, ageMs: number): void;
+  /** Asks now what was scheduled, or else what was never read, and waits for the answers. */
+  settle(file: OpenFile): Promise<void>;
+  /** Forgets what was scheduled for a file. */
+  cancel(file: OpenFile): void;
+  dispose(): void;
+}
+
+export interface PollSchedulerOptions {
+  readonly live: LiveStore;
+  readonly namespaces: Namespaces;
+  readonly pruning: Pruning;
+  readonly documentCache: DocumentCache;
+  readonly analysis: Analysis;
+  readonly ready: () => Promise<void>;
+  readonly files: () => Iterable<OpenFile>;
+  readonly isVisible: (file: OpenFile) => boolean;
+  /** A file's documents, those first that matter most. */
+  readonly inOrder: (file: OpenFile) => readonly FilePart[];
+  /** Time passed: what is said to be of some age may be older. */
+  readonly tick: () => void;
+  /** Somebody looks on: answers are to stay fresh. */
+  readonly keepsFresh: boolean;
+  readonly quietMs: number;
+  readonly objectsPerFile: number;
+}
+
+/** How often what is not watched is read again. */
+const pollMs = 30_000;
+/** How often is looked for what is due: what could not be reached is due sooner at first. */
+const lookMs = 10_000;
+
+export function createPollScheduler(options: PollSchedulerOptions): PollScheduler {
+  const { live, namespaces, pruning, documentCache, analysis } = options;
+  const scheduled = new Map<OpenFile, { readonly timer: ReturnType<typeof setTimeout>; readonly ageMs: number }>();
+  /** What was scheduled last, once its time has come. */
+  const begun = new WeakMap<OpenFile, Promise<void>>();
+
+  function cancel(file: OpenFile): void {
+    clearTimeout(scheduled.get(file)?.timer);
+    scheduled.delete(file);
+  }
+
+  /** The objects of a file that are read without anybody pointing at them, edited ones first. */
+  function objectsOf(file: OpenFile): readonly ObjectSummary[] {
+    const comparedIn = (part: FilePart): readonly ObjectSummary[] =>
+      documentCache.summary(part).objects.filter((object) => isCompared(object, file.role));
+    const edited = file.parts.filter((part) => part.edited).flatMap(comparedIn);
+    const first: ObjectSummary[] = [];
+    for (const part of options.inOrder(file)) {
+      if (first.length >= options.objectsPerFile) break;
+      first.push(...comparedIn(part));
+    }
+    const all = [...edited, ...first.slice(0, options.objectsPerFile)];
+    return [...new Map(all.map((object) => [object.id, object])).values()];
+  }
+
+  async function ask(file: OpenFile, ageMs: number, isWanted: (answer: LiveAnswer) => boolean = () => true): Promise<void> {
+    await options.ready();
+    if (options.isVisible(file)) await analysis.bringUpToDate(file);
+    const read = async (objects: readonly Pick<Targeted, "key">[]): Promise<void> => {
+      const due = objects.filter(({ key }) => live.wants(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
+      await Promise.all(due.map(({ key }) => live.ask(file.target, key)));
+      await Promise.all(objects.map(({ key }) => live.flight(file.target, key)));
+    };
+    if (options.isVisible(file)) {
+      await read([...objectsOf(file), ...deployersOf(file)]);
+      await namespaces.ask(targeted(file), ageMs);
+      await pruning.render(file);
+      await read(pruning.missing(file));
+    }
+    if (options.keepsFresh) keepFresh();
+  }
+
+  function keepFresh(): void {
+    const visible = [...options.files()].filter(options.isVisible);
+    const seen = visible.flatMap(targeted);
+    live.keepFresh([...seen, ...visible.flatMap(deployersOf), ...visible.flatMap(pruning.missing)]);
+    namespaces.keepFresh(seen);
+  }
+
+  function targeted(file: OpenFile): readonly Targeted[] {
+    return objectsOf(file).map(({ key }) => ({ target: file.target, key }));
+  }
+
+  function poll(): void {
+    options.tick();
+    for (const file of [...options.files()].filter(options.isVisible)) {
+      if (!scheduled.has(file)) void ask(file, pollMs, isWorthPolling);
+    }
+  }
+  const polling = options.keepsFresh ? setInterval(poll, lookMs) : undefined;
+
+  return {
+    cancel,
+    schedule(file, ageMs) {
+      const youngest = Math.min(ageMs, scheduled.get(file)?.ageMs ?? ageMs);
+      cancel(file);
+      const wait = Math.max(0, file.editedAt + options.quietMs - performance.now());
+      const timer = setTimeout(() => {
+        scheduled.delete(file);
+        begun.set(file, ask(file, youngest));
+      }, wait);
+      scheduled.set(file, { timer, ageMs: youngest });
+    },
+    async settle(file) {
+      const ageMs = scheduled.get(file)?.ageMs ?? Number.POSITIVE_INFINITY;
+      cancel(file);
+      await Promise.all([begun.get(file), ask(file, ageMs)]);
+      const flights = file.parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.flight(file.target, key)));
+      await Promise.all(flights);
+    },
+    dispose() {
+      clearInterval(polling);
+      for (const file of scheduled.keys()) cancel(file);
+    },
+  };
+}
+
+/** What only the user can mend is asked again when the user comes back to it: signing in may run a program. */
+function isWorthPolling(answer: LiveAnswer): boolean {
+  const state = answer.state === "live" ? (answer.stale?.state ?? answer.state) : answer.state;
+  return !["signedOut", "noSuchKind", "ownersNotTracked", "off"].includes(state);
+}

@@ -1,0 +1,368 @@
+/**
+ * The one asynchronous pipeline, for the language server and the command line alike: documents and ports in, answers out.
+ * Invariants: an answer is about the newest text and the newest live object; nothing waits for the network but a hover, for 250 ms;
+ * what belongs to a closed file is dropped.
+ */
+import { once } from "../../shared/ownership/memoize.ts";
+import { createAnalysis } from "../analysis/analysis.ts";
+import { createAppliers } from "../analysis/appliers.ts";
+import { createPruning } from "../analysis/pruning.ts";
+import { createGraph, isSameText } from "../common/graph.ts";
+import { createDiskScanner } from "../documents/diskScanner.ts";
+import { createDocumentCache } from "../documents/documentCache.ts";
+import { createHistory } from "../documents/history.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import { createOpenFiles } from "../documents/openFiles.ts";
+import { type Configured, createTargets, idIn, targetId } from "../documents/targets.ts";
+import { createClusters } from "../live/clusters.ts";
+import { createDefinitions } from "../live/crds.ts";
+import { createKinds } from "../live/kinds.ts";
+import { createLiveStore } from "../live/liveStore.ts";
+import { createNamespaces } from "../live/namespaces.ts";
+import { createReleases } from "../live/releases.ts";
+import type { Session, SessionOptions } from "../model/session.ts";
+import { createQuestions } from "../queries/queries.ts";
+import { createVerifications } from "../queries/verifications.ts";
+import { createBuilds, withBuilds } from "../units/builds.ts";
+import { createAnnouncements } from "./changeEvents.ts";
+import { createPollScheduler } from "./pollScheduler.ts";
+
+/** How often the cluster is asked whether the kinds in view are still what they were. */
+const relearnMs = 30_000;
+/** How much later it is before anything is looked at for it: answers say how old something is in minutes. */
+const tickMs = 15_000;
+/** How old a live object may be, in ms, before an edit, or coming into view, has it read again. A save always does. */
+const maxAge = { edit: 30_000, view: 5_000, save: 0 };
+
+export function createSession(options: SessionOptions): Session {
+  const {
+    files: disk,
+    now,
+    flags = false,
+    together,
+    quietMs = 300,
+    diskMs = 1_000,
+    objectsPerFile = 50,
+    keepsFresh = false,
+    log = () => undefined,
+  } = options;
+  let visible: ReadonlySet<string> | undefined;
+  let building: ReturnType<typeof setTimeout> | undefined;
+
+  const graph = createGraph();
+  const time = graph.input(now(), (before, after) => Math.abs(after - before) < tickMs);
+  const tick = (): void => time.set(now());
+  const clock = (): number => time.get();
+
+  const known = graph.input<Configured>({
+    settings: options.settings,
+    folders: options.folders ?? [],
+    trusted: options.trusted,
+    contexts: new Map(Object.entries(options.contexts ?? {})),
+  });
+  const configured = (): Configured => known.get();
+
+  const documentCache = createDocumentCache(graph, { recovers: keepsFresh });
+  const definitions = createDefinitions(graph, disk, () => diskScanner.look([]));
+  // A kind that was missing may be there now, and its objects with it.
+  const kinds = createKinds(graph, { custom: definitions.kind, log, onChange: () => scheduleAll(maxAge.view) });
+  const targets = createTargets(graph, { configured, flags, clock });
+  const open = createOpenFiles(graph, disk, targets);
+  const clusters = createClusters(options);
+  const live = createLiveStore(graph, {
+    files: disk,
+    kinds,
+    loadCluster: clusters.load,
+    configured,
+    now,
+    clock,
+    log,
+  });
+  const appliers = createAppliers(graph, { live, kinds, documentCache });
+  const namespaces = createNamespaces(graph, { live, cluster: () => clusters.load?.(), now, clock, log, searched: definitions.searched });
+  const history = createHistory(graph, { files: disk, documentCache, configured });
+  // What a setting or `.field-ownership.yaml` says is for objects that name none: only a flag contradicts those that do.
+  const namespaceFlag = flags && options.anyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
+  const releases = createReleases(graph, {
+    given: options.released ?? "",
+    live,
+    cluster: clusters.loadAllowed,
+    objects: open.objects,
+  });
+  const pruning = createPruning(graph, { live, documentCache, appliedBy: (deployer) => builds.appliedBy(deployer) });
+  const sources = { live, kinds, documentCache, appliers, namespaces, pruning, definitions, history, releases, namespaceFlag, clock };
+  // Thousands of files ask for the same list.
+  const wholes = once((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
+  const analysis = createAnalysis(graph, {
+    ...sources,
+    companions: (file) => (together === undefined || builds.isPartial(file) ? [file] : wholes(open.inClusterOf(file))),
+    oneCommand: together === "applied",
+    quietMs,
+    log,
+  });
+  const builds = createBuilds(graph, open, {
+    renderings: options.renderings,
+    opened: (file) => scheduler.schedule(file, maxAge.view),
+    gone: appliers.gone,
+    liveOf: ({ parts, target }) => parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.answer(target, key))),
+    isElsewhere: (file) => file.deployers.some((deployer) => appliers.isElsewhere(file, deployer)),
+  });
+  const isInView = ({ uri }: OpenFile): boolean => visible?.has(uri) ?? true;
+  const isVisible = (file: OpenFile): boolean => open.get(file.uri) === file && (isInView(file) || builds.partsOf(file).some(isInView));
+  const lookAround = async (): Promise<void> => {
+    if (await disk.refresh(open.all().flatMap(({ path = [] }) => path))) live.filesChanged();
+    open.filesChanged();
+  };
+  const diskScanner = createDiskScanner(async () => {
+    if (open.all().some(({ path }) => path !== undefined)) await definitions.searchedGitOps(diskMs / 2);
+    await lookAround();
+    // A kustomization that was just found may lie elsewhere than the open files.
+    if (await builds.refresh()) await lookAround();
+    followTargets();
+    if (pruning.outdate()) scheduleAll(maxAge.edit);
+  });
+  const ready = (): Promise<void> => diskScanner.soon(diskMs);
+  const all = withBuilds(graph, analysis, builds);
+  const announcements = createAnnouncements(graph, { analysis: all, files: open.all, ready });
+  const scheduler = createPollScheduler({
+    live,
+    namespaces,
+    pruning,
+    documentCache,
+    analysis,
+    ready: diskScanner.done,
+    files: open.all,
+    isVisible,
+    inOrder: builds.inOrder,
+    tick,
+    keepsFresh,
+    quietMs,
+    objectsPerFile,
+  });
+  const verifications = createVerifications({
+    analysis,
+    live,
+    cluster: clusters.loadAllowed,
+    isHeld: builds.isHeld,
+    maxObjects: objectsPerFile,
+    onChange: announcements.note,
+  });
+
+  /** Once typing has paused. */
+  function buildSoon(): void {
+    clearTimeout(building);
+    building = setTimeout(buildNow, quietMs);
+  }
+
+  function buildNow(): void {
+    clearTimeout(building);
+    building = undefined;
+    diskScanner.look([]);
+  }
+
+  function scheduleAll(ageMs: number): void {
+    for (const file of open.all()) scheduler.schedule(file, ageMs);
+  }
+
+  /** Settings or files may say now that an open file means another cluster. */
+  function followTargets(): void {
+    if (!open.haveMoved()) return;
+    forgetOthers();
+    scheduleAll(maxAge.view);
+  }
+
+  /** What no open file names is not kept. */
+  function forgetOthers(): void {
+    const objects = open.objects();
+    const ids = new Set([...objects, ...open.all().flatMap(pruning.missing)].map(({ target, key }) => idIn(target, key)));
+    namespaces.keepOnly(objects);
+    releases.keepOnly(ids);
+    live.keepOnly(ids);
+  }
+
+  /** Kinds of the files in view: a definition may change while nobody touches an object. */
+  function relearn(): void {
+    const seen = open.all().filter(isVisible);
+    const ofKind = ({ parts }: OpenFile, kind: string): boolean =>
+      parts.some(({ summary }) => summary?.objects.some(({ key }) => key.kind === kind));
+    kinds.relearn((target, kind) => seen.some((file) => targetId(file.target) === targetId(target) && ofKind(file, kind)));
+  }
+  const relearning = keepsFresh ? setInterval(relearn, relearnMs) : undefined;
+
+  /** Clusters that rest after failures are asked again at once: the user may have signed in. */
+  async function askAnew(): Promise<void> {
+    (await clusters.loaded()?.catch(() => undefined))?.refresh();
+  }
+
+  /** What was read is no longer to be shown: it is of another cluster, or of one that may not be asked any more. */
+  function startOver(): void {
+    kinds.forget();
+    appliers.startOver();
+    namespaces.keepOnly([]);
+    releases.keepOnly(new Set());
+    live.keepOnly(new Set());
+    scheduleAll(maxAge.save);
+  }
+  const stopWatching = keepsFresh ? clusters.watch(() => open.all().map(({ target }) => target), startOver) : undefined;
+
+  disk.configure({ liveGlobs: options.settings["live.files"], trusted: options.trusted });
+  diskScanner.look();
+
+  return {
+    ...createQuestions({
+      open,
+      analysis: all,
+      builds,
+      sources,
+      releases,
+      verifications,
+      clusters,
+      announcements,
+      files: disk,
+      ready,
+      tick,
+      isVisible,
+      calmMs: keepsFresh ? 2 * quietMs : 0,
+    }),
+    open(source) {
+      const file = open.add(source);
+      diskScanner.look();
+      scheduler.schedule(file, maxAge.view);
+    },
+    change(uri, text, version) {
+      const file = open.get(uri);
+      if (file === undefined) return;
+      file.change(text, version);
+      documentCache.typed(file);
+      builds.typed(file);
+      pruning.outdate();
+      if (builds.isBuilt(file)) buildSoon();
+      announcements.edited(file);
+      scheduler.schedule(file, maxAge.edit);
+    },
+    save(uri) {
+      const file = open.get(uri);
+      if (file === undefined) return;
+      documentCache.saved(file);
+      file.save();
+      appliers.forgetGone(file);
+      if (file.role.kind === "rules") this.filesChanged([]);
+      // What is applied of it is what is built of it.
+      const whole = builds.of(file)?.file ?? file;
+      if (whole !== file) whole.save();
+      if (builds.isBuilt(file)) buildNow();
+      scheduler.schedule(whole, maxAge.save);
+      if (configured().settings["verify.onSave"])
+        void scheduler.settle(whole).then(() => (open.get(uri) === file ? verifications.runAll(whole) : undefined));
+    },
+    close(uri) {
+      const file = open.get(uri);
+      if (file === undefined) return;
+      // What was not saved goes with it.
+      if (builds.isBuilt(file) || !file.isSaved) buildSoon();
+      scheduler.cancel(file);
+      open.remove(uri);
+      appliers.closed(file, open.all());
+      analysis.closed();
+      forgetOthers();
+    },
+    setVisible(uris) {
+      visible = new Set(uris);
+      scheduleAll(maxAge.view);
+    },
+    configure(settings, folders = []) {
+      const before = configured();
+      const next = { ...before, settings, folders };
+      if (isSameText(before, next)) return;
+      known.set(next);
+      const sameReads = isSameText(reasonsToRead(before), reasonsToRead(next));
+      followTargets();
+      if (sameReads) return;
+      disk.configure({ liveGlobs: settings["live.files"] });
+      clusters.configure(settings, folders);
+      startOver();
+      this.filesChanged();
+    },
+    setRoots(roots) {
+      disk.configure({ roots });
+      this.filesChanged();
+    },
+    connect(identities) {
+      clusters.connect(identities);
+      void askAnew();
+      startOver();
+    },
+    chooseContexts(contexts) {
+      known.set({ ...configured(), contexts: new Map(Object.entries(contexts)) });
+      followTargets();
+    },
+    trust() {
+      disk.configure({ trusted: true });
+      clusters.trust();
+      known.set({ ...configured(), trusted: true });
+      followTargets();
+      this.filesChanged();
+      scheduleAll(maxAge.save);
+    },
+    filesChanged(changed) {
+      diskScanner.look();
+      definitions.filesChanged(changed);
+    },
+    aside(around) {
+      const { settings, contexts, ...now } = configured();
+      const { connected: _, cluster: __, ...others } = options;
+      const { load } = clusters;
+      return createSession({
+        ...others,
+        ...now,
+        ...around,
+        // What may be asked is decided here: its clusters are those behind the lock.
+        settings: { ...settings, "cluster.connect": settings["cluster.connect"] === "off" ? "off" : "auto" },
+        contexts: Object.fromEntries(contexts),
+        ...(load && { cluster: async () => ({ ...(await load()), dispose: () => undefined }) }),
+        together: "found",
+        keepsFresh: false,
+        quietMs: 0,
+        objectsPerFile: Number.POSITIVE_INFINITY,
+      });
+    },
+    async settled(uri) {
+      if (building !== undefined) buildNow();
+      // Who applies a file may be found out late in a large workspace.
+      await diskScanner.done();
+      await definitions.settled();
+      const file = open.get(uri);
+      if (file !== undefined) await scheduler.settle(file);
+      // What is built of it is known only now.
+      const built = file === undefined ? [] : (builds.of(file) ?? builds.candidatesOf(file));
+      for (const { file: one } of [built, file === undefined ? [] : builds.setIn(file)].flat()) await scheduler.settle(one);
+      await kinds.settled();
+      await definitions.settled();
+      // What is missing is known only once the live objects are: git is asked then.
+      if (file !== undefined) await all.bringUpToDate(file).then(() => history.settled(file));
+    },
+    refresh() {
+      void askAnew().then(relearn);
+      this.filesChanged();
+      scheduleAll(maxAge.save);
+    },
+    onRefresh: announcements.listen,
+    dispose() {
+      clearInterval(relearning);
+      clearTimeout(building);
+      stopWatching?.();
+      kinds.forget();
+      scheduler.dispose();
+      verifications.dispose();
+      announcements.dispose();
+      namespaces.keepOnly([]);
+      live.dispose();
+      open.clear();
+    },
+  };
+}
+
+/** Settings without those for which nothing need be read again: how something is applied, checked and shown. */
+function reasonsToRead(all: Configured): unknown {
+  return JSON.parse(JSON.stringify(all, (key, value: unknown) => (/^(apply|verify|rules)\./.test(key) ? undefined : value)));
+}

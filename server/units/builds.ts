@@ -1,0 +1,336 @@
+/**
+ * Kustomizations as what they make. One that was built is an open file that nobody sees: its text is what kustomize made, so all rules look at what
+ * is really applied. `builtPlaces.ts` shows what is found there where it is written.
+ */
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import { printJson } from "../../shared/fieldpath/json.ts";
+import { readTrees, splitDocuments } from "../../shared/manifest/documents.ts";
+import { directivesOf } from "../../shared/manifest/parseDocument.ts";
+import { once } from "../../shared/ownership/memoize.ts";
+import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import type { Renderings, Whole } from "../catalog/renderings.ts";
+import { areSame, type Graph, isSameText } from "../common/graph.ts";
+import type { FilePart, OpenFile } from "../documents/openFile.ts";
+import type { AppliedAs, OpenFiles } from "../documents/openFiles.ts";
+import type { Deployer } from "../files/gitOps.ts";
+import { isSetIn, type RenderedObject, type Rendering } from "../render/model.ts";
+import { withText } from "../render/typing.ts";
+import { chosenByCluster } from "./chooseOverlay.ts";
+
+export interface Builds {
+  /** Builds what the open files are applied as part of, where anything of it is another. Answers whether there are builds that were not. */
+  refresh(): Promise<boolean>;
+  /** Lays the new text of a file over what was built last. */
+  typed(file: OpenFile): void;
+  /** Whether anything is built of a file, or would be if it could. */
+  isBuilt(file: OpenFile): boolean;
+  /** What a file is applied as part of; undefined where it is applied as it stands, or nobody knows. */
+  of(file: OpenFile): Build | undefined;
+  /** The folders of the kustomizations that it may be a part of. */
+  foldersOf(file: OpenFile): Whole["folders"];
+  /** Why nobody knows. */
+  problemOf(file: OpenFile): string | undefined;
+  /** The open files that a build was made of; none where it is an ordinary file. */
+  partsOf(built: OpenFile): readonly OpenFile[];
+  /** What a file would be as part of each overlay that may be meant, where nobody knows which is. */
+  candidatesOf(file: OpenFile): readonly Build[];
+  /** What the Flux and Argo CD objects in a file apply, as far as they set something there. */
+  setIn(file: OpenFile): readonly Build[];
+  /** See `Renderings.appliedBy`: with the texts of the open files. `unfinished`: somebody is in the middle of a line. */
+  appliedBy(deployer: Deployer): Promise<Whole | "unfinished" | undefined>;
+  /** Whether a build is kept from before, since somebody is in the middle of a line: nothing is edited, copied or sent from it. */
+  isHeld(built: OpenFile): boolean;
+  /** Whether a build is no whole: nothing else is applied with it. */
+  isPartial(built: OpenFile): boolean;
+  /** The documents of a file in the order in which they matter: of a long build those first that are written in an open file. */
+  inOrder(file: OpenFile): readonly FilePart[];
+}
+
+export interface Build extends Whole {
+  /** What nobody sees. */
+  readonly file: OpenFile;
+  /** By which an open file is known that lies at a path. */
+  readonly uriOf: (path: string) => string | undefined;
+}
+
+type Known = { readonly build: Build } | Unbuilt;
+
+interface Unbuilt {
+  readonly problem?: string;
+  readonly folders?: Whole["folders"];
+  /** The file as each of several overlays makes it, without their other objects. */
+  readonly candidates?: readonly Build[];
+}
+
+export interface BuildsOptions {
+  readonly renderings: Renderings | undefined;
+  /** A build is there that was not, or says something else. */
+  readonly opened: (file: OpenFile) => void;
+  /** A build is no more. */
+  readonly gone: (file: OpenFile) => void;
+  /** What is known of the live objects of a file. */
+  readonly liveOf: (file: OpenFile) => readonly LiveAnswer[];
+  /** Whether it is applied to other clusters than the one that it would be compared with. */
+  readonly isElsewhere: (file: OpenFile) => boolean;
+}
+
+export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened, gone, liveOf, isElsewhere }: BuildsOptions): Builds {
+  /** By the path of the open file. */
+  const known = graph.table<Known>(isSameKnown);
+  const isPart = ({ uri, role, path }: OpenFile): boolean =>
+    path !== undefined && !uri.startsWith(prefix) && renderings?.isPart(path, role.kind) === true;
+  const knownOf = (file: OpenFile): Known => {
+    // Read first: which files are parts of a chart is no input of the graph.
+    const found = known.get(file.path ?? "");
+    return found !== undefined && isPart(file) ? found : {};
+  };
+
+  const set = graph.table<readonly Build[]>(areSameBuilds);
+  const setIn = ({ uri, path = "" }: OpenFile): readonly Build[] => (uri.startsWith(prefix) ? [] : (set.get(path) ?? []));
+
+  const allOf = (file: OpenFile): readonly Build[] => [...buildsIn(knownOf(file)), ...setIn(file)];
+  /** The same thing until anything changes, here or on disk. */
+  let openTexts: ReadonlyMap<string, string> | undefined;
+  let held: ReadonlySet<OpenFile> = new Set();
+  const chosen = once((file: OpenFile) =>
+    graph.derived(() => {
+      const found = knownOf(file);
+      const candidates = "build" in found ? [] : (found.candidates ?? []);
+      return chosenByCluster(candidates.map((one) => ({ by: one.by, live: liveOf(one.file), isElsewhere: isElsewhere(one.file) })));
+    }),
+  );
+  function buildOf(file: OpenFile): Build | undefined {
+    const found = knownOf(file);
+    return "build" in found ? found.build : found.candidates?.[chosen(file).get() ?? -1];
+  }
+
+  /** How each build is applied. */
+  const applied = graph.table<AppliedAs>(
+    (before, after) => before.namespace === after.namespace && before.rendered === after.rendered && isSameDeployer(before.by, after.by),
+  );
+
+  function openBuilt(uri: string, { path, by, release, rendering }: Whole): OpenFile {
+    const text = textOf(rendering);
+    const before = open.get(uri);
+    // Flux leaves a chart to Helm, whose records tell by themselves. What a user named has its namespace from the rules.
+    const isByHelm = release !== undefined && by?.tool === "flux";
+    const rendered = by === undefined || rendering.isUnsure ? "alone" : "as deployed";
+    applied.set(uri, { by: isByHelm ? undefined : by, namespace: by && release?.namespace, rendered });
+    const file = before ?? open.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applied.get(uri));
+    if (file.text !== text) file.change(text, file.version + 1);
+    else if (before !== undefined) return file;
+    opened(file);
+    return file;
+  }
+
+  const uriOf = (path: string): string | undefined => written().find((file) => file.path === path)?.uri;
+
+  /** The open files that somebody wrote. */
+  const written = (): readonly OpenFile[] => open.all().filter(({ uri, path }) => path !== undefined && !uri.startsWith(prefix));
+
+  const partsOf = (built: OpenFile): readonly OpenFile[] => {
+    if (!built.uri.startsWith(prefix)) return [];
+    return open.all().filter((file) => allOf(file).some((build) => build.file === built));
+  };
+
+  return {
+    partsOf,
+    inOrder(file) {
+      const shown = partsOf(file).filter(({ role }) => role.kind === "overlayInput");
+      const build = shown.flatMap(allOf).find((one) => one.file === file);
+      if (build === undefined) return file.parts;
+      const { objects } = build.rendering;
+      const isShown = (index: number): boolean => shown.some(({ path = "" }) => isSetIn(objects[index], path));
+      const first = new Set(file.parts.filter((_, index) => isShown(index)));
+      return [...first, ...file.parts.filter((part) => !first.has(part))];
+    },
+    typed(file) {
+      openTexts = undefined;
+      for (const { rendering: before, file: built } of allOf(file)) {
+        const rendering = withText(before, file.path ?? "", file.text);
+        const text = textOf(rendering);
+        if (built.text !== text) built.change(text, built.version + 1);
+        const renewed = (build: Build): Build => (build.file === built ? { ...build, rendering } : build);
+        for (const part of partsOf(built)) {
+          const own = knownOf(part);
+          const now =
+            "build" in own ? { build: renewed(own.build) } : { ...own, ...(own.candidates && { candidates: own.candidates.map(renewed) }) };
+          known.set(part.path ?? "", now);
+          set.set(part.path ?? "", setIn(part).map(renewed));
+        }
+      }
+    },
+    isBuilt: (file) => allOf(file).length > 0 || "problem" in knownOf(file),
+    async refresh() {
+      const wasUnfinished = new Set(written().filter(isUnfinished));
+      const found = await renderings?.of(textsOf(open.all().filter(isPart)));
+      const visible = written();
+      const setBelow = await renderings?.setIn?.(textsOf(visible));
+      const before = new Set(open.all());
+      const current = new Map<string, Pick<Build, "rendering" | "file">>();
+      const built = (whole: Whole, uri: string): Build => {
+        const rendering = current.get(uri)?.rendering ?? withTexts(whole.rendering, visible);
+        const file = current.get(uri)?.file ?? openBuilt(uri, { ...whole, rendering });
+        current.set(uri, { rendering, file });
+        return { ...whole, rendering, file, uriOf };
+      };
+      const unfinished = visible.filter((file) => wasUnfinished.has(file) || isUnfinished(file));
+      const kept = new Set<OpenFile>();
+      /** What can't be built for half a line stays as it was: there is no all-clear while somebody types. */
+      const holds = (was: readonly Build[], now: readonly Build[]): boolean => {
+        const isTypedIn = ({ rendering }: Build): boolean => unfinished.some(({ path = "" }) => rendering.files.has(path));
+        const lost = was.filter((one) => isTypedIn(one) && open.get(one.file.uri) === one.file);
+        if (now.length >= was.length || lost.length === 0) return false;
+        for (const { file } of was) kept.add(file);
+        return true;
+      };
+      for (const file of visible) {
+        const { path = "" } = file;
+        const apart = (one: Whole): Build => built(one, `${partial}${idOf(one)}#${path}`);
+        const part = found?.get(path);
+        const now: Known | undefined =
+          part && "problem" in part
+            ? { ...part, candidates: (part.candidates ?? []).map((one) => apart(onlyOf(one, path))) }
+            : part && { build: built(part, `${prefix}${idOf(part)}`) };
+        if (now === undefined) known.delete(path);
+        else if (!holds(buildsIn(knownOf(file)), buildsIn(now))) known.set(path, now);
+        const below = (setBelow?.get(path) ?? []).map(apart);
+        if (holds(setIn(file), below)) continue;
+        if (below.length === 0) set.delete(path);
+        else set.set(path, below);
+      }
+      held = kept;
+      openTexts = undefined;
+      for (const file of open.all()) {
+        if (!file.uri.startsWith(prefix) || current.has(file.uri) || held.has(file)) continue;
+        open.remove(file.uri);
+        applied.delete(file.uri);
+        gone(file);
+      }
+      return open.all().some((file) => file.uri.startsWith(prefix) && !before.has(file));
+    },
+    of: buildOf,
+    setIn,
+    async appliedBy(deployer) {
+      openTexts ??= textsOf(written());
+      return (await renderings?.appliedBy?.(deployer, openTexts)) ?? (written().some(isUnfinished) ? "unfinished" : undefined);
+    },
+    isHeld: (built) => held.has(built),
+    isPartial: ({ uri }) => uri.startsWith(partial),
+    candidatesOf(file) {
+      const found = knownOf(file);
+      return "build" in found || buildOf(file) !== undefined ? [] : (found.candidates ?? []);
+    },
+    foldersOf(file) {
+      const found = knownOf(file);
+      return ("build" in found ? found.build.folders : found.folders) ?? [];
+    },
+    problemOf(file) {
+      const found = knownOf(file);
+      return "problem" in found && buildOf(file) === undefined ? found.problem : undefined;
+    },
+  };
+}
+
+function buildsIn(known: Known): readonly Build[] {
+  return "build" in known ? [known.build] : (known.candidates ?? []);
+}
+
+/** What is saved is meant as it stands. A template is no YAML even when it is finished. */
+function isUnfinished(file: OpenFile): boolean {
+  const isBroken = ({ edited, text }: FilePart): boolean => edited && readTrees(text).error !== undefined;
+  return (file.role.kind === "template" || file.parts.some(isBroken)) && !file.isSaved;
+}
+
+function isSameDeployer(before: Deployer | undefined, after: Deployer | undefined): boolean {
+  if (before === undefined || after === undefined) return before === after;
+  return before.file === after.file && before.sameName.size === after.sameName.size && equalValues(before.value, after.value);
+}
+
+function textsOf(files: readonly OpenFile[]): ReadonlyMap<string, string> {
+  return new Map(files.map(({ path = "", text }) => [path, text]));
+}
+
+function idOf({ path, by }: Whole): string {
+  return by === undefined ? path : `${path}#${by.file}#${by.namespace ?? ""}/${by.name}`;
+}
+
+/** With no other objects than those that are written in a file, all or in part. */
+function onlyOf(whole: Whole, file: string): Whole {
+  return { ...whole, rendering: { ...whole.rendering, objects: whole.rendering.objects.filter((one) => isSetIn(one, file)) } };
+}
+
+/** With what was typed while it was built. */
+function withTexts(rendering: Rendering, files: readonly OpenFile[]): Rendering {
+  return files.reduce((now, { path = "", text }) => withText(now, path, text), rendering);
+}
+
+/** What was built as a text. Of a keystroke most objects know nothing. */
+function textOf(rendering: Rendering): string {
+  return rendering.objects
+    .map((object) => {
+      const text = texts.get(object) ?? `${commentsOf(object, rendering)}${printJson(object.value)}\n`;
+      texts.set(object, text);
+      return text;
+    })
+    .join("---\n");
+}
+const texts = new WeakMap<RenderedObject, string>();
+
+/** The comments that say who applies an object, from the file that it begins in: kustomize leaves them out. */
+function commentsOf({ sources }: RenderedObject, { files }: Rendering): string {
+  const source = sources.get("");
+  const text = source && files.get(source.file);
+  if (source === undefined || text === undefined) return "";
+  const document = splitDocuments(text).findLast(({ start }) => start <= source.value.start);
+  const { manager, applyWith } = { ...directivesOf(text), ...directivesOf(document?.text ?? "") };
+  return [
+    ...(manager === undefined ? [] : [`# field-manager: ${manager}\n`]),
+    ...(applyWith === undefined ? [] : [`# apply-with: ${applyWith}\n`]),
+  ].join("");
+}
+
+/** With all that is known of what a file is a part of. */
+export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): Analysis {
+  const basisOf = once((file: OpenFile) =>
+    graph.derived<readonly unknown[]>(() => {
+      const all = [builds.of(file) ?? [], builds.setIn(file)].flat();
+      return [analysis.basis(file), builds.problemOf(file), ...all.flatMap((build) => [build.rendering, analysis.basis(build.file)])];
+    }, areSame),
+  );
+  return {
+    ...analysis,
+    basis: (file) => basisOf(file).get(),
+    async bringUpToDate(file) {
+      await analysis.bringUpToDate(file);
+      for (const build of [builds.of(file) ?? [], builds.setIn(file)].flat()) await analysis.bringUpToDate(build.file);
+    },
+  };
+}
+
+function isSameKnown(before: Known, after: Known): boolean {
+  if ("build" in before && "build" in after) return isSameBuild(before.build, after.build);
+  if ("build" in before || "build" in after) return false;
+  return (
+    areSameBuilds(before.candidates ?? [], after.candidates ?? []) &&
+    isSameText([before.problem, before.folders], [after.problem, after.folders])
+  );
+}
+
+function areSameBuilds(before: readonly Build[], after: readonly Build[]): boolean {
+  return before.length === after.length && before.every((build, index) => after[index] !== undefined && isSameBuild(build, after[index]));
+}
+
+/** Made of the same texts, in the same way. */
+function isSameBuild(before: Build, after: Build): boolean {
+  const [one, other] = [before.rendering.files, after.rendering.files];
+  if (before.rendering.isTyped !== after.rendering.isTyped) return false;
+  // Who else uses a file may be found out later.
+  const around = ({ name, alsoIn, folders, chosen }: Build): unknown => [name, alsoIn, folders, chosen];
+  if (!isSameText(around(before), around(after))) return false;
+  return before.file === after.file && one.size === other.size && [...one].every(([file, text]) => other.get(file) === text);
+}
+
+const prefix = "built:";
+const partial = `${prefix}part:`;

@@ -1,0 +1,125 @@
+/**
+ * From a place in a base, an overlay or a patch to the object that is built of it, and what a hover says there: the build's own hover, in whose file
+ * others may have the last word.
+ */
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { isList, isMap } from "../../shared/fieldpath/value.ts";
+import { locate, pathAt } from "../../shared/manifest/locate.ts";
+import type { Range } from "../../shared/manifest/model.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { shortValue } from "../../shared/ownership/words.ts";
+import { valueAtPath } from "../../shared/typed/atPath.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import { moved, touches } from "../analysis/locations.ts";
+import type { DocumentCache } from "../documents/documentCache.ts";
+import { type OpenFile, type PlacedObject, partAt } from "../documents/openFile.ts";
+import { escaped } from "../features/markdown.ts";
+import type { PlacedHover } from "../model/session.ts";
+import { type RenderedObject, type Source, sourceAt } from "../render/model.ts";
+import type { Build } from "./builds.ts";
+import { findingsFrom, isOwn, lineText, objectsIn, pathOf } from "./sourceLocations.ts";
+
+/** The field of a build that is written at an offset of a file. */
+export interface BuiltPlace {
+  readonly object: PlacedObject;
+  /** In the text of the build. */
+  readonly offset: number;
+  /** In the text of the file. */
+  readonly range: Range;
+  /** What stands there is the field's own line: without it the field is gone. */
+  readonly isOwn: boolean;
+  /** A finding stands there, and names the overlay. */
+  readonly isTold: boolean;
+}
+
+/** The innermost one; of those that one line sets that of which something was found. */
+export function builtAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): BuiltPlace | undefined {
+  const found = findingsFrom(analysis, build, file).filter(({ range }) => touches(range, { start: offset, end: offset }));
+  const told = new Set(found.map(({ document }) => document));
+  let nearest: { readonly index: number; readonly at: string; readonly source: Source; readonly word: Range } | undefined;
+  let least = Number.POSITIVE_INFINITY;
+  for (const [index, { sources }] of build.rendering.objects.entries()) {
+    for (const [at, source] of sources) {
+      const place = source.file === file.path ? source : source.writtenBy;
+      if (place === undefined || place.file !== file.path) continue;
+      const range = { start: place.key?.start ?? place.value.start, end: place.value.end };
+      if (offset < range.start || offset > range.end) continue;
+      const size = range.end - range.start + (told.has(index) ? 0 : 0.5);
+      if (size < least) [nearest, least] = [{ index, at, source, word: place.key ?? range }, size];
+    }
+  }
+  // Most of what a chart says is of no object, or of several.
+  if (nearest === undefined && build.release !== undefined) return undefined;
+  // What a patch says of its object alone, its name for one, is of no field.
+  const index = nearest?.index ?? objectsIn(build, file, partAt(file, offset))[0] ?? -1;
+  const [part, rendered] = [build.file.parts[index], build.rendering.objects[index]];
+  const object = part && analysis.objects(build.file, part)[0];
+  const snapshot = part && analysis.snapshots(build.file, part)[0];
+  if (part === undefined || rendered === undefined || object === undefined || snapshot === undefined) return undefined;
+  if (nearest === undefined) return { object, offset: part.start, range: { start: offset, end: offset }, isOwn: false, isTold: false };
+  const place = locate(snapshot.object, pathOf(snapshot.object.value, nearest.at, snapshot.kind.type), snapshot.kind.type)[0];
+  return {
+    object,
+    offset: part.start + (place?.key?.start ?? place?.value.start ?? 0),
+    range: nearest.word,
+    isOwn: isOwn(rendered, nearest.source),
+    isTold: told.has(nearest.index),
+  };
+}
+
+/** The hover of a build as it stands in a file; `fixes`: those of the findings there. */
+export function hoverFrom(
+  found: PlacedHover,
+  { range, isOwn, isTold }: BuiltPlace,
+  { name }: Build,
+  fixes: PlacedHover["fixes"],
+): PlacedHover {
+  const lines = found.markdown.split("  \n").filter((line) => isOwn || !line.startsWith("Remove it from the file"));
+  const markdown = lines.join("  \n");
+  return { ...found, markdown: isTold ? markdown : `${markdown} · in ${escaped(name)}`, range, fixes, linksAt: range.start };
+}
+
+/** That the value at an offset of an object's own file is not the one that is applied: somebody sets another, or leaves it out. */
+export function replacedAt(
+  analysis: Analysis,
+  documentCache: Pick<DocumentCache, "document">,
+  build: Build,
+  file: OpenFile,
+  offset: number,
+): PlacedHover | undefined {
+  const part = partAt(file, offset);
+  const within = offset - (part?.start ?? 0);
+  const written = part && documentCache.document(part).objects.find(({ range }) => range.start <= within && within <= range.end);
+  if (part === undefined || written === undefined) return undefined;
+  const whole = moved(written.range, part.start);
+  const index = build.rendering.objects.findIndex(({ sources }) => {
+    const origin = sources.get("");
+    return origin !== undefined && origin.file === file.path && touches(origin.value, whole);
+  });
+  const [object, builtPart] = [build.rendering.objects[index], build.file.parts[index]];
+  const snapshot = builtPart && analysis.snapshots(build.file, builtPart)[0];
+  const type = snapshot?.kind.type;
+  const at = type && pathAt(written, within, type)?.path;
+  if (object === undefined || snapshot === undefined || type === undefined || at === undefined) return undefined;
+  const own = valueAtPath(written.value, at, type);
+  if (own === undefined || isMap(own) || isList(own)) return undefined;
+  const text = equalValues(own, valueAtPath(snapshot.object.value, at, type) ?? null)
+    ? undefined
+    : insteadOf(snapshot, object, at, build, file);
+  const place = locate(written, at, type)[0];
+  if (text === undefined || place === undefined) return undefined;
+  const range = moved(place.key ?? place.value, part.start);
+  return { markdown: escaped(text), actions: [], range, fixes: [], linksAt: range.start };
+}
+
+/** "overlays/prod sets 6 instead (bigger.yaml, line 6)" */
+function insteadOf(snapshot: Snapshot, object: RenderedObject, at: FieldPath, build: Build, file: OpenFile): string | undefined {
+  const { type } = snapshot.kind;
+  const value = valueAtPath(snapshot.object.value, at, type);
+  if (value === undefined) return `${build.name} leaves it out`;
+  const source = sourceAt(object, at, type);
+  const text = source && build.rendering.files.get(source.file);
+  if (source === undefined || text === undefined || source.file === file.path) return undefined;
+  return `${build.name} sets ${shortValue(value, 40)} instead (${lineText(source, text)})`;
+}

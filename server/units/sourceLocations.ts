@@ -1,0 +1,225 @@
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { isList, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { lineIndex } from "../../shared/manifest/lineIndex.ts";
+import { locate } from "../../shared/manifest/locate.ts";
+import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
+import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import type { SchemaType } from "../../shared/schema/model.ts";
+import { partsOf, valueAtPath } from "../../shared/typed/atPath.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import { findingsIn, moved } from "../analysis/locations.ts";
+import { reasonOf } from "../catalog/renderings.ts";
+import type { DocumentCache } from "../documents/documentCache.ts";
+import { type FilePart, type OpenFile, partAt } from "../documents/openFile.ts";
+import type { PlacedFinding, PlacedLens, PlacedNote, SkippedDocument } from "../model/session.ts";
+import { isSetIn, type RenderedObject, type Source, sourceAt } from "../render/model.ts";
+import { namespaceMissing } from "../rules/namespaces.ts";
+import type { Build } from "./builds.ts";
+
+/** What was found in a build that is written in this file. */
+export function findingsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly PlacedFinding[] {
+  return pairsFrom(analysis, build, file).map(({ here }) => here);
+}
+
+/** A finding at its place in the build, and in the file. */
+interface Pair {
+  readonly built: PlacedFinding;
+  readonly here: PlacedFinding;
+}
+
+export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly Pair[] {
+  return build.file.parts.flatMap((part, index) => {
+    const object = build.rendering.objects[index];
+    if (!isSetIn(object, file.path ?? "")) return [];
+    return findingsIn(analysis.ofPart(build.file, part), part, index).flatMap((finding) => {
+      if (finding.code === namespaceMissing.code && isElsewhere(analysis, build)) return [];
+      const type = analysis.snapshots(build.file, part)[finding.item]?.kind.type;
+      const source = object && type && nearestSource(object, finding.path, type);
+      const shown = source && type && (isOutside(build, source) ? nearestShown(build, object, finding.path, type) : source);
+      const range =
+        shown !== undefined && shown.file === file.path
+          ? (shown.key ?? shown.value)
+          : object && type && takenOutOf(file, object, finding.path, type);
+      if (object === undefined || source === undefined || range === undefined) return [];
+      const line = file.text.slice(range.start, range.end).search(/\r?\n|$/);
+      const placed = { start: range.start, end: range.start + line };
+      const message = alsoServing(ofBuild(withoutLine(finding.message, object, source), build) + setterText(build, source), build);
+      return [
+        { built: finding, here: { ...finding, message, range: placed, related: isOutside(build, source) ? [] : notesOf(source, build) } },
+      ];
+    });
+  });
+}
+
+/** Where the user has just taken a field out of this file, which the object lacks now: the key around it. The build has that from any file. */
+function takenOutOf(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): Range | undefined {
+  const [opened = []] = file.earlierParts;
+  if (opened === file.parts || valueAtPath(object.value, path, type) !== undefined) return undefined;
+  const { written, part } = writtenIn(file, object) ?? {};
+  if (written === undefined || part === undefined) return undefined;
+  const before = opened.filter((one) => !file.parts.includes(one)).flatMap(({ text }) => parseDocument(text).objects);
+  if (!before.some(({ name, value }) => name === written.name && valueAtPath(value, path, type) !== undefined)) return undefined;
+  const around = path.flatMap((_, length) => locate(written, path.slice(0, length), type)).at(-1);
+  return around && moved(around.key ?? around.value, part.start);
+}
+
+/** The object as a file has it: itself, or a patch of its kind. */
+export function writtenIn(
+  file: OpenFile,
+  { value, sources }: RenderedObject,
+): { readonly written: ManifestObject; readonly part: FilePart } | undefined {
+  const source = [sources.get(""), ...sources.values()].find((one) => one?.file === file.path);
+  const part = source && partAt(file, source.value.start);
+  const [written, other] = part === undefined ? [] : parseDocument(part.text).objects;
+  return part && written && other === undefined && written.kind === stringAt(value, "kind") ? { written, part } : undefined;
+}
+
+/** An overlay of which nothing is there belongs to another cluster: that its namespace is missing too is no news. */
+function isElsewhere(analysis: Analysis, { file }: Build): boolean {
+  return analysis.of(file).every(({ isAbsent }) => isAbsent);
+}
+
+/** Whether a place is in the file that the object comes from: then the field goes with its line. */
+export function isOwn({ sources }: RenderedObject, { file }: Source): boolean {
+  return sources.get("")?.file === file;
+}
+
+/** The documents of a build of which a file writes something. A long build has many others, which must not be read for each of its files. */
+export function partsFrom({ file: built, rendering }: Build, { path = "" }: OpenFile): readonly FilePart[] {
+  return built.parts.filter((_, index) => isSetIn(rendering.objects[index], path));
+}
+
+/** Of what is known of the objects of a build, that of the objects that begin in this file. */
+export function placedIn<T extends { readonly range: Range }>(build: Build, file: OpenFile, known: readonly T[]): readonly T[] {
+  return known.flatMap((one) => {
+    const part = partAt(build.file, one.range.start);
+    const source = part && build.rendering.objects[build.file.parts.indexOf(part)]?.sources.get("");
+    const range = source !== undefined && source.file === file.path ? source.value : undefined;
+    return range === undefined ? [] : [{ ...one, range }];
+  });
+}
+
+/** What a build lacks of what this file says, and why. */
+export function leftOutIn({ rendering }: Build, file: OpenFile): readonly SkippedDocument[] {
+  const here = (rendering.leftOut ?? []).filter((one) => one.file === file.path);
+  return here.map((one) => ({ range: one.range, reason: reasonOf(one), broken: false, isApplied: true }));
+}
+
+/** What stands above the objects of a build, above where each begins in this file, or above the patch that is for it alone. */
+export function lensesFrom(
+  documentCache: Pick<DocumentCache, "summary">,
+  build: Build,
+  file: OpenFile,
+  lenses: readonly PlacedLens[],
+): readonly PlacedLens[] {
+  const patched = new Map<number, Set<RenderedObject>>();
+  const placed = lenses.flatMap((lens) => {
+    const part = partAt(build.file, lens.range.start);
+    const object = part && build.rendering.objects[build.file.parts.indexOf(part)];
+    const range = object && placeIn(documentCache, file, object);
+    if (object === undefined || range === undefined) return [];
+    patched.set(range.start, (patched.get(range.start) ?? new Set()).add(object));
+    return [{ ...lens, title: lens.opens === "menu" ? ofBuild(lens.title, build) : lens.title, range }];
+  });
+  return placed.filter(({ range }) => patched.get(range.start)?.size === 1);
+}
+
+/** The objects of which a document of a file writes something, by their index. */
+export function objectsIn({ rendering }: Build, file: OpenFile, part: FilePart | undefined): readonly number[] {
+  if (part === undefined) return [];
+  const isHere = (source: Source): boolean => source.file === file.path && partAt(file, source.value.start) === part;
+  return rendering.objects.flatMap(({ sources }, index) => ([...sources.values()].some(isHere) ? [index] : []));
+}
+
+/** Where an object stands in a file: itself, or its patch. */
+function placeIn(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
+  const origin = sources.get("");
+  if (origin?.file === file.path) return origin?.value;
+  if (file.role.kind === "kustomization") return undefined;
+  const written = [...sources.values()].find((source) => source.file === file.path);
+  const part = written && partAt(file, written.value.start);
+  const range = part && documentCache.summary(part).ranges[0];
+  return range ? moved(range, part.start) : written?.value;
+}
+
+/** Where a chart writes the value, or a variable stands for it. */
+function notesOf({ writtenBy }: Source, build: Build): readonly PlacedNote[] {
+  const uri = writtenBy && build.uriOf(writtenBy.file);
+  return writtenBy === undefined || uri === undefined
+    ? []
+    : [
+        {
+          message: "it is filled in here",
+          range: writtenBy.key ?? writtenBy.value,
+          uri,
+        },
+      ];
+}
+
+/** "Apply of overlays/prod will fail: …" */
+function ofBuild(message: string, { name }: Build): string {
+  return /^Apply (?=will|won't|would)/.test(message) ? message.replace("Apply ", `Apply of ${name} `) : `${name}: ${message}`;
+}
+
+/** And whom else an edit concerns. */
+function alsoServing(message: string, { alsoIn }: Build): string {
+  return alsoIn.length === 0 ? message : `${message}. This file also serves ${alsoIn.join(", ")}`;
+}
+
+/** Without the line of a patch or an overlay the field is what stands below it: the advice to remove it is for the object's own file only. */
+function withoutLine(message: string, object: RenderedObject, source: Source): string {
+  if (isOwn(object, source)) return message;
+  return source.isMerged
+    ? message.replace("Remove the line", "Write null instead")
+    : message.replace(/\. Remove the (?:line|list|map)\b.*$/, "");
+}
+
+/** Whether a file sets it in which nothing is shown of this build. */
+function isOutside({ rendering }: Build, { file }: Source): boolean {
+  return rendering.outside?.has(file) === true;
+}
+
+/** Where such a field is shown instead: at its variable, or at the nearest thing around it. */
+function nearestShown(build: Build, object: RenderedObject, path: FieldPath, type: SchemaType): Source["writtenBy"] {
+  for (let length = path.length; length > 0; length--) {
+    const source = sourceAt(object, path.slice(0, length), type);
+    if (source !== undefined && !isOutside(build, source)) return source;
+    if (source?.writtenBy !== undefined) return source.writtenBy;
+  }
+  return object.sources.get("");
+}
+
+/** ". Set in cluster-settings.yaml, line 6" */
+function setterText(build: Build, source: Source): string {
+  const text = isOutside(build, source) ? build.rendering.files.get(source.file) : undefined;
+  return text === undefined ? "" : `. Set in ${lineText(source, text)}`;
+}
+
+/** "bigger.yaml, line 6" */
+export function lineText({ file, value: { start } }: Source, text: string): string {
+  return `${file.replace(/^.*[\\/]/, "")}, line ${lineIndex(text).positionAt(start).line + 1}`;
+}
+
+/** The place that sets a field, or where there is none, the nearest thing around it. */
+function nearestSource(object: RenderedObject, path: FieldPath, type: SchemaType): Source | undefined {
+  for (let length = path.length; length > 0; length--) {
+    const source = sourceAt(object, path.slice(0, length), type);
+    if (source !== undefined) return source;
+  }
+  return object.sources.get("");
+}
+
+/** The field path of a JSON pointer. */
+export function pathOf(object: Value, at: string, type: SchemaType): FieldPath {
+  const path: FieldPath[number][] = [];
+  let [here, ofType]: [Value, SchemaType | undefined] = [object, type];
+  for (const step of at.split("/").slice(1)) {
+    const parts = partsOf(here, ofType);
+    const name = step.replaceAll("~1", "/").replaceAll("~0", "~");
+    const part = isList(here) ? parts[Number(step)] : parts.find(({ element }) => element.kind === "field" && element.name === name);
+    if (part === undefined) break;
+    path.push(part.element);
+    [here, ofType] = [part.value, part.type];
+  }
+  return path;
+}
