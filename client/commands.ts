@@ -21,7 +21,7 @@ import { explainWrite } from "./explainWrite.ts";
 import { registerFixPreview } from "./fixPreview.ts";
 import type { LiveObjects } from "./liveObjects.ts";
 import { showMenu } from "./menu.ts";
-import { createMoves } from "./migration.ts";
+import { createMigrations } from "./migration.ts";
 import { agreesTo, askForManifest, notify, plainText } from "./plainText.ts";
 import type { Server } from "./server.ts";
 
@@ -37,7 +37,7 @@ export function registerCommands({ log, connections, liveObjects, server }: Comm
   const { registerCommand } = vscode.commands;
   const agreed = new Set<string>();
   const comparison = createComparison();
-  const moves = createMoves(comparison);
+  const moves = createMigrations(comparison);
   /** `from`: what was chosen in the Explorer, where it is called from there; else the place of an object, or the cursor's. */
   const preview = async (from: VerifyParams | vscode.Uri | undefined, chosen: readonly vscode.Uri[] = []): Promise<void> => {
     const running = server();

@@ -1,6 +1,6 @@
 /** VS Code's diff of a live object as it is and as something would leave it: the move to server-side apply, or a write. */
 import * as vscode from "vscode";
-import type { ComparedStates, MoveFilesAnswer, VerifyParams } from "../shared/messages.ts";
+import type { ComparedStates, MigrateFilesAnswer, VerifyParams } from "../shared/messages.ts";
 import { offerNextStep } from "./liveObjects.ts";
 import { askForManifest, plainText } from "./plainText.ts";
 import { readOnlyTexts } from "./readOnlyTexts.ts";
@@ -16,7 +16,7 @@ export interface Comparison extends vscode.Disposable {
   showScript(text: string, name: string): Promise<void>;
 }
 
-type FileStates = Extract<MoveFilesAnswer, { readonly states: unknown }>["states"][number];
+type FileStates = Extract<MigrateFilesAnswer, { readonly states: unknown }>["states"][number];
 
 export function createComparison(): Comparison {
   const texts = readOnlyTexts(scheme);

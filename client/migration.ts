@@ -24,7 +24,7 @@ interface Scope extends vscode.QuickPickItem {
 /** More files than one looks through; whole repositories of charts and fixtures have them. */
 const maxFiles = 2_000;
 
-export function createMoves(comparison: Comparison): Moves {
+export function createMigrations(comparison: Comparison): Moves {
   /** What is shown last, with the commands that do it. */
   let last: { readonly title: string; readonly showCommands: () => Promise<void> } | undefined;
   /** The button for the commands stands above that diff, since a notification is soon gone. */
@@ -50,7 +50,7 @@ export function createMoves(comparison: Comparison): Moves {
       vscode.window.withProgress(
         { location: vscode.ProgressLocation.Notification, title: plainText(what), cancellable: true },
         async (_, stop) => {
-          const answer = await server.moveFiles({ uris: uris.map(String), folder, writesCommands }, stop);
+          const answer = await server.migrateFiles({ uris: uris.map(String), folder, writesCommands }, stop);
           return stop.isCancellationRequested ? undefined : answer;
         },
       );

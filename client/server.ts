@@ -30,11 +30,11 @@ import {
   liveObjectRequest,
   liveObjectsNotification,
   type Menu,
-  type MoveFilesAnswer,
-  type MoveFilesParams,
+  type MigrateFilesAnswer,
+  type MigrateFilesParams,
   menuRequest,
-  moveFilesRequest,
-  moveRequest,
+  migrateFilesRequest,
+  migrationRequest,
   type RuleEditsAnswer,
   type RuleEditsParams,
   readReleaseRequest,
@@ -78,7 +78,7 @@ export interface Server extends vscode.Disposable {
   /** What the move to server-side apply does to an object. */
   move(params: VerifyParams): Promise<ComparedStates>;
   /** The same for all objects of many files. */
-  moveFiles(params: MoveFilesParams, token: vscode.CancellationToken): Promise<MoveFilesAnswer>;
+  migrateFiles(params: MigrateFilesParams, token: vscode.CancellationToken): Promise<MigrateFilesAnswer>;
   /** The releases of Helm in the cluster of a document. */
   helmReleases(params: { readonly uri: string }): Promise<readonly SeenHelmRelease[]>;
   /** Reads Helm's last release of an object. Why it can't be read, or null. */
@@ -187,8 +187,8 @@ export function startServer({ module, ruleDocs, log, connections, liveObjects }:
     ruleEdits: (params) => client.sendRequest(ruleEditsRequest, params),
     refresh: () => tell(refreshNotification),
     liveObject: (params) => client.sendRequest(liveObjectRequest, params),
-    move: (params) => client.sendRequest(moveRequest, params),
-    moveFiles: (params, token) => client.sendRequest(moveFilesRequest, params, token),
+    move: (params) => client.sendRequest(migrationRequest, params),
+    migrateFiles: (params, token) => client.sendRequest(migrateFilesRequest, params, token),
     helmReleases: (params) => client.sendRequest(helmReleasesRequest, params),
     readRelease: (params) => client.sendRequest(readReleaseRequest, params),
     explainWrite: (params) => client.sendRequest(explainWriteRequest, params),

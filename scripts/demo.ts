@@ -7,7 +7,7 @@ import path from "node:path";
 import { diff, stripVTControlCharacters, styleText } from "node:util";
 import { openSession } from "../server/cli/openSession.ts";
 import { run } from "../server/cli/run.ts";
-import type { PlacedFix, Session } from "../server/model/session.ts";
+import type { LocatedFix, Session } from "../server/model/session.ts";
 import { lineIndex } from "../shared/manifest/lineIndex.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
@@ -111,8 +111,8 @@ function fromMarkdown(markdown: string): string {
 }
 
 /** For each conflict the preferred fix, or the one that adds what the file lacks. Where the file has another value, it keeps it. */
-async function carefulFixes(from: Session, file: string, text: string): Promise<readonly PlacedFix["edits"][number][]> {
-  const chosen = new Map<PlacedFix["findings"][number], PlacedFix>();
+async function carefulFixes(from: Session, file: string, text: string): Promise<readonly LocatedFix["edits"][number][]> {
+  const chosen = new Map<LocatedFix["findings"][number], LocatedFix>();
   for (const fix of await from.fixesAt(file, { start: 0, end: text.length })) {
     if (!fix.preferred && !fix.title.startsWith("Add ")) continue;
     for (const finding of fix.findings) if (!chosen.has(finding)) chosen.set(finding, fix);
@@ -120,7 +120,7 @@ async function carefulFixes(from: Session, file: string, text: string): Promise<
   return [...new Set(chosen.values())].flatMap(({ edits }) => edits);
 }
 
-function withEdits(text: string, edits: readonly PlacedFix["edits"][number][]): string {
+function withEdits(text: string, edits: readonly LocatedFix["edits"][number][]): string {
   const fromTheEnd = edits.toSorted((a, b) => b.range.start - a.range.start);
   return fromTheEnd.reduce((result, { range, newText }) => result.slice(0, range.start) + newText + result.slice(range.end), text);
 }

@@ -12,14 +12,14 @@ const rulesFolder = path.join(root, "server/rules");
 const folder = path.join(root, "docs/rules");
 
 /** The pages and their texts. */
-export const ruleFiles: readonly { readonly path: string; readonly text: () => string }[] = [
+export const projectConfigs: readonly { readonly path: string; readonly text: () => string }[] = [
   ...rules.map((rule) => ({ path: path.join(folder, `${rule.code}.md`), text: () => page(rule) })),
   { path: path.join(folder, "README.md"), text: index },
 ];
 
 /** Pages of rules that no longer exist. */
 export function strayPages(): readonly string[] {
-  const wanted = new Set(ruleFiles.map((file) => file.path));
+  const wanted = new Set(projectConfigs.map((file) => file.path));
   return existsSync(folder)
     ? readdirSync(folder)
         .map((name) => path.join(folder, name))

@@ -244,7 +244,7 @@ export interface NoLiveObject {
 export const previewMoveCommand = "fieldOwnership.previewMove";
 
 /** Client to server: the live object at a position before that move and after it. */
-export const moveRequest = "fieldOwnership/move";
+export const migrationRequest = "fieldOwnership/move";
 /** A live object as it is and as something would leave it, as YAML. */
 export type ComparedStates =
   | {
@@ -257,15 +257,15 @@ export type ComparedStates =
   | NoLiveObject;
 
 /** Client to server: the same for all objects of these files, as they are saved. Reads their live objects. */
-export const moveFilesRequest = "fieldOwnership/moveFiles";
-export interface MoveFilesParams {
+export const migrateFilesRequest = "fieldOwnership/moveFiles";
+export interface MigrateFilesParams {
   readonly uris: readonly string[];
   /** Where the commands are to be run. */
   readonly folder: string;
   /** The commands are wanted: first those that undo it are written to a new file in the folder. */
   readonly writesCommands: boolean;
 }
-export type MoveFilesAnswer =
+export type MigrateFilesAnswer =
   | {
       /** "The move to server-side apply will remove fields from 3 of 12 objects" */
       readonly summary: string;

@@ -5,15 +5,15 @@
  * asks, it would keep a hover waiting for all of a long file. Work is done in slices, so that other questions are answered in between.
  */
 import type { Finding } from "../../shared/ownership/finding.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { type Outcome, outcomeOf } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameInNamespace } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
 import { areSame, type Derived, type Graph, type Input, isSameText } from "../common/graph.ts";
-import { recent } from "../common/lruCache.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import { isCompared, longText, maxParsed } from "../documents/documentCache.ts";
-import type { FilePart, OpenFile, PlacedObject } from "../documents/openFile.ts";
+import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { holdsDespiteGaps } from "../documents/unfinished.ts";
 import { type ObjectStatus, objectStatus } from "../features/objectStatus.ts";
 import { check } from "../rules/check.ts";
@@ -56,14 +56,14 @@ export interface Analysis {
   /** What was found in each of its documents. */
   of(file: OpenFile): readonly PartAnalysis[];
   /** The same of one, without a look at the others. */
-  ofPart(file: OpenFile, part: FilePart): PartAnalysis;
+  ofPart(file: OpenFile, part: YamlDocument): PartAnalysis;
   /** All that the answers about a file rest on: the same thing as long as none of them can be another. */
-  basis(file: OpenFile): unknown;
-  objects(file: OpenFile, part: FilePart): readonly PlacedObject[];
+  dependencies(file: OpenFile): unknown;
+  objects(file: OpenFile, part: YamlDocument): readonly LocatedObject[];
   /** Undefined where the object is not compared with a live object. */
-  snapshot(object: PlacedObject): Snapshot | undefined;
+  snapshot(object: LocatedObject): Snapshot | undefined;
   /** Of all objects of a document, also those whose name nobody knows yet. */
-  snapshots(file: OpenFile, part: FilePart): readonly (Snapshot | undefined)[];
+  snapshots(file: OpenFile, part: YamlDocument): readonly (Snapshot | undefined)[];
 }
 
 export interface AnalysisOptions extends SnapshotSources {
@@ -71,7 +71,7 @@ export interface AnalysisOptions extends SnapshotSources {
   readonly companions: (file: OpenFile) => readonly OpenFile[];
   /** One command applies them all. */
   readonly oneCommand: boolean;
-  readonly quietMs: number;
+  readonly debounceMs: number;
   readonly log: Log;
 }
 
@@ -101,36 +101,36 @@ const maxExplained = 1_000;
 
 export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis {
   const { documentCache, appliers, companions, oneCommand } = options;
-  const documents = new WeakMap<FilePart, LookedDocument>();
+  const documents = new WeakMap<YamlDocument, LookedDocument>();
   /** By object, why it was not checked when that was last said. */
-  const explained = recent<string, string>(maxExplained);
-  const snapshotsOf = recent<PartAnalysis, readonly (Snapshot | undefined)[]>(maxParsed);
+  const explained = createLruCache<string, string>(maxExplained);
+  const snapshotsOf = createLruCache<PartAnalysis, readonly (Snapshot | undefined)[]>(maxParsed);
   const nextSlices = new Map<OpenFile, Promise<void>>();
   let sliceEnd = 0;
 
-  function objects(file: OpenFile, part: FilePart): readonly PlacedObject[] {
+  function objects(file: OpenFile, part: YamlDocument): readonly LocatedObject[] {
     const { objects, ranges } = documentCache.summary(part);
     return objects.map((summary, item) => ({ file, part, item, summary, range: ranges[item] ?? { start: 0, end: 0 } }));
   }
 
-  const lookAt = once((file: OpenFile): LookedFile => {
+  const lookAt = memoize((file: OpenFile): LookedFile => {
     const each = graph.derived(() => file.parts.map((part) => documentOf(file, part).analysis), areSame);
     return { each, all: graph.derived(() => each.get().map((analysis) => analysis.get()), areSame) };
   });
 
-  const basisOf = once((file: OpenFile) =>
+  const dependenciesOf = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => [file.role, file.ruleWarnings, options.pruning.of(file), lookAt(file).all.get()], areSame),
   );
 
   /** While somebody types, what is read stays the same document, and keeps its answers. */
-  function documentOf(file: OpenFile, part: FilePart): LookedDocument {
+  function documentOf(file: OpenFile, part: YamlDocument): LookedDocument {
     const read = documentCache.readFor(part);
     const known = documents.get(read) ?? lookAtDocument(file, read);
     documents.set(read, known);
     return known;
   }
 
-  function lookAtDocument(file: OpenFile, part: FilePart): LookedDocument {
+  function lookAtDocument(file: OpenFile, part: YamlDocument): LookedDocument {
     const who = graph.derived(() => objects(file, part).map((object) => whoApplies(options, object)), isSameText);
     const facts = graph.derived(
       () => {
@@ -148,7 +148,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   const togetherWith = (file: OpenFile): Together => lookTogether(companions(file)[0] ?? file);
 
   /** One for all the files that are applied together, by the first of them. */
-  const lookTogether = once((first: OpenFile): Together => {
+  const lookTogether = memoize((first: OpenFile): Together => {
     const named = graph.derived(() => namedTogether(companions(first), documentCache, oneCommand), isSameNames);
     return {
       found: graph.derived(() => applySetOf(named.get(), companions(first), documentCache, oneCommand), isSameApplySet),
@@ -157,14 +157,14 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     };
   });
 
-  function snapshotsFrom(file: OpenFile, part: FilePart, facts: readonly (Facts | undefined)[]): readonly (Snapshot | undefined)[] {
+  function snapshotsFrom(file: OpenFile, part: YamlDocument, facts: readonly (Facts | undefined)[]): readonly (Snapshot | undefined)[] {
     return objects(file, part).map((object, item) => {
       const known = facts[item];
       return known && snapshotOf(options, object, known);
     });
   }
 
-  function analyse(file: OpenFile, part: FilePart, facts: readonly (Facts | undefined)[]): PartAnalysis {
+  function analyse(file: OpenFile, part: YamlDocument, facts: readonly (Facts | undefined)[]): PartAnalysis {
     const { gaps } = part;
     const all = snapshotsFrom(file, part, facts);
     const findings = all.flatMap((snapshot, item) => {
@@ -198,7 +198,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     explained.set(id, text);
   }
 
-  function snapshots(file: OpenFile, part: FilePart): readonly (Snapshot | undefined)[] {
+  function snapshots(file: OpenFile, part: YamlDocument): readonly (Snapshot | undefined)[] {
     const { facts, analysis } = documentOf(file, part);
     const found = analysis.get();
     const known = snapshotsOf.get(found) ?? snapshotsFrom(file, documentCache.readFor(part), facts.get());
@@ -231,7 +231,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
 
   function* findings(file: OpenFile): Iterable<void> {
     // One after the other as they are parsed: the list of all would parse them at once, and most of them twice.
-    for (const part of file.parts) if (part.standIn === undefined) yield void documentOf(file, part).analysis.get();
+    for (const part of file.parts) if (part.lastValidParse === undefined) yield void documentOf(file, part).analysis.get();
     for (const analysis of lookAt(file).each.get()) if (!analysis.isFresh()) yield void analysis.get();
   }
 
@@ -259,11 +259,11 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     closed: snapshotsOf.clear,
     of: (file) => lookAt(file).all.get(),
     ofPart: (file, part) => documentOf(file, part).analysis.get(),
-    basis: (file) => basisOf(file).get(),
+    dependencies: (file) => dependenciesOf(file).get(),
     snapshot: ({ file, part, item, summary }) => (isCompared(summary, file.role) ? snapshots(file, part)[item] : undefined),
     async bringUpToDate(file) {
       do {
-        if (file.parts.some((part) => part.text.length > longText && part.summary === undefined)) await pause(file, options.quietMs);
+        if (file.parts.some((part) => part.text.length > longText && part.summary === undefined)) await pause(file, options.debounceMs);
         // Findings first, while a document is parsed; then again those that go by what all of them together say.
       } while (!(await inSlices(file, findings(file))) || !(await publish(file)) || !(await inSlices(file, findings(file))));
     },
@@ -283,9 +283,9 @@ function verdictOf(snapshot: Snapshot | undefined): Outcome["verdict"] | undefin
 }
 
 /** Until nobody typed for a while. */
-async function pause(file: OpenFile, quietMs: number): Promise<void> {
+async function pause(file: OpenFile, debounceMs: number): Promise<void> {
   for (;;) {
-    const left = file.editedAt + quietMs - performance.now();
+    const left = file.editedAt + debounceMs - performance.now();
     if (left <= 0) return;
     await new Promise((resolve) => setTimeout(resolve, left));
   }

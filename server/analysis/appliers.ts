@@ -4,22 +4,22 @@
  */
 import { applierOfNew, chooseApplier, createFolderVotes, inferApplier, type Vote } from "../../shared/ownership/applier.ts";
 import { asAnnotated, deployerName } from "../../shared/ownership/deployers.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { areSame, type Derived, type Graph } from "../common/graph.ts";
-import { applierBy, deployedBy, isOfOtherCluster, keyOf, liveDeployer, markOf } from "../deployers/deployedBy.ts";
+import { applierBy, deployedBy, isOfOtherCluster, keyOf, liveDeployer, trackingIdOf } from "../deployers/deployedBy.ts";
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
-import type { ObjectSummary, OpenFile, PlacedObject } from "../documents/openFile.ts";
-import type { Deployer } from "../files/gitOps.ts";
+import type { LocatedObject, ObjectSummary, OpenFile } from "../documents/openFile.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
 import type { Kinds } from "../live/kinds.ts";
 import type { LiveStore } from "../live/liveStore.ts";
 
 export interface Appliers {
-  of(object: PlacedObject): Applier;
+  of(object: LocatedObject): Applier;
   /** The Flux or Argo CD object that applies an object of a file, if only one can. */
-  deployerOf(file: OpenFile, answer: LiveAnswer): Deployer | undefined;
+  deployerOf(file: OpenFile, answer: LiveAnswer): DeployerObject | undefined;
   /** Whether this one applies the file, but in another cluster. */
-  isElsewhere(file: OpenFile, deployer: Deployer): boolean;
+  isElsewhere(file: OpenFile, deployer: DeployerObject): boolean;
   /** Counts the votes of a file's objects, once each was looked at: until then what was counted last holds. */
   count(file: OpenFile): void;
   /** The file was saved: what is remembered of objects that it no longer names goes. */
@@ -45,7 +45,7 @@ interface Inferred {
 }
 
 export function createAppliers(graph: Graph, { live, kinds, documentCache }: AppliersOptions): Appliers {
-  const inferredIn = once((_: OpenFile) => new Map<string, Derived<Inferred>>());
+  const inferredIn = memoize((_: OpenFile) => new Map<string, Derived<Inferred>>());
   const folders = new Map<string, ReturnType<typeof createFolder>>();
   const closed = new WeakSet<OpenFile>();
 
@@ -93,21 +93,21 @@ export function createAppliers(graph: Graph, { live, kinds, documentCache }: App
     });
   }
 
-  const votersOf = once((file: OpenFile) =>
+  const votersOf = memoize((file: OpenFile) =>
     graph.derived<readonly Applier[]>(() => {
       const objects = documentCache.objectsOf(file).flatMap((ofPart) => ofPart.filter((object) => isCompared(object, file.role)));
       return [...new Set(objects.map((object) => own(file, object)))];
     }, areSame),
   );
 
-  function isElsewhere({ target }: OpenFile, deployer: Deployer): boolean {
+  function isElsewhere({ target }: OpenFile, deployer: DeployerObject): boolean {
     const key = deployer.sameName.size > 1 ? keyOf(deployer) : undefined;
     return key !== undefined && isOfOtherCluster(deployer, live.answer(target, key));
   }
 
-  function deployerOf({ deployers, target }: OpenFile, answer: LiveAnswer): Deployer | undefined {
+  function deployerOf({ deployers, target }: OpenFile, answer: LiveAnswer): DeployerObject | undefined {
     const object = "live" in answer ? answer.live.object : undefined;
-    const isInCluster = (one: Deployer): boolean => liveDeployer(live, target, one) !== undefined;
+    const isInCluster = (one: DeployerObject): boolean => liveDeployer(live, target, one) !== undefined;
     return deployedBy(deployers, object) ?? deployedBy(deployers.filter(isInCluster), object);
   }
 
@@ -136,7 +136,7 @@ export function createAppliers(graph: Graph, { live, kinds, documentCache }: App
           evidence: `${deployerName(deployer.value)} applies another folder in this cluster`,
         };
       const recorded = own(file, summary);
-      const isMarked = deployer !== undefined && markOf(deployer, before) !== undefined;
+      const isMarked = deployer !== undefined && trackingIdOf(deployer, before) !== undefined;
       const isOpen = !recorded.decided && (recorded.ask || before === undefined || isMarked);
       const found = deployer !== undefined && isOpen ? applierBy(deployer) : recorded;
       const vote = found.decided ? undefined : folderOf(file).vote.get();
@@ -146,8 +146,8 @@ export function createAppliers(graph: Graph, { live, kinds, documentCache }: App
       const directives = { ...file.head, ...summary.directives };
       const chosen = chooseApplier(directives, file.applier, inferred);
       const manifest = documentCache.document(part).objects[item]?.value ?? null;
-      const isWaySaid = directives.applyWith !== undefined || file.applier.with !== undefined;
-      return asAnnotated(chosen, manifest, before, isWaySaid ? "said" : "found", deployer?.value);
+      const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
+      return asAnnotated(chosen, manifest, before, isMethodConfigured ? "said" : "found", deployer?.value);
     },
     count(file) {
       if (!closed.has(file)) countAs(file, votersOf(file).get());

@@ -3,12 +3,12 @@
  * Found from the summaries of the documents; objects that stand alone cost nothing.
  */
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
-import type { FilePart, ObjectSummary, OpenFile } from "../documents/openFile.ts";
+import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { idOf } from "../documents/targets.ts";
 
 export interface ApplySet {
   /** By the document that is read, and the object's index in it. */
-  readonly duplicates: ReadonlyMap<FilePart, ReadonlyMap<number, DuplicateObject>>;
+  readonly duplicates: ReadonlyMap<YamlDocument, ReadonlyMap<number, DuplicateObject>>;
   /** The namespaces and kinds that are brought into the cluster; see `ObjectSummary.brings`. */
   readonly provided: ReadonlySet<string>;
 }
@@ -16,7 +16,7 @@ export interface ApplySet {
 /** A place of an object in its file. */
 export interface Place {
   readonly file: OpenFile;
-  readonly part: FilePart;
+  readonly part: YamlDocument;
   readonly item: number;
 }
 
@@ -77,7 +77,7 @@ export function applySetOf(
 }
 
 function byPlace(all: Iterable<readonly Place[]>, documentCache: DocumentCache): ApplySet["duplicates"] {
-  const duplicates = new Map<FilePart, Map<number, DuplicateObject>>();
+  const duplicates = new Map<YamlDocument, Map<number, DuplicateObject>>();
   for (const places of all) {
     const [first] = places;
     if (first === undefined || places.length < 2) continue;

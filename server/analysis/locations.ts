@@ -1,20 +1,20 @@
 /** From offsets within a document to offsets within its file. */
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import type { FilePart, OpenFile } from "../documents/openFile.ts";
+import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { rangeInEditor } from "../documents/unfinished.ts";
 import type { Offer } from "../fixes/fix.ts";
-import type { PlacedFinding, PlacedFix, PlacedNote } from "../model/session.ts";
+import type { LocatedFinding, LocatedFix, LocatedNote } from "../model/session.ts";
 import type { PartAnalysis } from "./analysis.ts";
 import type { Place } from "./applySet.ts";
 
 /** What was found in a document, the one at this index of its file. */
-export function findingsIn(found: PartAnalysis | undefined, part: FilePart, index: number): readonly PlacedFinding[] {
-  const placed = (range: Range): Range => moved(rangeInEditor(part.standIn, range), part.start);
+export function findingsIn(found: PartAnalysis | undefined, part: YamlDocument, index: number): readonly LocatedFinding[] {
+  const placed = (range: Range): Range => moved(rangeInEditor(part.lastValidParse, range), part.start);
   return (found?.findings ?? []).flatMap(({ finding, item, elsewhere = [] }) => {
     const object = part.summary?.objects[item]?.key;
     if (object === undefined) return [];
-    const related: PlacedNote[] = finding.related.map(({ message, range }) => ({ message, range: placed(range) }));
+    const related: LocatedNote[] = finding.related.map(({ message, range }) => ({ message, range: placed(range) }));
     for (const { place, message, uri } of elsewhere) related.push({ message, range: firstLine(place), ...(uri !== undefined && { uri }) });
     return [{ ...finding, object, document: index, item, range: placed(finding.range), related }];
   });
@@ -28,12 +28,12 @@ function firstLine({ part, item }: Place): Range {
 }
 
 /** The findings of a document by what a fix says of them. */
-export function indexed(findings: readonly PlacedFinding[]): ReadonlyMap<string, PlacedFinding> {
+export function indexed(findings: readonly LocatedFinding[]): ReadonlyMap<string, LocatedFinding> {
   return new Map(findings.map((finding) => [keyOf(finding), finding]));
 }
 
 /** A fix with its place in the file; `among`: the document's findings. */
-export function placedFix(file: OpenFile, part: FilePart, offer: Offer, among: ReadonlyMap<string, PlacedFinding>): PlacedFix {
+export function locateFix(file: OpenFile, part: YamlDocument, offer: Offer, among: ReadonlyMap<string, LocatedFinding>): LocatedFix {
   const findings = offer.resolves.flatMap(
     ({ snapshot, code, path }) => among.get(keyOf({ item: snapshot.document.objects.indexOf(snapshot.object), code, path })) ?? [],
   );
@@ -49,7 +49,7 @@ export function placedFix(file: OpenFile, part: FilePart, offer: Offer, among: R
   };
 }
 
-function keyOf({ item, code, path }: Pick<PlacedFinding, "item" | "code" | "path">): string {
+function keyOf({ item, code, path }: Pick<LocatedFinding, "item" | "code" | "path">): string {
   return `${item} ${code} ${printPath(path)}`;
 }
 

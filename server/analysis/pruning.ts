@@ -7,9 +7,9 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { keptBy } from "../../shared/ownership/deployers.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
-import type { Whole } from "../catalog/renderings.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, type Graph, isSameText } from "../common/graph.ts";
 import { isBy, liveDeployer } from "../deployers/deployedBy.ts";
@@ -18,9 +18,9 @@ import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { type Targeted, targetId } from "../documents/targets.ts";
 import { escaped } from "../features/markdown.ts";
-import type { Deployer } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
 import type { LiveStore } from "../live/liveStore.ts";
-import type { PlacedFinding, PlacedHover } from "../model/session.ts";
+import type { LocatedFinding, LocatedHover } from "../model/session.ts";
 import { foundInText } from "../rules/check.ts";
 import { removalAdvice, removalOf, removesObject } from "../rules/removesObject.ts";
 
@@ -36,8 +36,8 @@ export interface Pruning {
   /** The live objects whose place an object of a file takes. */
   replacedBy(file: OpenFile, key: ObjectKey): readonly Value[];
   /** What is said in a file of those that no object there takes the place of. `applied`: the file, or what is built of it. */
-  findingsIn(file: OpenFile, applied: OpenFile): readonly PlacedFinding[];
-  hoverAt(file: OpenFile, applied: OpenFile, offset: number): PlacedHover | undefined;
+  findingsIn(file: OpenFile, applied: OpenFile): readonly LocatedFinding[];
+  hoverAt(file: OpenFile, applied: OpenFile, offset: number): LocatedHover | undefined;
   /** How many of them are deleted, and in words. */
   deletedOf(file: OpenFile): { readonly count: number; readonly reason: string } | undefined;
 }
@@ -46,7 +46,7 @@ export interface PruningOptions {
   readonly live: LiveStore;
   readonly documentCache: DocumentCache;
   /** `unfinished`: nobody knows just now, since somebody is in the middle of a line. */
-  readonly appliedBy: (deployer: Deployer) => Promise<Whole | "unfinished" | undefined>;
+  readonly appliedBy: (deployer: DeployerObject) => Promise<RenderedUnit | "unfinished" | undefined>;
 }
 
 /** What the files of a folder make. */
@@ -72,12 +72,12 @@ export function createPruning(graph: Graph, { live, documentCache, appliedBy }: 
   const made = graph.table<Made>(isSameText);
   /** Undefined where one is out of date. */
   const renderings = new Map<string, Promise<void> | undefined>();
-  const idOf = ({ file, namespace, name }: Deployer): string => [file, namespace, name].join("\n");
+  const idOf = ({ file, namespace, name }: DeployerObject): string => [file, namespace, name].join("\n");
 
   /** For all the files that it applies, by their cluster. */
-  const compared = once((_: Deployer) => new Map<string, Compared>());
+  const compared = memoize((_: DeployerObject) => new Map<string, Compared>());
 
-  function compare(by: Deployer, target: ClusterTarget): Compared {
+  function compare(by: DeployerObject, target: ClusterTarget): Compared {
     const applied = graph.derived(() => inventoryOf(liveDeployer(live, target, by)), isSameText);
     const missing = graph.derived(() => {
       const now = made.get(idOf(by));
@@ -95,7 +95,7 @@ export function createPruning(graph: Graph, { live, documentCache, appliedBy }: 
   }
 
   /** Of those that may apply a file, the first that the cluster has. */
-  function comparedOf({ deployers, target, role, levels }: OpenFile): (Compared & { readonly by: Deployer }) | undefined {
+  function comparedOf({ deployers, target, role, levels }: OpenFile): (Compared & { readonly by: DeployerObject }) | undefined {
     if (role.kind !== "manifest" || levels[removesObject.code] === "off") return undefined;
     for (const by of deployers) {
       const known = compared(by).get(targetId(target)) ?? compare(by, target);
@@ -115,7 +115,7 @@ export function createPruning(graph: Graph, { live, documentCache, appliedBy }: 
     return opened !== file.parts && (file.role.kind === "kustomization" || countIn(opened) > countIn(file.parts));
   }
 
-  function findingsIn(file: OpenFile, applied: OpenFile): readonly PlacedFinding[] {
+  function findingsIn(file: OpenFile, applied: OpenFile): readonly LocatedFinding[] {
     const left = of(applied);
     if (left === undefined) return [];
     const here = left.objects.filter(({ key, successor }) =>
@@ -176,7 +176,7 @@ function deletedIn({ by, objects }: Left): readonly Value[] {
   return objects.map(({ live }) => live).filter((object) => keptBy(by, object) === undefined);
 }
 
-function madeOf({ path, rendering }: Whole): Made {
+function madeOf({ path, rendering }: RenderedUnit): Made {
   const objects = rendering.objects.map(madeObject);
   return { objects, home: rendering.files.has(path) ? path : objects[0]?.file };
 }

@@ -11,7 +11,7 @@ import { areSame, isSameText } from "../common/graph.ts";
 import { liveDeployer, settingsKeyOf } from "../deployers/deployedBy.ts";
 import { type DocumentCache, isCompared, kindId, namespaceId } from "../documents/documentCache.ts";
 import type { History } from "../documents/history.ts";
-import type { OpenFile, PlacedObject } from "../documents/openFile.ts";
+import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { optsOutOfVariables } from "../files/gitOps.ts";
 import type { Definitions } from "../live/crds.ts";
 import type { Kinds } from "../live/kinds.ts";
@@ -61,7 +61,7 @@ export interface Facts
  * Undefined where the object is neither compared nor judged. Found apart from the other facts, since it takes the parsed text and the whole
  * live object: when only time passed, neither is read again.
  */
-export function whoApplies({ live, appliers }: SnapshotSources, object: PlacedObject): Who | undefined {
+export function whoApplies({ live, appliers }: SnapshotSources, object: LocatedObject): Who | undefined {
   const { file, summary } = object;
   if (isCompared(summary, file.role)) {
     const answer = live.answer(file.target, summary.key);
@@ -85,7 +85,7 @@ function toldTimes({ live, readAt, ...answer }: WithObject): readonly (string | 
 
 export function factsOf(
   sources: SnapshotSources,
-  object: PlacedObject,
+  object: LocatedObject,
   { applier, deployer, times }: Who,
   { duplicates, provided }: ApplySet,
 ): Facts {
@@ -137,7 +137,7 @@ export function isSameFacts(a: Facts | undefined, b: Facts | undefined): boolean
   );
 }
 
-export function snapshotOf(sources: SnapshotSources, { file, part, item, summary }: PlacedObject, facts: Facts): Snapshot | undefined {
+export function snapshotOf(sources: SnapshotSources, { file, part, item, summary }: LocatedObject, facts: Facts): Snapshot | undefined {
   const { live, kinds, documentCache, history, releases, namespaceFlag } = sources;
   const document = documentCache.document(part);
   const written = document.objects[item];

@@ -7,7 +7,7 @@ import { readRegularFile } from "../files/regularFile.ts";
 import type { WrittenValues } from "../render/helm/chart.ts";
 import { argoSource, isSameObject, unreadWords } from "../render/kustomize/layers.ts";
 import { partOfRendered } from "../render/kustomize/sources.ts";
-import { documentsIn, fieldsAt, fieldsOf, type PlacedValue, textInside, wholeFile } from "../render/locatedValues.ts";
+import { documentsIn, fieldsAt, fieldsOf, type LocatedValue, textInside, wholeFile } from "../render/locatedValues.ts";
 import { Refused, type Rendering } from "../render/model.ts";
 import type { Renderings } from "./renderings.ts";
 
@@ -35,7 +35,7 @@ export async function readAppliedRelease(written: GitOpsObject, { files, others,
     known.set(file, text);
     return text;
   };
-  const documentsOf = async (file: string): Promise<readonly PlacedValue[]> =>
+  const documentsOf = async (file: string): Promise<readonly LocatedValue[]> =>
     documentsIn(await read(file), wholeFile(file, await read(file)));
   const { object, rendering } = await asApplied();
   const [value, spec] = [object.value, fieldsOf(object).get("spec")];
@@ -46,7 +46,7 @@ export async function readAppliedRelease(written: GitOpsObject, { files, others,
   const values = parts.map((part) => ({ part, text: known.get(part.text.file) ?? rendering?.files.get(part.text.file) ?? "" }));
   return { by, values: values.filter(({ part }) => isMap(part.value)) };
 
-  async function asApplied(): Promise<{ readonly object: PlacedValue; readonly rendering?: Rendering }> {
+  async function asApplied(): Promise<{ readonly object: LocatedValue; readonly rendering?: Rendering }> {
     const { file } = written;
     if (written.madeBy !== undefined) refuse(file, "makes Applications whose values are not looked at");
     if (files.roleOf(file).kind !== "overlayInput") {
@@ -64,16 +64,16 @@ export async function readAppliedRelease(written: GitOpsObject, { files, others,
     return { object: partOfRendered(made, whole.rendering.files), rendering: whole.rendering };
   }
 
-  function valuesByArgo(): readonly PlacedValue[] {
-    const said = source === undefined ? new Map<string, PlacedValue>() : fieldsAt(source, "helm");
+  function valuesByArgo(): readonly LocatedValue[] {
+    const said = source === undefined ? new Map<string, LocatedValue>() : fieldsAt(source, "helm");
     const [asObject, asText] = [said.get("valuesObject"), said.get("values")];
     return asObject !== undefined ? [asObject] : asText === undefined ? [] : documentsInside(asText);
   }
 
-  async function valuesByFlux(): Promise<readonly PlacedValue[]> {
+  async function valuesByFlux(): Promise<readonly LocatedValue[]> {
     if (listAt(value, "spec", "postRenderers").length > 0) refuse(written.file, "changes what the chart makes by postRenderers");
     if (valueAt(value, "spec", "commonMetadata") !== undefined) refuse(written.file, "adds commonMetadata to what the chart makes");
-    const found: PlacedValue[] = [];
+    const found: LocatedValue[] = [];
     for (const from of listAt(value, "spec", "valuesFrom")) {
       const [kind, name = ""] = [stringAt(from, "kind"), stringAt(from, "name")];
       if (kind !== "ConfigMap") refuse(written.file, `takes values from the ${kind} ${name}, which is not read`);
@@ -88,7 +88,7 @@ export async function readAppliedRelease(written: GitOpsObject, { files, others,
     return own === undefined ? found : [...found, own];
   }
 
-  async function configMap(name: string): Promise<ReadonlyMap<string, PlacedValue> | undefined> {
+  async function configMap(name: string): Promise<ReadonlyMap<string, LocatedValue> | undefined> {
     const made = rendering?.objects.find((one) => isNamed(one.value, "ConfigMap", name));
     if (made !== undefined && rendering !== undefined) return fieldsAt(partOfRendered(made, rendering.files), "data");
     const file = files.valuesFile(written, "ConfigMap", name);
@@ -97,7 +97,7 @@ export async function readAppliedRelease(written: GitOpsObject, { files, others,
   }
 }
 
-function documentsInside(part: PlacedValue): readonly PlacedValue[] {
+function documentsInside(part: LocatedValue): readonly LocatedValue[] {
   const { text, place } = textInside(part);
   return documentsIn(text, place);
 }

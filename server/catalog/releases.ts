@@ -43,7 +43,7 @@ export function withReleases(
 
   /** Renders releases with these texts, each once. */
   function rendererWith(texts: ReadonlyMap<string, string>): (said: ChartRelease) => Promise<PartOf> {
-    const { tops: roots, trusted } = files.reach();
+    const { repositoryRoots: roots, trusted } = files.reach();
     const known = new Map<string, Promise<PartOf>>();
     async function render(said: ChartRelease): Promise<PartOf> {
       try {

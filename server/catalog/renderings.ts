@@ -4,11 +4,11 @@
  */
 import path from "node:path";
 import { listAt, stringAt } from "../../shared/fieldpath/value.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { AppliedFolder } from "../files/appliedFolders.ts";
 import type { FileRole, Files } from "../files/files.ts";
 import { isWithin, nameWithin } from "../files/findFiles.ts";
-import { changesObjects, type Deployer, type GitOpsObject } from "../files/gitOps.ts";
+import { changesObjects, type DeployerObject, type GitOpsObject } from "../files/gitOps.ts";
 import type { Release } from "../render/helm/renderer.ts";
 import { type ReadOptions, readLayers } from "../render/kustomize/layers.ts";
 import { createRenderer, standsAlone } from "../render/kustomize/renderer.ts";
@@ -21,31 +21,31 @@ export interface Renderings {
   /** By path, for each of these files that is applied as part of something; their texts are read as they are here. */
   of(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, PartOf>>;
   /** What the Flux and Argo CD objects in each of these files apply, with the objects only for which they set something. */
-  setIn?(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly Whole[]>>;
+  setIn?(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
   /** All that a Flux Kustomization or Argo CD Application applies, with these texts; undefined where not all of it is known. */
-  appliedBy?(deployer: Deployer, files: ReadonlyMap<string, string>): Promise<Whole | undefined>;
+  appliedBy?(deployer: DeployerObject, files: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
 }
 
 /** What a file is a part of; or why nobody knows. */
-export type PartOf = Whole | NoWhole;
+export type PartOf = RenderedUnit | NoWhole;
 
 interface NoWhole {
   readonly problem: string;
-  readonly folders: Whole["folders"];
+  readonly folders: RenderedUnit["folders"];
   /** Where nobody said which one is meant: those that could be. */
-  readonly candidates?: readonly Whole[];
+  readonly candidates?: readonly RenderedUnit[];
 }
 
 /** More than these are not rendered to find out which is meant. */
 const maxCandidates = 10;
 
-export interface Whole {
+export interface RenderedUnit {
   /** "overlays/prod"; the name of the Flux or Argo CD object, where that is not that of another too. */
   readonly name: string;
   /** Path of its kustomization, which need not be there where Flux or Argo CD apply the folder. */
   readonly path: string;
   /** The object by which they do, with what changes it before it is applied itself. */
-  readonly by: Deployer | undefined;
+  readonly by: DeployerObject | undefined;
   /** Of a Helm chart: how Helm is told of it. */
   readonly release?: Release;
   readonly rendering: Rendering;
@@ -86,7 +86,7 @@ export function createRenderings(
   /** Renders folders with these texts, each once. */
   function rendererWith(texts: ReadonlyMap<string, string>): (whole: AppliedFolder) => Promise<Rendered> {
     const renderings = new Map<string, Promise<Rendered>>();
-    const { tops: roots, trusted } = files.reach();
+    const { repositoryRoots: roots, trusted } = files.reach();
 
     /** `above`: the objects of Flux and Argo CD that this is done for. */
     function render({ folder, by }: AppliedFolder, above: readonly GitOpsObject[]): Promise<Rendered> {
@@ -138,9 +138,9 @@ export function createRenderings(
   }
 
   /** One object may patch all others: for the same texts it is rendered once. */
-  const sharedRenderer = once(rendererWith);
+  const sharedRenderer = memoize(rendererWith);
 
-  const nameOf = (place: string): string => nameWithin(place, files.reach().tops) || ".";
+  const nameOf = (place: string): string => nameWithin(place, files.reach().repositoryRoots) || ".";
 
   return {
     isPart: (_, role) => role === "overlayInput" || role === "kustomization",
@@ -179,10 +179,10 @@ export function createRenderings(
       return isWhole ? wholeOf(by.folder, applied, rendering) : undefined;
     },
     async setIn(texts) {
-      const found = new Map<string, readonly Whole[]>();
+      const found = new Map<string, readonly RenderedUnit[]>();
       const render = rendererWith(texts);
       for (const file of texts.keys()) {
-        const wholes: Whole[] = [];
+        const wholes: RenderedUnit[] = [];
         for (const by of files.gitOpsIn(file).filter(changesObjects).slice(0, maxCandidates)) {
           const { rendering, by: applied } = await render({ folder: by.folder, by });
           const isSet = ([at, source]: readonly [string, Source]): boolean =>
@@ -198,9 +198,9 @@ export function createRenderings(
 }
 
 /** What a folder makes, and by what it is applied. */
-type Rendered = Pick<Whole, "by" | "rendering">;
+type Rendered = Pick<RenderedUnit, "by" | "rendering">;
 
-function wholeOf(folder: string, by: Whole["by"], rendering: Rendering): Whole {
+function wholeOf(folder: string, by: RenderedUnit["by"], rendering: Rendering): RenderedUnit {
   return { name: by?.name ?? folder, path: path.join(folder, "kustomization.yaml"), by, rendering, alsoIn: [], folders: [] };
 }
 

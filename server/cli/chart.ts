@@ -9,7 +9,7 @@ import type { Rendering } from "../render/model.ts";
 import type { ChartFlags, CheckOptions } from "./arguments.ts";
 import { cannotRead, type Input, type Inputs, type Reading, readInputs } from "./inputs.ts";
 import type { CheckedFile, Environment } from "./model.ts";
-import { ruleTops } from "./openSession.ts";
+import { findRepositoryRoots } from "./openSession.ts";
 
 export interface ReleaseInputs extends Inputs {
   readonly release?: Renderings;
@@ -27,7 +27,7 @@ export async function releaseInputs(
   const values = await readInputs(chart.values, reading);
   if (values.problems.length > 0) return { inputs: [], problems: values.problems };
   const texts = new Map(values.inputs.map(({ name, path: file = name, text }) => [file, text]));
-  const [top = folder] = ruleTops([path.join(folder, "Chart.yaml")], cwd);
+  const [top = folder] = findRepositoryRoots([path.join(folder, "Chart.yaml")], cwd);
   const release = createReleaseRenderings(
     {
       chart: folder,

@@ -8,7 +8,7 @@ import type { LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Applier, ApplyWith, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { DecidingRelease, ObjectReport, PlacedFinding, VerifyReport } from "../model/session.ts";
+import type { DecidingRelease, LocatedFinding, ObjectReport, VerifyReport } from "../model/session.ts";
 import { type CheckedFile, type CheckedObject, type Tally, tally } from "./model.ts";
 
 /** The JSON document. */
@@ -85,7 +85,7 @@ export function jsonReport(files: readonly CheckedFile[]): JsonReport {
   };
 }
 
-function jsonFinding(file: CheckedFile, finding: PlacedFinding): JsonFinding {
+function jsonFinding(file: CheckedFile, finding: LocatedFinding): JsonFinding {
   return {
     code: finding.code,
     severity: finding.severity,

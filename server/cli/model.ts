@@ -2,7 +2,7 @@
 import type { LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Cluster } from "../cluster/ports.ts";
-import type { ObjectReport, PlacedFinding, SkippedDocument, VerifyReport } from "../model/session.ts";
+import type { LocatedFinding, ObjectReport, SkippedDocument, VerifyReport } from "../model/session.ts";
 
 /** What a command may touch of the world; a test gives its own. */
 export interface Environment {
@@ -39,7 +39,7 @@ export interface CheckedFile {
   readonly name: string;
   /** Without the values of Secrets. */
   readonly lines: LineIndex;
-  readonly findings: readonly PlacedFinding[];
+  readonly findings: readonly LocatedFinding[];
   readonly objects: readonly CheckedObject[];
   readonly skipped: readonly SkippedDocument[];
   /** What its `.field-ownership.yaml` says in vain. */

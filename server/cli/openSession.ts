@@ -63,7 +63,7 @@ export function openSession(
     anyNamespace: release !== undefined,
     ...(options.live === undefined ? { cluster } : {}),
     now: environment.now,
-    quietMs: 0,
+    debounceMs: 0,
     objectsPerFile: Number.POSITIVE_INFINITY,
   });
 }
@@ -93,7 +93,7 @@ export async function savedFiles({ live, recursive }: Pick<CheckOptions, "live" 
  * How far up a `.field-ownership.yaml` is looked for: to the top of the repository, so that it does not matter where one stands in it.
  * Without a repository: to the current folder for files below it, else no further than the file's own.
  */
-export function ruleTops(files: readonly (string | undefined)[], cwd: string): readonly string[] {
+export function findRepositoryRoots(files: readonly (string | undefined)[], cwd: string): readonly string[] {
   const folders = new Set(files.flatMap((file) => (file === undefined ? [] : [path.dirname(file)])));
   return [...new Set([...folders].map((folder) => repositoryTop(folder) ?? (isWithin(folder, cwd) ? cwd : folder)))];
 }

@@ -3,7 +3,7 @@ import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import { commonest, counted, keyName } from "../../shared/ownership/words.ts";
-import type { ObjectReport, PlacedFinding } from "../model/session.ts";
+import type { LocatedFinding, ObjectReport } from "../model/session.ts";
 import { codeFrame } from "./codeFrame.ts";
 import { type CheckedFile, type CheckedObject, failingObjects, reasonsNotChecked, tally } from "./model.ts";
 import { printable } from "./printable.ts";
@@ -40,7 +40,7 @@ function verifiedText({ object, verified }: CheckedObject): string {
   return [`${printable(keyName(object))}: ${printable(verified?.summary ?? "")}`, ...lines].join("\n");
 }
 
-function findingText(file: CheckedFile, finding: PlacedFinding, byName: ReadonlyMap<string, CheckedFile>, paint: Paint): string {
+function findingText(file: CheckedFile, finding: LocatedFinding, byName: ReadonlyMap<string, CheckedFile>, paint: Paint): string {
   const { code, severity, message, range } = finding;
   const head = `${paint.strong(`${place(file, range.start)}:`)} ${paint.severity(severity, `${severity}:`)}`;
   const frame = codeFrame(file.lines, range, { gutter: paint.faint, squiggle: (text) => paint.severity(severity, text) });

@@ -1,6 +1,6 @@
 /** The clusters of the kubeconfig behind the port: one connection per cluster and user, reads only, states instead of exceptions. */
 import { bundledKind } from "../../shared/schema/bundled.ts";
-import { recent } from "../common/lruCache.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import { createSemaphore, type Semaphore } from "../common/semaphore.ts";
 import { type Connection, connect } from "./connection.ts";
 import { createDiscovery, type Discovery, type FoundResource } from "./discovery.ts";
@@ -48,7 +48,7 @@ const defaults: ClusterOptions = {
 export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
   const options = { ...defaults, ...changed };
   const kubeconfigs = createKubeconfigs(options);
-  const links = recent<string, ClusterLink>(maxLinks, close);
+  const links = createLruCache<string, ClusterLink>(maxLinks, close);
   const flights: SingleFlightCache<ClusterAnswer> = singleFlightCache(() => 0, 0);
   const slots = createSemaphore(maxWatches);
   const watches = new Set<AbortController>();

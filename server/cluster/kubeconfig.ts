@@ -8,7 +8,7 @@ import { statSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import os from "node:os";
 import path from "node:path";
-import { recent } from "../common/lruCache.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import { stampOf, textOf } from "./fileContents.ts";
 import { type ClusterEntry, type ContextEntry, clusterEntry, readKubeconfigFile, type UserEntry, userEntry } from "./kubeconfigFile.ts";
 import type { OrProblem } from "./model.ts";
@@ -69,7 +69,7 @@ const maxKnown = 16;
 const keepReachMs = 1_000;
 
 export function createKubeconfigs(surroundings: Surroundings): Kubeconfigs {
-  const known = recent<string, Known>(maxKnown);
+  const known = createLruCache<string, Known>(maxKnown);
   const reaches = new WeakMap<ContextEntry, { readonly reaching: Terms; readonly until: number }>();
 
   /** The same entry of a context stands for the same cluster and user, since all of a kubeconfig is read anew. */

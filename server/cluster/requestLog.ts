@@ -2,7 +2,7 @@
  * Says in the log what a cluster is asked and how it answers: each request at level debug, a failure as a warning once.
  * Invariant: the log holds no body and no header, and nothing that a server may have quoted from an object, which may be a Secret.
  */
-import { recent } from "../common/lruCache.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import type { Connection } from "./connection.ts";
 import type { ApiAnswer, ApiRequest } from "./model.ts";
 import type { Log } from "./ports.ts";
@@ -12,7 +12,7 @@ const maxWarned = 100;
 
 /** `place` names the server and the cluster entry of the kubeconfig. */
 export function withRequestLog(connection: Connection, place: string, log: Log): Connection {
-  const warned = recent<string, true>(maxWarned);
+  const warned = createLruCache<string, true>(maxWarned);
 
   async function logged(method: string, path: string, signal: AbortSignal, answer: Promise<ApiAnswer>): Promise<ApiAnswer> {
     const start = performance.now();

@@ -2,7 +2,7 @@
  * Answers that are shared while under way and remembered for a while after. One flight per key, however many ask;
  * it is aborted when nobody waits for it any more. Failures are remembered for a shorter time, so that they are tried again.
  */
-import { recent } from "../common/lruCache.ts";
+import { createLruCache } from "../common/lruCache.ts";
 
 export interface SingleFlightCache<T> {
   /** The remembered answer, the flight's, or that of a new flight; undefined when `signal` fired first. */
@@ -22,7 +22,7 @@ interface Flight<T> {
 
 /** `keepMs`: how long an answer is remembered, in ms. At most `max` answers are. */
 export function singleFlightCache<T>(keepMs: (answer: T) => number, max: number): SingleFlightCache<T> {
-  const kept = recent<string, { readonly key: string; readonly answer: T; readonly until: number }>(max);
+  const kept = createLruCache<string, { readonly key: string; readonly answer: T; readonly until: number }>(max);
   const flights = new Map<string, Flight<T>>();
 
   function start(key: string, fly: (signal: AbortSignal) => Promise<T>): Flight<T> {

@@ -4,38 +4,38 @@ import { deployerName, respectsIgnored } from "../../shared/ownership/deployers.
 import { argo, flux, forces } from "../../shared/ownership/managers.ts";
 import { type Applier, currentObject, type LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
-import type { Deployer } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
 
 /** The only one that the live object's marks allow; an object without marks, or that is not there yet, allows all. */
-export function deployedBy(deployers: readonly Deployer[], live: Value | undefined): Deployer | undefined {
+export function deployedBy(deployers: readonly DeployerObject[], live: Value | undefined): DeployerObject | undefined {
   const possible = deployers.filter((one) => {
-    const mark = markOf(one, live);
+    const mark = trackingIdOf(one, live);
     return mark === undefined || isNotedAs(mark, one);
   });
   return possible.length === 1 ? possible[0] : undefined;
 }
 
 /** Which object of a tool applied the live object last, as the tool notes it; undefined where it did not. */
-export function markOf({ tool }: Pick<Deployer, "tool">, live: Value | undefined): string | undefined {
+export function trackingIdOf({ tool }: Pick<DeployerObject, "tool">, live: Value | undefined): string | undefined {
   if (tool === "argo") return stringAt(live, "metadata", "annotations", "argocd.argoproj.io/tracking-id")?.split(":")[0];
   const [namespace, name] = ["namespace", "name"].map((key) => stringAt(live, "metadata", "labels", `kustomize.toolkit.fluxcd.io/${key}`));
   return name === undefined ? undefined : `${namespace ?? ""}/${name}`;
 }
 
 /** Argo CD notes the namespace only of Applications outside of its own. */
-function isNotedAs(mark: string, { tool, name, namespace }: Deployer): boolean {
+function isNotedAs(mark: string, { tool, name, namespace }: DeployerObject): boolean {
   if (tool === "argo") return mark === name || mark === `${namespace ?? ""}_${name}`;
   return namespace === undefined ? mark.endsWith(`/${name}`) : mark === `${namespace}/${name}`;
 }
 
 /** How it is looked for in a cluster; undefined where nobody knows its namespace. */
-export function keyOf({ value, name, namespace }: Deployer): ObjectKey | undefined {
+export function keyOf({ value, name, namespace }: DeployerObject): ObjectKey | undefined {
   const [apiVersion, kind] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
   return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
 }
 
 /** Where Argo CD is told what to ignore of all Applications; undefined where that changes nothing of an apply. */
-export function settingsKeyOf({ value, namespace }: Deployer): ObjectKey | undefined {
+export function settingsKeyOf({ value, namespace }: DeployerObject): ObjectKey | undefined {
   return namespace !== undefined && respectsIgnored(value)
     ? { apiVersion: "v1", kind: "ConfigMap", namespace, name: "argocd-cm" }
     : undefined;
@@ -45,7 +45,7 @@ export function settingsKeyOf({ value, namespace }: Deployer): ObjectKey | undef
 export function liveDeployer(
   live: { answer(target: ClusterTarget, key: ObjectKey): LiveAnswer },
   target: ClusterTarget,
-  deployer: Deployer,
+  deployer: DeployerObject,
 ): Value | undefined {
   const key = keyOf(deployer);
   const object = key && currentObject(live.answer(target, key));
@@ -53,14 +53,14 @@ export function liveDeployer(
 }
 
 /** Whether an object carries the mark of the Flux or Argo CD object that applies it. */
-export function isBy(by: Deployer, object: Value): boolean {
-  const mark = markOf(by, object);
+export function isBy(by: DeployerObject, object: Value): boolean {
+  const mark = trackingIdOf(by, object);
   if (mark !== undefined) return isNotedAs(mark, by);
   return by.tool === "argo" && stringAt(object, "metadata", "labels", "app.kubernetes.io/instance") === by.name;
 }
 
 /** Whether another object of its name is the one that the cluster has: it applies the folder that is named there. */
-export function isOfOtherCluster({ value, sameName }: Deployer, answer: LiveAnswer | undefined): boolean {
+export function isOfOtherCluster({ value, sameName }: DeployerObject, answer: LiveAnswer | undefined): boolean {
   if (answer === undefined || !("live" in answer)) return false;
   const folders = foldersIn(answer.live.object);
   return folders !== foldersIn(value) && [...sameName].some((other) => foldersIn(other) === folders);
@@ -77,7 +77,7 @@ function foldersIn(object: Value): string {
 }
 
 /** Who applies what it applies, as far as nothing else tells. */
-export function applierBy({ tool, value }: Deployer): Applier {
+export function applierBy({ tool, value }: DeployerObject): Applier {
   const [manager, way] = tool === "flux" ? ([flux, "server-side"] as const) : ([argo, "client-side"] as const);
   const evidence = `because ${deployerName(value)} applies its folder`;
   return { decided: true, manager, with: way, force: forces(manager, way), inferred: true, evidence };

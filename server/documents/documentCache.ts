@@ -7,36 +7,36 @@ import type { ManifestDocument, ManifestObject } from "../../shared/manifest/mod
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
 import { hookReason } from "../../shared/ownership/deployers.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { maskSecret, saysSecret } from "../../shared/ownership/secrets.ts";
 import { bundledKind } from "../../shared/schema/bundled.ts";
 import { kindNamesOf } from "../../shared/schema/fromCrd.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { areSame, type Graph, isSameText } from "../common/graph.ts";
-import { recent } from "../common/lruCache.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import type { FileRole } from "../files/files.ts";
 import { processDigest } from "../files/processDigest.ts";
-import type { FilePart, ObjectSummary, OpenFile, StandIn, Summary } from "./openFile.ts";
+import type { LastValidParse, ObjectSummary, OpenFile, Summary, YamlDocument } from "./openFile.ts";
 import { idOf } from "./targets.ts";
-import { awaitsValue, isReadWithGaps, rangeInEditor, remainderOf, standInAfter, typedLine } from "./unfinished.ts";
+import { awaitsValue, isReadWithGaps, lastValidParseAfter, rangeInEditor, remainderOf, typedLine } from "./unfinished.ts";
 
 export interface DocumentCache {
   /** What the text says. */
-  written(part: FilePart): ManifestDocument;
+  written(part: YamlDocument): ManifestDocument;
   /** What is read of it: while somebody types, what its stand-in says. */
-  document(part: FilePart): ManifestDocument;
+  document(part: YamlDocument): ManifestDocument;
   /** Its kind is that of the text, its objects are those that are read. */
-  summary(part: FilePart): Summary;
+  summary(part: YamlDocument): Summary;
   /** What each of a file's documents names: the same thing as long as no edit changes that. */
   objectsOf(file: OpenFile): readonly (readonly ObjectSummary[])[];
   /** The document that is read for it: itself, or its stand-in. */
-  readFor(part: FilePart): FilePart;
+  readFor(part: YamlDocument): YamlDocument;
   /** The values that these documents give the object of this id, in text order: all that name it count together. */
-  valuesIn(parts: readonly FilePart[], id: string): readonly Value[];
+  valuesIn(parts: readonly YamlDocument[], id: string): readonly Value[];
   /** Somebody typed in the file. Each edit is looked at, since only one at a time tells what is being typed; long texts are not. */
   typed(file: OpenFile): void;
   /** What these documents say makes no sense yet: as long as somebody types, what they said before is read. */
-  hold(file: OpenFile, parts: readonly FilePart[]): void;
+  hold(file: OpenFile, parts: readonly YamlDocument[]): void;
   /** Nobody types in the file any more. */
   paused(file: OpenFile): void;
   /** It was saved: what can be read is finished. */
@@ -50,9 +50,9 @@ export const longText: number = 1024 * 1024;
 
 /** `recovers`: somebody looks on who wants to know of the rest of a document that cannot be read. */
 export function createDocumentCache(graph: Graph, { recovers }: { readonly recovers: boolean }): DocumentCache {
-  const parsed = recent<FilePart, ManifestDocument>(maxParsed);
+  const parsed = createLruCache<YamlDocument, ManifestDocument>(maxParsed);
 
-  function written(part: FilePart): ManifestDocument {
+  function written(part: YamlDocument): ManifestDocument {
     const known = parsed.get(part);
     if (known !== undefined) return known;
     const fresh = part.text.includes("apiVersion") ? hideSecrets(parseDocument(part.text)) : notOurs(part.text);
@@ -60,50 +60,50 @@ export function createDocumentCache(graph: Graph, { recovers }: { readonly recov
     return fresh;
   }
 
-  const holdsObjects = (part: FilePart): boolean => written(part).objects.length > 0;
+  const holdsObjects = (part: YamlDocument): boolean => written(part).objects.length > 0;
 
-  function standInOf(part: FilePart): StandIn | undefined {
-    if (part.standIn === undefined) {
-      part.standIn = findStandIn(part) ?? null;
+  function lastValidParseOf(part: YamlDocument): LastValidParse | undefined {
+    if (part.lastValidParse === undefined) {
+      part.lastValidParse = findLastValidParse(part) ?? null;
       // Else every text since would be kept.
       if (part.before !== undefined) part.before.before = undefined;
     }
-    return part.standIn ?? undefined;
+    return part.lastValidParse ?? undefined;
   }
 
-  function findStandIn(part: FilePart): StandIn | undefined {
+  function findLastValidParse(part: YamlDocument): LastValidParse | undefined {
     const { before } = part;
     const { kind, objects } = written(part);
     if (before !== undefined) part.typed = typedLine(before, part);
     const wasRead = before !== undefined && isWhole(before);
     const isFinished = kind === "empty" || (objects.length > 0 && !(wasRead && part.typed !== undefined && awaitsValue(part, part.typed)));
-    if (wasRead && !isFinished) return standInAfter(before, part, holdsObjects);
+    if (wasRead && !isFinished) return lastValidParseAfter(before, part, holdsObjects);
     return kind === "broken" && recovers ? remainderOf(part) : undefined;
   }
 
   /** Whether all of its objects are known, from its text or from before. */
-  const isWhole = (part: FilePart): boolean => summary(part).objects.length > 0 && !isReadWithGaps(part);
+  const isWhole = (part: YamlDocument): boolean => summary(part).objects.length > 0 && !isReadWithGaps(part);
 
-  const readFor = (part: FilePart): FilePart => standInOf(part)?.part ?? part;
+  const readFor = (part: YamlDocument): YamlDocument => lastValidParseOf(part)?.part ?? part;
 
-  function summary(part: FilePart): Summary {
+  function summary(part: YamlDocument): Summary {
     if (part.summary !== undefined) return part.summary;
-    const standIn = standInOf(part);
-    const { objects, ranges } = standIn === undefined ? summaryOf(written(part)) : summary(standIn.part);
+    const lastValidParse = lastValidParseOf(part);
+    const { objects, ranges } = lastValidParse === undefined ? summaryOf(written(part)) : summary(lastValidParse.part);
     const before = part.before?.summary?.objects;
     part.summary = {
       kind: written(part).kind,
       objects: before !== undefined && isSameText(before, objects) ? before : objects,
-      ranges: ranges.map((range) => rangeInEditor(standIn, range)),
+      ranges: ranges.map((range) => rangeInEditor(lastValidParse, range)),
     };
     return part.summary;
   }
 
-  const named = once((file: OpenFile) => graph.derived(() => file.parts.map((part) => summary(part).objects), areSame));
+  const named = memoize((file: OpenFile) => graph.derived(() => file.parts.map((part) => summary(part).objects), areSame));
 
   /** The documents that name each object. */
-  const indexOf = once((parts: readonly FilePart[]) => {
-    const index = new Map<string, FilePart[]>();
+  const indexOf = memoize((parts: readonly YamlDocument[]) => {
+    const index = new Map<string, YamlDocument[]>();
     for (const part of parts) {
       for (const { id } of summary(part).objects) {
         const known = index.get(id);
@@ -129,24 +129,24 @@ export function createDocumentCache(graph: Graph, { recovers }: { readonly recov
       });
     },
     typed({ parts }) {
-      for (const part of parts) if (part.before !== undefined && part.text.length < longText) standInOf(part);
+      for (const part of parts) if (part.before !== undefined && part.text.length < longText) lastValidParseOf(part);
     },
     hold(file, parts) {
       readAs(file, (part) => {
         if (!parts.includes(part) || part.before === undefined || !isWhole(part.before)) return undefined;
-        return { ...standInAfter(part.before, part, holdsObjects), isHeld: true };
+        return { ...lastValidParseAfter(part.before, part, holdsObjects), isHeld: true };
       });
     },
-    paused: (file) => readAs(file, ({ standIn }) => (standIn?.isHeld === true ? null : undefined)),
-    saved: (file) => readAs(file, (part) => (standInOf(part) !== undefined && written(part).kind !== "broken" ? null : undefined)),
+    paused: (file) => readAs(file, ({ lastValidParse }) => (lastValidParse?.isHeld === true ? null : undefined)),
+    saved: (file) => readAs(file, (part) => (lastValidParseOf(part) !== undefined && written(part).kind !== "broken" ? null : undefined)),
   };
 }
 
-/** From now on something else is read of some of its documents: `standInOf` gives what; undefined leaves one as it is. */
-function readAs(file: OpenFile, standInOf: (part: FilePart) => StandIn | null | undefined): void {
-  const parts = file.parts.map((part): FilePart => {
-    const standIn = standInOf(part);
-    return standIn === undefined ? part : { ...part, standIn, summary: undefined };
+/** From now on something else is read of some of its documents: `lastValidParseOf` gives what; undefined leaves one as it is. */
+function readAs(file: OpenFile, lastValidParseOf: (part: YamlDocument) => LastValidParse | null | undefined): void {
+  const parts = file.parts.map((part): YamlDocument => {
+    const lastValidParse = lastValidParseOf(part);
+    return lastValidParse === undefined ? part : { ...part, lastValidParse, summary: undefined };
   });
   if (!areSame(file.parts, parts)) file.parts = parts;
 }

@@ -5,12 +5,12 @@
  */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Graph, Input } from "../common/graph.ts";
-import { recent } from "../common/lruCache.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import type { Files } from "../files/files.ts";
 import type { DocumentCache } from "./documentCache.ts";
-import type { FilePart, ObjectSummary, OpenFile } from "./openFile.ts";
+import type { ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
 import type { Configured } from "./targets.ts";
 
 export interface History {
@@ -29,7 +29,7 @@ export interface HistoryOptions {
 /** The answer for one object, and what it rests on. */
 interface Known {
   readonly texts: OpenFile["earlierParts"];
-  readonly documents: readonly FilePart[];
+  readonly documents: readonly YamlDocument[];
   readonly values: readonly Value[];
 }
 
@@ -38,11 +38,11 @@ const maxKnown = 64;
 
 export function createHistory(graph: Graph, { files, documentCache, configured }: HistoryOptions): History {
   /** The documents of all texts that git told of a file, each once, oldest first. */
-  const commits = once((_: OpenFile) => graph.input<readonly FilePart[]>([]));
+  const commits = memoize((_: OpenFile) => graph.input<readonly YamlDocument[]>([]));
   const flights = new WeakMap<OpenFile, Promise<void>>();
-  const known = recent<string, Known>(maxKnown);
+  const known = createLruCache<string, Known>(maxKnown);
 
-  async function ask(file: OpenFile, path: string, told: Input<readonly FilePart[]>): Promise<void> {
+  async function ask(file: OpenFile, path: string, told: Input<readonly YamlDocument[]>): Promise<void> {
     const texts = await files.earlierTexts(path).catch(() => []);
     const documents = new Set(texts.flatMap((text) => splitDocuments(text).map((document) => document.text)));
     for (const { text } of file.earlierParts.flat()) documents.delete(text);
@@ -69,4 +69,4 @@ export function createHistory(graph: Graph, { files, documentCache, configured }
 }
 
 /** What an edit did not touch is the same document in several texts. */
-const distinctIn = once((texts: OpenFile["earlierParts"]): readonly FilePart[] => [...new Set(texts.flat())]);
+const distinctIn = memoize((texts: OpenFile["earlierParts"]): readonly YamlDocument[] => [...new Set(texts.flat())]);

@@ -1,5 +1,5 @@
 /**
- * An open file: its text as documents, and what is said of it elsewhere. A document that an edit did not touch stays the same `FilePart`, whatever
+ * An open file: its text as documents, and what is said of it elsewhere. A document that an edit did not touch stays the same `YamlDocument`, whatever
  * moved above it, so what was found out about it stays too; nothing here is parsed.
  */
 import { documentStarts, documentText } from "../../shared/manifest/documents.ts";
@@ -10,31 +10,31 @@ import type { Ignore, Levels, Names, Snapshot } from "../../shared/ownership/sna
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { Derived, Graph, Input } from "../common/graph.ts";
 import type { FileRole } from "../files/files.ts";
-import type { Deployer } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
 import type { SourceFile } from "../model/session.ts";
 
 /** One document of an open file. What an edit leaves alone stays the same part; what is read otherwise becomes another. */
-export interface FilePart {
+export interface YamlDocument {
   readonly text: string;
   /** Its offset in the file's text. */
   start: number;
   /** It came into being by an edit, not with the file. */
   readonly edited: boolean;
   /** What it was before somebody typed in it; until it is looked at. */
-  before?: FilePart | undefined;
+  before?: YamlDocument | undefined;
   /** The line that was typed in last. */
   typed?: Range;
   /** What is read in its place while it is not finished; null where nothing is, undefined until it is looked at. */
-  standIn?: StandIn | null | undefined;
+  lastValidParse?: LastValidParse | null | undefined;
   /** What was left out of it, where it is read in place of a text that could not be read whole. */
   readonly gaps?: readonly Range[];
   /** What stands in it; kept when the parsed document is not. */
   summary?: Summary | undefined;
 }
 
-export interface StandIn {
+export interface LastValidParse {
   /** The document that is read. */
-  readonly part: FilePart;
+  readonly part: YamlDocument;
   /** What is not finished, in the text as it is. */
   readonly typed: Range;
   /** Where it ends in the document that is read; it starts at the same offset. */
@@ -66,9 +66,9 @@ export interface ObjectSummary {
 }
 
 /** One object in its document in its file. */
-export interface PlacedObject {
+export interface LocatedObject {
   readonly file: OpenFile;
-  readonly part: FilePart;
+  readonly part: YamlDocument;
   /** Index of the object in the document. */
   readonly item: number;
   readonly summary: ObjectSummary;
@@ -91,7 +91,7 @@ export interface Surroundings {
   /** What it says of managers' names. */
   readonly names: Names;
   /** The objects by which Flux or Argo CD apply it, as far as the workspace has them. */
-  readonly deployers: readonly Deployer[];
+  readonly deployers: readonly DeployerObject[];
   /** Of what was built. */
   readonly rendered?: Snapshot["rendered"];
 }
@@ -105,7 +105,7 @@ export class OpenFile implements Surroundings {
   /** `performance.now()` of the last edit. */
   editedAt: number = Number.NEGATIVE_INFINITY;
   private readonly surroundings: Derived<Surroundings>;
-  private readonly documents: Input<readonly FilePart[]>;
+  private readonly documents: Input<readonly YamlDocument[]>;
   private readonly saved: Input<Saved>;
   private readonly top: Input<Directives>;
 
@@ -121,22 +121,22 @@ export class OpenFile implements Surroundings {
     this.top = graph.input(headOf(text), isSameHead);
   }
 
-  get parts(): readonly FilePart[] {
+  get parts(): readonly YamlDocument[] {
     return this.documents.get();
   }
-  set parts(parts: readonly FilePart[]) {
+  set parts(parts: readonly YamlDocument[]) {
     this.documents.set(parts);
   }
 
   /** The documents when the file was last saved or opened: who applies is found out from them. */
-  get savedParts(): readonly FilePart[] {
+  get savedParts(): readonly YamlDocument[] {
     return this.saved.get().parts;
   }
   get isSaved(): boolean {
     return this.text === this.savedParts.map(({ text }) => text).join("");
   }
   /** Its documents as they were when it was opened and at the saves since, oldest first: what else the file is known to have said. */
-  get earlierParts(): readonly (readonly FilePart[])[] {
+  get earlierParts(): readonly (readonly YamlDocument[])[] {
     return this.saved.get().earlier;
   }
   /** Comments above the first separator that say who applies: they hold for documents that have none of their own. */
@@ -165,7 +165,7 @@ export class OpenFile implements Surroundings {
   get names(): Names {
     return this.surroundings.get().names;
   }
-  get deployers(): readonly Deployer[] {
+  get deployers(): readonly DeployerObject[] {
     return this.surroundings.get().deployers;
   }
   get rendered(): Snapshot["rendered"] {
@@ -188,8 +188,8 @@ export class OpenFile implements Surroundings {
 }
 
 interface Saved {
-  readonly parts: readonly FilePart[];
-  readonly earlier: readonly (readonly FilePart[])[];
+  readonly parts: readonly YamlDocument[];
+  readonly earlier: readonly (readonly YamlDocument[])[];
 }
 
 const maxEarlier = 8;
@@ -204,7 +204,7 @@ function headOf(text: string): Directives {
 }
 
 /** The part in which an offset lies, or undefined for an empty file. */
-export function partAt({ parts }: OpenFile, offset: number): FilePart | undefined {
+export function partAt({ parts }: OpenFile, offset: number): YamlDocument | undefined {
   let low = 0;
   let high = parts.length;
   while (low < high) {
@@ -216,11 +216,11 @@ export function partAt({ parts }: OpenFile, offset: number): FilePart | undefine
 }
 
 /** Parts at the start and at the end of the file whose text is as before are the same parts; only of the others a text is made. */
-function partsOf(text: string, before: readonly FilePart[], edited: boolean): readonly FilePart[] {
+function partsOf(text: string, before: readonly YamlDocument[], edited: boolean): readonly YamlDocument[] {
   const starts = documentStarts(text);
   const max = Math.min(before.length, starts.length);
   // A slice copies nothing.
-  const isSame = (part: FilePart | undefined, index: number): boolean => part?.text === text.slice(starts[index], starts[index + 1]);
+  const isSame = (part: YamlDocument | undefined, index: number): boolean => part?.text === text.slice(starts[index], starts[index + 1]);
   let head = 0;
   while (head < max && isSame(before[head], head)) head++;
   let tail = 0;
@@ -228,10 +228,10 @@ function partsOf(text: string, before: readonly FilePart[], edited: boolean): re
   return starts.map((start, index) => {
     const same = index < head ? before[index] : index >= starts.length - tail ? before[index - starts.length + before.length] : undefined;
     if (same === undefined) {
-      const part: FilePart = { start, text: documentText(text, start, starts[index + 1]), edited };
+      const part: YamlDocument = { start, text: documentText(text, start, starts[index + 1]), edited };
       const was = before.length === starts.length ? before[index] : undefined;
       // What nobody looked at is left out, or all that was typed would be kept.
-      if (was !== undefined) part.before = was.standIn === undefined ? (was.before ?? was) : was;
+      if (was !== undefined) part.before = was.lastValidParse === undefined ? (was.before ?? was) : was;
       return part;
     }
     same.start = start;

@@ -3,7 +3,7 @@
 import { areSame, type Graph, isSameText } from "../common/graph.ts";
 import { keyOf, settingsKeyOf } from "../deployers/deployedBy.ts";
 import type { FileRole, Files } from "../files/files.ts";
-import type { Deployer } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
 import type { SourceFile } from "../model/session.ts";
 import { OpenFile, type Surroundings } from "./openFile.ts";
 import { type Targeted, type Targets, targetId } from "./targets.ts";
@@ -26,7 +26,7 @@ export interface OpenFiles {
 }
 
 export interface AppliedAs extends Pick<Surroundings, "rendered"> {
-  readonly by: Deployer | undefined;
+  readonly by: DeployerObject | undefined;
   /** Of objects that name none: the Flux or Argo CD object says it. */
   readonly namespace: string | undefined;
 }

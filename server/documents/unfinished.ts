@@ -17,32 +17,32 @@ import { missingMergeKey } from "../rules/missingMergeKey.ts";
 import { yamlProblem } from "../rules/textProblems.ts";
 import { unknownField } from "../rules/unknownField.ts";
 import { wrongType } from "../rules/wrongType.ts";
-import type { FilePart, StandIn } from "./openFile.ts";
+import type { LastValidParse, YamlDocument } from "./openFile.ts";
 
 /** The place of something that is read, in the text as it is. */
-export function rangeInEditor(standIn: StandIn | null | undefined, { start, end }: Range): Range {
-  if (standIn == null) return { start, end };
-  const { typed, readEnd } = standIn;
+export function rangeInEditor(lastValidParse: LastValidParse | null | undefined, { start, end }: Range): Range {
+  if (lastValidParse == null) return { start, end };
+  const { typed, readEnd } = lastValidParse;
   const toTyped = (offset: number): number => (offset >= readEnd ? offset - readEnd + typed.end : Math.min(offset, typed.end));
   return { start: toTyped(start), end: toTyped(end) };
 }
 
 /** The offset that is read for one of the text as it is. */
-export function offsetRead(standIn: StandIn | null | undefined, offset: number): number {
-  if (standIn == null) return offset;
-  const { typed, readEnd } = standIn;
+export function offsetRead(lastValidParse: LastValidParse | null | undefined, offset: number): number {
+  if (lastValidParse == null) return offset;
+  const { typed, readEnd } = lastValidParse;
   return offset >= typed.end ? offset - typed.end + readEnd : Math.min(offset, readEnd);
 }
 
 /** Whether what is read of a document lacks something that stands in it. */
-export function isReadWithGaps({ standIn }: FilePart): boolean {
-  return standIn?.part.gaps !== undefined;
+export function isReadWithGaps({ lastValidParse }: YamlDocument): boolean {
+  return lastValidParse?.part.gaps !== undefined;
 }
 
 /** `before`: the document as it was before the edit. `holds`: whether a document can be read and has objects. */
-export function standInAfter(before: FilePart, part: FilePart, holds: (part: FilePart) => boolean): StandIn {
+export function lastValidParseAfter(before: YamlDocument, part: YamlDocument, holds: (part: YamlDocument) => boolean): LastValidParse {
   const edit = editBetween(before.text, part.text);
-  const known = before.standIn;
+  const known = before.lastValidParse;
   if (known == null) return { part: before, typed: edit, readEnd: edit.endBefore };
   const growth = edit.end - edit.endBefore;
   const [isAbove, isBelow] = [edit.endBefore < known.typed.start, edit.start > known.typed.end];
@@ -50,7 +50,7 @@ export function standInAfter(before: FilePart, part: FilePart, holds: (part: Fil
     const { text } = known.part;
     const inserted = part.text.slice(edit.start, edit.end);
     const edited = text.slice(0, offsetRead(known, edit.start)) + inserted + text.slice(offsetRead(known, edit.endBefore));
-    const next: FilePart = { text: edited, start: part.start, edited: true, standIn: null };
+    const next: YamlDocument = { text: edited, start: part.start, edited: true, lastValidParse: null };
     const by = isAbove ? growth : 0;
     const typed = { start: known.typed.start + by, end: known.typed.end + by };
     if (holds(next)) return { part: next, typed, readEnd: known.readEnd + by };
@@ -61,17 +61,17 @@ export function standInAfter(before: FilePart, part: FilePart, holds: (part: Fil
 }
 
 /** For a document that was never read before: what can be read of it. */
-export function remainderOf({ text, start }: FilePart): StandIn | undefined {
+export function remainderOf({ text, start }: YamlDocument): LastValidParse | undefined {
   const recovered = recover(text);
   // Whose namespace may be missing is another object.
   if (recovered === undefined || recovered.gaps.some((gap) => namespaceLine.test(linesOf(text, gap)))) return undefined;
   const nothing = { start: text.length, end: text.length };
-  const part: FilePart = { text: recovered.text, start, edited: true, standIn: null, gaps: recovered.gaps };
+  const part: YamlDocument = { text: recovered.text, start, edited: true, lastValidParse: null, gaps: recovered.gaps };
   return { part, typed: nothing, readEnd: text.length };
 }
 
 /** The line that the last edit left off at. */
-export function typedLine(before: FilePart, { text }: FilePart): Range {
+export function typedLine(before: YamlDocument, { text }: YamlDocument): Range {
   let { start, end, endBefore } = editBetween(before.text, text);
   // A new line may have been written in front of the next one's indentation as well as behind it.
   for (; endBefore === start && start > 0 && start < end && text[start - 1] === text[end - 1]; endBefore = --start) end--;
@@ -81,7 +81,7 @@ export function typedLine(before: FilePart, { text }: FilePart): Range {
 }
 
 /** Whether a line ends behind a key or dash whose value is still to come. */
-export function awaitsValue({ text }: FilePart, { start, end }: Range): boolean {
+export function awaitsValue({ text }: YamlDocument, { start, end }: Range): boolean {
   const [, indentation = "", key] = /^([ -]*)(-|[^\s"'#:-][^"'#:]*:)$/.exec(text.slice(start, end)) ?? [];
   if (key === undefined) return false;
   const next = end + text.slice(end).search(/\S|$/);

@@ -3,7 +3,7 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, type Value } from "../../shared/fieldpath/value.ts";
 import { plainName } from "../../shared/ownership/managers.ts";
-import { isOwnRecord, mergeKind, type Owner, ownersAt } from "../../shared/ownership/owners.ts";
+import { isOwnEntry, mergeKind, type Owner, ownersAt } from "../../shared/ownership/owners.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { age, counted, listed, shortPath, shortValue, whoSet } from "../../shared/ownership/words.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
@@ -57,8 +57,8 @@ interface Setters {
 function settersOf(recorded: Recorded, path: FieldPath): Setters {
   const { owners, at } = ownersAt(recorded.live, path, recorded.kind.type);
   return {
-    own: owners.filter(({ entry }) => isOwnRecord(recorded, entry)),
-    others: owners.filter(({ entry }) => !isOwnRecord(recorded, entry)).sort((a, b) => timeOf(b) - timeOf(a)),
+    own: owners.filter(({ entry }) => isOwnEntry(recorded, entry)),
+    others: owners.filter(({ entry }) => !isOwnEntry(recorded, entry)).sort((a, b) => timeOf(b) - timeOf(a)),
     whole: at.length < path.length ? `, with all of ${code(shortPath(at))}` : "",
   };
 }

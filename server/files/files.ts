@@ -11,7 +11,7 @@ import { createGitHistory } from "./gitHistory.ts";
 import { changesObjects, createGitOps, type GitOps, type GitOpsObject } from "./gitOps.ts";
 import { createKustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
-import { type ChartRelease, createRuleFiles, type FileRules, ruleFileName } from "./projectConfig.ts";
+import { type ChartRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
 import { inTime, type OnUnread, readRegularFile } from "./regularFile.ts";
 import { createSavedObjects, type SavedObject, type SavedQuery } from "./savedObjects.ts";
 
@@ -33,7 +33,7 @@ export interface FilesOptions {
   readonly roots: readonly string[];
   readonly liveGlobs: readonly string[];
   /** Folders above which no `.field-ownership.yaml` is looked for; the roots where absent. */
-  readonly tops?: readonly string[];
+  readonly repositoryRoots?: readonly string[];
   /** Definitions of kinds that were given: the workspace is searched for none then. */
   readonly definitions?: readonly Definition[];
   /** Default true. Until it is, nothing outside the roots is read. */
@@ -64,7 +64,7 @@ export interface Files {
   earlierTexts(file: string): Promise<readonly string[]>;
   roleOf(file: string): FileRole;
   /** The folders that are read, and whether the workspace is trusted. */
-  reach(): { readonly tops: readonly string[]; readonly trusted: boolean };
+  reach(): { readonly repositoryRoots: readonly string[]; readonly trusted: boolean };
   /** The objects of Flux and Argo CD that are written in a file. */
   gitOpsIn: GitOps["writtenIn"];
   /** The file in which a Flux object finds the variables of a ConfigMap or Secret. */
@@ -105,19 +105,19 @@ export function createFiles(initial: FilesOptions): Files {
   const givenKinds = new Map<string, CustomKind | undefined>();
   const isSavedLive = (file: string): boolean => matchesAny(file, options.liveGlobs.slice(0, maxGlobs), options.roots, within());
   const gitOps = createGitOps(onUnread, isSavedLive);
-  const ruleFiles = createRuleFiles(onUnread);
+  const projectConfigs = createProjectConfigs(onUnread);
   const history = createGitHistory({ onUnread });
   const charts = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxInAll: 64 * 1024 * 1024, onUnread });
   /** Folders of which it is known what lies around their files. */
   let readFolders: ReadonlySet<string> = new Set();
-  const tops = (): readonly string[] => options.tops ?? options.roots;
+  const repositoryRoots = (): readonly string[] => options.repositoryRoots ?? options.roots;
   const within = (): readonly string[] | undefined => (options.trusted === false ? options.roots : undefined);
   /** With where the roots really are. */
   const reallyWithin = async (): Promise<readonly string[] | undefined> => {
     const real = within()?.map((root) => inTime(() => realpath(root)).catch(() => root));
     return real && [...options.roots, ...(await Promise.all(real))];
   };
-  const rulesOf = (file: string): FileRules | undefined => ruleFiles.of(path.resolve(file), tops());
+  const rulesOf = (file: string): FileRules | undefined => projectConfigs.of(path.resolve(file), repositoryRoots());
   const isOfChart = ({ tool, folder, settings }: GitOpsObject): boolean =>
     tool === "argo" && (isMap(valueAt(settings, "helm")) || charts.get(chartIn(folder)) === true);
   const releaseMadeOf = (file: string): ChartRelease | undefined => {
@@ -150,12 +150,12 @@ export function createFiles(initial: FilesOptions): Files {
       for (let count = -1; count < files.size && files.size < around.length + maxAppliers; ) {
         count = files.size;
         folders = new Set([...files].map((file) => path.dirname(file)));
-        await kustomizations.refresh(folders, tops(), inside);
+        await kustomizations.refresh(folders, repositoryRoots(), inside);
         for (const file of [...files]) for (const { by } of appliedFoldersIn(file)) if (by !== undefined) files.add(by.file);
         for (const file of [...files]) for (const by of foldersFrom(path.dirname(file)).flatMap(gitOps.helmReleasesOf)) files.add(by.file);
       }
       await charts.refresh([...folders].flatMap(chartsAround), inside);
-      await ruleFiles.refresh(folders, tops(), inside);
+      await projectConfigs.refresh(folders, repositoryRoots(), inside);
       readFolders = folders;
       return changed;
     },
@@ -169,18 +169,18 @@ export function createFiles(initial: FilesOptions): Files {
       if (!givenKinds.has(id)) givenKinds.set(id, kindIn(options.definitions, apiVersion, kind));
       return givenKinds.get(id);
     },
-    refreshGitOps: async (changed) => gitOps.refresh(tops(), await reallyWithin(), changed),
-    hasVariables: (file) => gitOps.fillsIn(path.resolve(file)),
+    refreshGitOps: async (changed) => gitOps.refresh(repositoryRoots(), await reallyWithin(), changed),
+    hasVariables: (file) => gitOps.substitutesIn(path.resolve(file)),
     hasNamespace: (name) => customKinds.hasNamespace(name),
     earlierTexts: (file) => history.textsOf(path.resolve(file), options.roots),
     gitOpsIn: gitOps.writtenIn,
     valuesFile: gitOps.valuesFile,
-    reach: () => ({ tops: tops(), trusted: options.trusted !== false }),
+    reach: () => ({ repositoryRoots: repositoryRoots(), trusted: options.trusted !== false }),
     appliedFoldersOf: (file) => appliedFoldersIn(path.resolve(file)),
     roleOf(file) {
       const absolute = path.resolve(file);
       if (isSavedLive(absolute)) return { kind: "savedLive" };
-      if (path.basename(absolute) === ruleFileName) return { kind: "rules" };
+      if (path.basename(absolute) === projectConfigName) return { kind: "rules" };
       if (kustomizationNames.includes(path.basename(absolute))) return { kind: "kustomization" };
       if (/^(?:\d+-errors?|(?:\d+-)?assert(?:-.*)?)\.ya?ml$/.test(path.basename(absolute))) return { kind: "expectation" };
       if (!readFolders.has(path.dirname(absolute))) return { kind: "unread" };
@@ -204,7 +204,7 @@ export function createFiles(initial: FilesOptions): Files {
         return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
       }),
     rulesOf,
-    releaseOf: (file) => ruleFiles.releaseOf(path.resolve(file), tops()) ?? releaseMadeOf(path.resolve(file)),
+    releaseOf: (file) => projectConfigs.releaseOf(path.resolve(file), repositoryRoots()) ?? releaseMadeOf(path.resolve(file)),
     hasHelmReleases: gitOps.hasHelmReleases,
     releasesIn: (file) =>
       [...gitOps.writtenIn(file).filter(isOfChart), ...gitOps.helmReleasesOf(file)].flatMap((by) => releaseBy(by) ?? []),

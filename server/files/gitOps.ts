@@ -13,7 +13,7 @@ import type { OnUnread } from "./regularFile.ts";
 import { createRepositoryFolders } from "./repositoryFolders.ts";
 
 /** An object by which Flux or Argo CD apply others. */
-export interface Deployer {
+export interface DeployerObject {
   /** The file in which it is written. */
   readonly file: string;
   readonly tool: "flux" | "argo";
@@ -27,7 +27,7 @@ export interface Deployer {
 }
 
 /** One such object as it is written, for one folder that it applies. */
-export interface GitOpsObject extends Deployer {
+export interface GitOpsObject extends DeployerObject {
   /** The folder, whether that is there or not. */
   readonly folder: string;
   /** The Argo CD ApplicationSet that makes it, where the file holds that instead. */
@@ -40,7 +40,7 @@ type Written = Omit<GitOpsObject, "file" | "folder" | "sameName">;
 
 export interface GitOps {
   /** Searches what changed on disk, all of it or only these files; true where there may be other objects than before. */
-  refresh(tops: readonly string[], within: readonly string[] | undefined, changed?: readonly string[]): Promise<boolean>;
+  refresh(repositoryRoots: readonly string[], within: readonly string[] | undefined, changed?: readonly string[]): Promise<boolean>;
   /** Those that apply this folder. */
   appliersOf(folder: string): readonly GitOpsObject[];
   /** Those that are written in a file. */
@@ -51,7 +51,7 @@ export interface GitOps {
   /** The file of the ConfigMap or Secret from which an object takes variables: of several of this name the one that lies nearest to it. */
   valuesFile(by: GitOpsObject, kind: string, name: string): string | undefined;
   /** Whether Flux fills in the variables of a file. Until the first search nobody knows, which counts as yes: then nothing is claimed. */
-  fillsIn(file: string): boolean;
+  substitutesIn(file: string): boolean;
 }
 
 const [maxBytes, maxInAll] = [1024 * 1024, 256 * 1024 * 1024];
@@ -75,15 +75,15 @@ export function createGitOps(onUnread: OnUnread, isSaved: (file: string) => bool
   let savedBefore = "";
 
   return {
-    async refresh(tops, within, changed) {
-      const isOther = await files.search({ globs: ["**/*.{yaml,yml}"], roots: tops, within, max: maxFiles }, changed);
+    async refresh(repositoryRoots, within, changed) {
+      const isOther = await files.search({ globs: ["**/*.{yaml,yml}"], roots: repositoryRoots, within, max: maxFiles }, changed);
       const saved = new Set([...files.all()].flatMap(([file, { parsed }]) => (parsed?.objects.length && isSaved(file) ? file : [])));
       // A set may look at which folders there are.
       if (!isOther && objects !== undefined && !hasSets && savedBefore === [...saved].join()) return false;
       savedBefore = [...saved].join();
       const sources = [...files.all()].flatMap(([file, { parsed }]) => (parsed?.sources ?? []).map((value) => ({ file, value })));
       let count = 0;
-      const folders = createRepositoryFolders(tops, sources.slice(0, maxSources));
+      const folders = createRepositoryFolders(repositoryRoots, sources.slice(0, maxSources));
       const found = new Map<string, GitOpsObject[]>();
       const written = new Map<string, GitOpsObject[]>();
       const named = new Map<string, string[]>();
@@ -125,7 +125,7 @@ export function createGitOps(onUnread: OnUnread, isSaved: (file: string) => bool
       const [one, other] = all.filter((_, index) => levels[index] === nearest);
       return other === undefined ? one : undefined;
     },
-    fillsIn: (file) =>
+    substitutesIn: (file) =>
       objects === undefined || foldersFrom(path.dirname(file)).some((folder) => objects?.get(folder)?.some(hasVariables) === true),
   };
 }

@@ -14,7 +14,7 @@ export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kus
 
 export interface Kustomizations {
   /** Reads those in these folders and above, and where they don't tell all, those below the tops. */
-  refresh(folders: Iterable<string>, tops: readonly string[], within: readonly string[] | undefined): Promise<unknown>;
+  refresh(folders: Iterable<string>, repositoryRoots: readonly string[], within: readonly string[] | undefined): Promise<unknown>;
   /** The kustomization that changes the file or takes it as input; else the one by which it is applied with others, as it stands. */
   usageOf(file: string): Usage | undefined;
   /** The folders of all kustomizations that reach a file, its own where it is one, the nearest first. */
@@ -49,13 +49,15 @@ export function createKustomizations(onUnread: OnUnread): Kustomizations {
   let others: readonly string[] = [];
 
   return {
-    async refresh(folders, tops, within) {
+    async refresh(folders, repositoryRoots, within) {
       const around = new Set([...folders].flatMap((folder) => foldersFrom(folder).slice(0, maxFoldersUp)));
       const near = [...around].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
       await kustomizations.refresh(new Set([...near, ...others]), within);
       // What is listed may be changed by an overlay anywhere else.
       const isBase = near.some((file) => (kustomizations.get(file) ?? []).length > 0);
-      others = isBase ? (await filesMatching([`**/{${kustomizationNames.join(",")}}`], tops, within, onUnread)).slice(0, maxFiles) : [];
+      others = isBase
+        ? (await filesMatching([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, within, onUnread)).slice(0, maxFiles)
+        : [];
       await kustomizations.refresh(new Set([...near, ...others]), within);
       usages = usagesIn(kustomizations.all());
     },

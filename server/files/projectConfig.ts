@@ -12,7 +12,7 @@ import type { GitOpsObject } from "./gitOps.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import type { OnUnread } from "./regularFile.ts";
 
-export const ruleFileName = ".field-ownership.yaml";
+export const projectConfigName = ".field-ownership.yaml";
 
 /** What a rule file says of one file. */
 export interface FileRules extends Omit<PathRule, "path"> {
@@ -26,13 +26,13 @@ export interface FileRules extends Omit<PathRule, "path"> {
   readonly warnings: readonly string[];
 }
 
-export interface RuleFiles {
+export interface ProjectConfigs {
   /** Reads those in these folders and above. */
-  refresh(folders: Iterable<string>, tops: readonly string[], within: readonly string[] | undefined): Promise<unknown>;
-  /** `tops`: the folders above which nothing is looked for; files outside of them have no rules. */
-  of(file: string, tops: readonly string[]): FileRules | undefined;
+  refresh(folders: Iterable<string>, repositoryRoots: readonly string[], within: readonly string[] | undefined): Promise<unknown>;
+  /** `repositoryRoots`: the folders above which nothing is looked for; files outside of them have no rules. */
+  of(file: string, repositoryRoots: readonly string[]): FileRules | undefined;
   /** The release that a file of a chart, or one with its values, is a part of. */
-  releaseOf(file: string, tops: readonly string[]): ChartRelease | undefined;
+  releaseOf(file: string, repositoryRoots: readonly string[]): ChartRelease | undefined;
 }
 
 /** A chart with its name and values in the cluster. */
@@ -47,30 +47,30 @@ export interface ChartRelease {
   readonly by?: GitOpsObject;
 }
 
-interface RuleFile extends PathRules {
+interface ProjectConfig extends PathRules {
   readonly patterns: readonly Glob[];
   readonly text: string;
 }
 
 const [maxBytes, maxInAll] = [1024 * 1024, 64 * 1024 * 1024];
 
-export function createRuleFiles(onUnread: OnUnread): RuleFiles {
+export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
   const read = createParsedFiles({ parse: rulesIn, maxBytes, maxInAll, onUnread, unreadable });
 
   return {
-    refresh(folders, tops, within) {
-      const files = new Set([...folders].flatMap((folder) => namesFrom(folder, setOf(tops))));
+    refresh(folders, repositoryRoots, within) {
+      const files = new Set([...folders].flatMap((folder) => namesFrom(folder, setOf(repositoryRoots))));
       return read.refresh(files, within);
     },
-    of(file, tops) {
-      const ruleFile = namesFrom(path.dirname(file), setOf(tops)).find((name) => read.get(name) !== undefined);
+    of(file, repositoryRoots) {
+      const ruleFile = namesFrom(path.dirname(file), setOf(repositoryRoots)).find((name) => read.get(name) !== undefined);
       const found = ruleFile && read.get(ruleFile);
       if (!found) return undefined;
       const name = toSlashes(path.relative(path.dirname(ruleFile), file));
-      return { file: ruleFile, ...problemsOf(found, nameWithin(ruleFile, tops)), ...rulesFor(found, name) };
+      return { file: ruleFile, ...problemsOf(found, nameWithin(ruleFile, repositoryRoots)), ...rulesFor(found, name) };
     },
-    releaseOf(file, tops) {
-      const ruleFile = namesFrom(path.dirname(file), setOf(tops)).find((name) => read.get(name) !== undefined);
+    releaseOf(file, repositoryRoots) {
+      const ruleFile = namesFrom(path.dirname(file), setOf(repositoryRoots)).find((name) => read.get(name) !== undefined);
       const around = path.dirname(ruleFile ?? "");
       const releases = ((ruleFile && read.get(ruleFile)?.rules) || []).flatMap(({ path: pattern, release: name, values = [] }) => {
         const chart = path.resolve(around, fixedFolder(pattern.replace(/^\//, "")));
@@ -82,18 +82,18 @@ export function createRuleFiles(onUnread: OnUnread): RuleFiles {
 }
 
 /** Where the rule file of a folder may be, the nearest first. */
-function namesFrom(folder: string, tops: ReadonlySet<string>): readonly string[] {
+function namesFrom(folder: string, repositoryRoots: ReadonlySet<string>): readonly string[] {
   const folders = foldersFrom(folder);
-  const highest = folders.findLastIndex((one) => tops.has(sameCase(one)));
-  return folders.slice(0, highest + 1).map((one) => path.join(one, ruleFileName));
+  const highest = folders.findLastIndex((one) => repositoryRoots.has(sameCase(one)));
+  return folders.slice(0, highest + 1).map((one) => path.join(one, projectConfigName));
 }
 
 /** Made once for each list: on the command line there may be thousands of tops, and each file asks. */
 const topSets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
-function setOf(tops: readonly string[]): ReadonlySet<string> {
-  const set = topSets.get(tops) ?? new Set(tops.map((top) => sameCase(path.resolve(top))));
-  topSets.set(tops, set);
+function setOf(repositoryRoots: readonly string[]): ReadonlySet<string> {
+  const set = topSets.get(repositoryRoots) ?? new Set(repositoryRoots.map((top) => sameCase(path.resolve(top))));
+  topSets.set(repositoryRoots, set);
   return set;
 }
 
@@ -102,7 +102,7 @@ function sameCase(folder: string): string {
   return path.sep === "/" ? folder : folder.toLowerCase();
 }
 
-function rulesIn(text: string): RuleFile {
+function rulesIn(text: string): ProjectConfig {
   const { rules, problems } = readPathRules(text);
   return {
     text,
@@ -113,12 +113,12 @@ function rulesIn(text: string): RuleFile {
 }
 
 /** Nobody knows which cluster it names, so the files that it holds for are compared with none. */
-function unreadable(code: string): RuleFile {
+function unreadable(code: string): ProjectConfig {
   const message = `it cannot be read (${code})`;
   return { text: "", rules: [], patterns: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };
 }
 
-function problemsOf({ text, problems }: RuleFile, name: string): Pick<FileRules, "error" | "warnings"> {
+function problemsOf({ text, problems }: ProjectConfig, name: string): Pick<FileRules, "error" | "warnings"> {
   const lines = lineIndex(problems.length === 0 ? "" : text);
   const texts = (wanted: RulesProblem["severity"]): string[] =>
     problems
@@ -128,7 +128,7 @@ function problemsOf({ text, problems }: RuleFile, name: string): Pick<FileRules,
   return { ...(error !== undefined && { error }), warnings: texts("warning") };
 }
 
-function rulesFor({ rules, patterns }: RuleFile, name: string): Partial<FileRules> {
+function rulesFor({ rules, patterns }: ProjectConfig, name: string): Partial<FileRules> {
   let merged: Partial<FileRules> = {};
   for (const [index, { path: pattern, ...rule }] of rules.entries()) {
     if (patterns[index]?.test(name) !== true) continue;

@@ -21,7 +21,7 @@ interface FluxSource {
   readonly value: Value;
 }
 
-export function createRepositoryFolders(tops: readonly string[], sources: readonly FluxSource[]): RepositoryFolders {
+export function createRepositoryFolders(repositoryRoots: readonly string[], sources: readonly FluxSource[]): RepositoryFolders {
   const known = new Map<string, Promise<boolean>>();
   const isThere = (place: string): Promise<boolean> => {
     const found = known.get(place) ?? inTime(() => stat(place)).then(Boolean, () => false);
@@ -44,7 +44,7 @@ export function createRepositoryFolders(tops: readonly string[], sources: readon
     file: string,
   ): Promise<{ readonly starts: readonly string[]; readonly within: string; readonly isTop: boolean }> {
     const around = foldersFrom(path.dirname(file));
-    const open = around.findIndex((folder) => tops.includes(folder));
+    const open = around.findIndex((folder) => repositoryRoots.includes(folder));
     const within = around[Math.max(0, open)] ?? "";
     const repository = around[await firstThere(around.slice(0, Math.max(0, open) + 1).map((folder) => path.join(folder, ".git")))];
     return { starts: repository === undefined ? around.slice(Math.max(0, open)) : [repository], within, isTop: repository !== undefined };

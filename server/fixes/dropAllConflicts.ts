@@ -1,6 +1,6 @@
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { type DroppedFields, dropFields } from "../../shared/manifest/dropFields.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { isSelfConflict } from "../../shared/ownership/owners.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -27,7 +27,7 @@ export const dropAllConflicts: Fix = {
 };
 
 /** The same object for each of the document's findings: whoever shows them does so once. */
-const proposalsFor = once((document: readonly Snapshot[]): readonly Proposal[] => {
+const proposalsFor = memoize((document: readonly Snapshot[]): readonly Proposal[] => {
   const dropped: DroppedFields[] = [];
   const resolves: Offer["resolves"][number][] = [];
   let total = 0;

@@ -8,7 +8,7 @@ import type { TextEdit } from "../../shared/manifest/model.ts";
 import { says, untriedEdits } from "../../shared/manifest/writeValues.ts";
 import { itemName } from "../../shared/ownership/changeText.ts";
 import { spellingOf } from "../../shared/ownership/compareValues.ts";
-import { frozenChanges } from "../../shared/ownership/immutable.ts";
+import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
 import { contestedAt } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -97,7 +97,7 @@ function missingTitle(path: FieldPath, count: number): string {
 
 function changeAt(snapshot: Snapshot, code: string, path: FieldPath) {
   const { object, kind, live } = snapshot;
-  if (code === "immutable-field") return frozenChanges(snapshot).find((candidate) => equalPaths(candidate.path, path));
+  if (code === "immutable-field") return findImmutableChanges(snapshot).find((candidate) => equalPaths(candidate.path, path));
   if (code !== "spelling") return contestedAt(snapshot, path)?.conflict;
   if (live.state !== "live") return undefined;
   return { live: valueAtPath(live.live.object, path, kind.type), sent: valueAtPath(object.value, path, kind.type) };

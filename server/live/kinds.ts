@@ -11,7 +11,7 @@ import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { Cluster, ClusterKind, ClusterTarget, Log } from "../cluster/ports.ts";
 import type { Derived, Graph } from "../common/graph.ts";
-import { recent } from "../common/lruCache.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import { safeStack } from "../common/safeStack.ts";
 
 export interface Kinds {
@@ -54,9 +54,9 @@ const laterMs = 300;
 const maxKinds = 500;
 
 export function createKinds(graph: Graph, { custom, onChange, log }: KindsOptions): Kinds {
-  const asked = recent<string, Asked>(maxKinds);
+  const asked = createLruCache<string, Asked>(maxKinds);
   const learnt = graph.table<ClusterKind>(isSame);
-  const infos = recent<string, Derived<KindInfo>>(maxKinds);
+  const infos = createLruCache<string, Derived<KindInfo>>(maxKinds);
   const flights = new Map<string, Promise<void>>();
   const waiting = new Map<string, Asked>();
   let timer: ReturnType<typeof setTimeout> | undefined;

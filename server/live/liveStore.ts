@@ -2,7 +2,7 @@
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, type Graph, isSameText } from "../common/graph.ts";
-import { recent } from "../common/lruCache.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import { type Configured, idIn, type Targeted } from "../documents/targets.ts";
 import type { Files } from "../files/files.ts";
 import type { SavedObject } from "../files/savedObjects.ts";
@@ -54,7 +54,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
   const reads = createLiveReads(graph, { cluster: () => (cluster ??= loadCluster?.()), kinds, now, clock, log });
   const disk = graph.elsewhere();
   const objects = new Map<string, { readonly saved: Derived<SavedObject | undefined>; readonly known: Derived<Known> }>();
-  const decoded = recent<SavedObject, LiveAnswer>(maxDecoded);
+  const decoded = createLruCache<SavedObject, LiveAnswer>(maxDecoded);
 
   function objectOf(target: ClusterTarget, key: ObjectKey) {
     const id = idIn(target, key);

@@ -9,7 +9,7 @@ import {
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type StatusParams, statusNotification } from "../../shared/messages.ts";
 import { foldFindings } from "../features/foldFindings.ts";
-import type { PlacedFinding, Session } from "../model/session.ts";
+import type { LocatedFinding, Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { toCodeLens, toDiagnostic, toProblemDiagnostic } from "./protocol.ts";
 
@@ -108,8 +108,8 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
 }
 
 /** Object by object. */
-function foldEach(findings: readonly PlacedFinding[]): readonly PlacedFinding[] {
-  const objects = new Map<string, PlacedFinding[]>();
+function foldEach(findings: readonly LocatedFinding[]): readonly LocatedFinding[] {
+  const objects = new Map<string, LocatedFinding[]>();
   for (const finding of findings) {
     const id = `${finding.document} ${finding.item}`;
     const known = objects.get(id);

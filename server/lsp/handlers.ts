@@ -32,11 +32,11 @@ import {
   liveObjectRequest,
   liveObjectsNotification,
   type Menu,
-  type MoveFilesAnswer,
-  type MoveFilesParams,
+  type MigrateFilesAnswer,
+  type MigrateFilesParams,
   menuRequest,
-  moveFilesRequest,
-  moveRequest,
+  migrateFilesRequest,
+  migrationRequest,
   type RuleEditsAnswer,
   type RuleEditsParams,
   readReleaseRequest,
@@ -237,12 +237,12 @@ export function handle(
       return session.liveObjectOf(params.uri, "id" in params ? params.id : offsetOf(params));
     }),
   );
-  connection.onRequest<ComparedStates, void>(moveRequest, (params: VerifyParams, token: CancellationToken) =>
-    answer<ComparedStates>(token, { problem: noAnswer }, (session) => session.moveAt(params.uri, offsetOf(params))),
+  connection.onRequest<ComparedStates, void>(migrationRequest, (params: VerifyParams, token: CancellationToken) =>
+    answer<ComparedStates>(token, { problem: noAnswer }, (session) => session.migrationAt(params.uri, offsetOf(params))),
   );
-  connection.onRequest<MoveFilesAnswer, void>(moveFilesRequest, (params: MoveFilesParams, token: CancellationToken) =>
-    answer<MoveFilesAnswer>(token, { problem: noAnswer }, async (session) =>
-      (await import("./migration.ts")).moveFiles(session, params, rootsOf(folders), { token, log }),
+  connection.onRequest<MigrateFilesAnswer, void>(migrateFilesRequest, (params: MigrateFilesParams, token: CancellationToken) =>
+    answer<MigrateFilesAnswer>(token, { problem: noAnswer }, async (session) =>
+      (await import("./migration.ts")).migrateFiles(session, params, rootsOf(folders), { token, log }),
     ),
   );
   connection.onRequest<readonly SeenHelmRelease[], void>(

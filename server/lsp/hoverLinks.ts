@@ -14,7 +14,7 @@ import {
 } from "../../shared/messages.ts";
 import type { HoverAction } from "../features/hover.ts";
 import { escaped } from "../features/markdown.ts";
-import type { PlacedHover } from "../model/session.ts";
+import type { LocatedHover } from "../model/session.ts";
 
 /** Fixes beyond these are in the editor's own menu. */
 const max = 3;
@@ -26,7 +26,7 @@ export interface HoverPlace {
 
 /** The line, undefined where there is nothing to do. `linked`: the editor runs our commands. */
 export function hoverLinks(
-  { actions, fixes }: Pick<PlacedHover, "actions" | "fixes">,
+  { actions, fixes }: Pick<LocatedHover, "actions" | "fixes">,
   { uri, position }: HoverPlace,
   linked: boolean,
 ): string | undefined {

@@ -1,7 +1,7 @@
 /** The move of all objects of many files to server-side apply, for the editor: to be compared, and as a script with the commands. Loaded when asked for. */
 import path from "node:path";
 import type { CancellationToken } from "vscode-languageserver";
-import type { MoveFilesAnswer, MoveFilesParams } from "../../shared/messages.ts";
+import type { MigrateFilesAnswer, MigrateFilesParams } from "../../shared/messages.ts";
 import { migrationOf } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { visible } from "../../shared/ownership/words.ts";
@@ -11,12 +11,12 @@ import { moveDocuments } from "../features/migration.ts";
 import { createFiles } from "../files/files.ts";
 import { codeOf, readRegularFile } from "../files/regularFile.ts";
 import { writeUndo } from "../migrate/commands.ts";
-import { combined, type MovePlan, planFile, planText, undoText, verdictOn } from "../migrate/plan.ts";
+import { combined, type MigrationPlan, planFile, planText, undoText, verdictOn } from "../migrate/plan.ts";
 import type { Session } from "../model/session.ts";
-import { lookInTurn, type NamedText } from "../service/batch.ts";
+import { type NamedText, queryInBatches } from "../service/batch.ts";
 import { pathOf } from "./editorSettings.ts";
 
-type States = Extract<MoveFilesAnswer, { readonly states: unknown }>["states"][number];
+type States = Extract<MigrateFilesAnswer, { readonly states: unknown }>["states"][number];
 
 /** Nobody compares more; the text tells of all. */
 const maxStates = 100;
@@ -24,16 +24,16 @@ const maxStates = 100;
 const maxBytes = 10 * 1024 * 1024;
 
 /** `roots`: the folders of the workspace. */
-export async function moveFiles(
+export async function migrateFiles(
   session: Session,
-  { uris, folder: folderUri, writesCommands }: MoveFilesParams,
+  { uris, folder: folderUri, writesCommands }: MigrateFilesParams,
   roots: readonly string[],
   { token, log }: { readonly token: CancellationToken; readonly log: Log },
-): Promise<MoveFilesAnswer> {
+): Promise<MigrateFilesAnswer> {
   const folder = pathOf(folderUri) ?? "";
   const files = createFiles({ roots, liveGlobs: [] });
-  const aside = session.aside({ files, renderings: createRenderings(files) });
-  const stopping = token.onCancellationRequested(() => aside.dispose());
+  const fork = session.fork({ files, renderings: createRenderings(files) });
+  const stopping = token.onCancellationRequested(() => fork.dispose());
   const states: States[] = [];
   try {
     const inputs = await manifestsIn(
@@ -42,13 +42,13 @@ export async function moveFiles(
       log,
     );
     const planning = { folder, isForced: false, planned: new Set<string>() };
-    const plans = await lookInTurn(aside, inputs, ({ name }) =>
-      planFile(aside, name, planning, (file, snapshots) => {
+    const plans = await queryInBatches(fork, inputs, ({ name }) =>
+      planFile(fork, name, planning, (file, snapshots) => {
         for (const snapshot of snapshots) if (states.length < maxStates) states.push(...statesOf(file, snapshot));
       }),
     );
     const plan = combined(plans);
-    if (plan.objects.length === 0) return await whyNothing(aside, inputs, plan);
+    if (plan.objects.length === 0) return await whyNothing(fork, inputs, plan);
     const hasCommands = plan.commands.length > 0;
     const summary = visible(verdictOn(plan.objects));
     if (!writesCommands || !hasCommands) return { summary, states, hasCommands };
@@ -57,7 +57,7 @@ export async function moveFiles(
     return "problem" in undo ? undo : { summary, states, hasCommands, script: scriptOf(plan, folder, undo.name) };
   } finally {
     stopping.dispose();
-    aside.dispose();
+    fork.dispose();
   }
 }
 
@@ -83,17 +83,17 @@ function statesOf(file: string, snapshot: Snapshot): readonly States[] {
 }
 
 /** Why the first unread object can't be compared, and what to do about it. Where all were read, there is nothing to move. */
-async function whyNothing(session: Session, inputs: readonly NamedText[], plan: MovePlan): Promise<MoveFilesAnswer> {
+async function whyNothing(session: Session, inputs: readonly NamedText[], plan: MigrationPlan): Promise<MigrateFilesAnswer> {
   for (const { name } of plan.unread === 0 ? [] : inputs) {
     const unread = (await session.objectsOf(name)).find(({ live }) => live.state !== "live" && live.state !== "absent");
-    const why = unread && (await session.moveAt(name, unread.range.start));
+    const why = unread && (await session.migrationAt(name, unread.range.start));
     if (why !== undefined && "problem" in why) return why;
   }
   return { problem: planText(plan) };
 }
 
 /** To be read, then run in a terminal: all but the commands is comments. */
-function scriptOf(plan: MovePlan, folder: string, undo: string): string {
+function scriptOf(plan: MigrationPlan, folder: string, undo: string): string {
   const comment = (text: string): string[] => text.split("\n").map((line) => `# ${visible(line)}`.trimEnd());
   return [
     ...comment(planText(plan)),

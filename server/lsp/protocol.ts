@@ -36,7 +36,7 @@ import {
 import type { Severity } from "../../shared/ownership/finding.ts";
 import { oneLine } from "../../shared/ownership/words.ts";
 import { writeDocuments } from "../features/explainWrite.ts";
-import type { ExplainedWrite, PlacedFinding, PlacedFix, PlacedLens, PlacedMenu, VerifyPlan, VerifyReport } from "../model/session.ts";
+import type { ExplainedWrite, LocatedFinding, LocatedFix, LocatedLens, LocatedMenu, VerifyPlan, VerifyReport } from "../model/session.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
   return { start: document.positionAt(start), end: document.positionAt(end) };
@@ -61,7 +61,7 @@ export const diagnosticSource = "field-ownership";
  */
 export function toDiagnostic(
   document: TextDocument,
-  finding: PlacedFinding,
+  finding: LocatedFinding,
   page?: string,
   others: ReadonlyMap<string, TextDocument> = new Map(),
 ): Diagnostic {
@@ -111,7 +111,7 @@ export function wantedKinds(only: readonly string[] | undefined): { readonly qui
 }
 
 /** `asked`: the diagnostics that the editor has on screen where it asked for fixes; those that the fix resolves are named in it. */
-export function toCodeAction(document: TextDocument, fix: PlacedFix, asked: readonly Diagnostic[], versioned: boolean): CodeAction {
+export function toCodeAction(document: TextDocument, fix: LocatedFix, asked: readonly Diagnostic[], versioned: boolean): CodeAction {
   const keys = new Set(fix.findings.map((finding) => keyOf(toDiagnostic(document, finding))));
   return {
     title: oneLine(fix.title),
@@ -128,7 +128,7 @@ function keyOf({ code, range }: Diagnostic): string {
 }
 
 /** All that is safe to fix in a file. `previews`: the user sees what changes before it does, where that is more than one field. */
-export function toFixAll(document: TextDocument, fix: PlacedFix, { versioned, previews }: FixAllOptions): CodeAction {
+export function toFixAll(document: TextDocument, fix: LocatedFix, { versioned, previews }: FixAllOptions): CodeAction {
   const { title, version } = fix;
   if (!previews || fix.findings.length < 2) return { title, kind: fixAllKind, ...toEdit(document, fix, versioned) };
   const params: PreviewParams = { uri: document.uri, version, edits: editsOf(document, fix) };
@@ -140,11 +140,11 @@ interface FixAllOptions {
   readonly previews: boolean;
 }
 
-function editsOf(document: TextDocument, { edits }: PlacedFix): TextEdit[] {
+function editsOf(document: TextDocument, { edits }: LocatedFix): TextEdit[] {
   return edits.map(({ range, newText }) => ({ range: toProtocolRange(document, range), newText }));
 }
 
-function toEdit(document: TextDocument, fix: PlacedFix, versioned: boolean): Pick<CodeAction, "edit"> {
+function toEdit(document: TextDocument, fix: LocatedFix, versioned: boolean): Pick<CodeAction, "edit"> {
   const edits = editsOf(document, fix);
   const textDocument = { uri: document.uri, version: fix.version };
   return { edit: versioned ? { documentChanges: [{ textDocument, edits }] } : { changes: { [document.uri]: edits } } };
@@ -157,14 +157,14 @@ function toCopy(title: string, text: string): Pick<CodeAction, "command"> {
 }
 
 /** Stands at the object's first line; the command that it names is our client's. */
-export function toCodeLens(document: TextDocument, { range, title, opens }: PlacedLens): CodeLens {
+export function toCodeLens(document: TextDocument, { range, title, opens }: LocatedLens): CodeLens {
   const position = document.positionAt(range.start);
   const params: VerifyCommandParams = { uri: document.uri, position, ...(opens === "answer" && { isKnown: true }) };
   const command = opens === "menu" ? menuCommand : verifyCommand;
   return { range: { start: position, end: position }, command: { title: oneLine(title), command, arguments: [params] } };
 }
 
-export function toMenu(document: TextDocument, { errors, appliedBy, ...rest }: PlacedMenu): Menu {
+export function toMenu(document: TextDocument, { errors, appliedBy, ...rest }: LocatedMenu): Menu {
   const comment = appliedBy?.comment;
   return {
     ...rest,

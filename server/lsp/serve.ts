@@ -23,7 +23,7 @@ export interface ServerPorts {
   readonly loadCluster: (log: Log) => Promise<Cluster>;
   readonly now: () => number;
   /** Other than the defaults in tests only. */
-  readonly timing?: Pick<SessionOptions, "quietMs" | "objectsPerFile">;
+  readonly timing?: Pick<SessionOptions, "debounceMs" | "objectsPerFile">;
 }
 
 const maxSettingsMs = 2_000;

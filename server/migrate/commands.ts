@@ -16,7 +16,7 @@ import { helmReleaseOf } from "../live/releases.ts";
 import type { AppliedRelease } from "../model/session.ts";
 
 /** What is applied: as kubectl is told, or a chart with the words after it that tell Helm of it. */
-export type MoveSource = readonly ["-f" | "-k", string] | ChartSource;
+export type MigrationSource = readonly ["-f" | "-k", string] | ChartSource;
 
 interface ChartSource {
   readonly chart: readonly string[];
@@ -34,8 +34,8 @@ export function chartSource({ chart, values, flags }: AppliedRelease, folder: st
 }
 
 /** What moves the objects of one apply that go by the same manager, as lines for a shell; comments where nothing is to be run. */
-export function moveCommands(
-  source: MoveSource,
+export function migrationCommands(
+  source: MigrationSource,
   snapshots: readonly Snapshot[],
   { manager, force }: { readonly manager: string; readonly force: boolean },
 ): readonly string[] {

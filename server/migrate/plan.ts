@@ -12,10 +12,10 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import { migrationTexts } from "../features/migration.ts";
 import { commandLine } from "../fixes/kubectl.ts";
 import type { Session } from "../model/session.ts";
-import { chartSource, type MoveSource, moveCommands, undoCommand, wayBack } from "./commands.ts";
+import { chartSource, type MigrationSource, migrationCommands, undoCommand, wayBack } from "./commands.ts";
 
 /** Holds no live objects: there may be thousands. */
-export interface MovePlan {
+export interface MigrationPlan {
   /** Those that were applied client-side. */
   readonly objects: readonly MovingObject[];
   /** How many others nobody knows anything of, since their live objects could not be read. */
@@ -63,7 +63,7 @@ export async function planFile(
   uri: string,
   { folder, isForced, planned }: PlanOptions,
   look: (name: string, snapshots: readonly Snapshot[]) => void = () => undefined,
-): Promise<MovePlan> {
+): Promise<MigrationPlan> {
   const { whole, snapshots } = await session.appliedWith(uri);
   // A chart may be planned for anew under the name that its release turned out to have.
   const id = whole && JSON.stringify([whole.path, whole.release?.name]);
@@ -80,7 +80,7 @@ export async function planFile(
   // What doesn't move is applied by the same command, and nothing may be taken there.
   const isCalm = snapshots.every((snapshot) => found.some((one) => one.snapshot === snapshot) || isWithoutConflict(snapshot));
   const undo = found.flatMap(({ snapshot }) => undoCommand(snapshot) ?? []);
-  const source: MoveSource =
+  const source: MigrationSource =
     whole === undefined ? ["-f", uri === "<stdin>" ? "-" : uri] : ((whole.release && chartSource(whole.release, folder)) ?? ["-k", name]);
   // Without a way back for each of them there are no commands either.
   const commands =
@@ -89,7 +89,7 @@ export async function planFile(
       : managers.flatMap((manager) => {
           const own = moves.filter(({ applier }) => applier.manager === manager);
           const force = own.some(({ applier }) => applier.force) || (isCalm && isForceHarmless(own));
-          return moveCommands(source, snapshots, { manager, force });
+          return migrationCommands(source, snapshots, { manager, force });
         });
   return {
     objects: found.map(({ snapshot, move }) => movingObject(name, snapshot, move)),
@@ -111,7 +111,7 @@ function isWithoutConflict(snapshot: Snapshot): boolean {
   return ["creates", "changes", "unchanged"].includes(outcomeOf(snapshot).verdict ?? "");
 }
 
-export function combined(plans: readonly MovePlan[]): MovePlan {
+export function combined(plans: readonly MigrationPlan[]): MigrationPlan {
   const sumOf = (count: "unread" | "absent" | "live"): number => plans.reduce((sum, plan) => sum + plan[count], 0);
   return {
     objects: plans.flatMap(({ objects }) => objects),
@@ -154,7 +154,7 @@ export function isHarmed({ conflicts, removed, refused }: MovingObject): boolean
 }
 
 /** The answer first, then the objects that something happens to. */
-export function planText({ objects, unread, absent, live }: MovePlan): string {
+export function planText({ objects, unread, absent, live }: MigrationPlan): string {
   const unknown = `${counted(unread, "object")} could not be read`;
   if (absent > 0 && live + unread === 0)
     return "Nothing to move: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
@@ -189,7 +189,7 @@ export function verdictOn(objects: readonly MovingObject[]): string {
 }
 
 /** How to go back, once the commands for that are written to a file. */
-export function undoText({ objects }: MovePlan, file: string): string {
+export function undoText({ objects }: MigrationPlan, file: string): string {
   return [
     `To undo it afterwards, run: ${commandLine(["sh", file])?.trimEnd() ?? `sh ${file}`}`,
     "That brings back the records of who set what, not the values that are removed.",

@@ -16,7 +16,7 @@ import type { WriteRequest } from "../../shared/ownership/predictWrite.ts";
 import type { Applier, KindInfo, LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Verification } from "../../shared/ownership/verification.ts";
 import type { Settings } from "../../shared/settings.ts";
-import type { Renderings, Whole } from "../catalog/renderings.ts";
+import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
 import type { Cluster, HelmRelease, Log, ObjectKey, SeenRelease } from "../cluster/ports.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
@@ -63,7 +63,7 @@ export interface SessionOptions {
   /** Milliseconds since the epoch. */
   readonly now: () => number;
   /** How long after the last edit the cluster is asked, in ms; 0 asks at once. Default 300. */
-  readonly quietMs?: number;
+  readonly debounceMs?: number;
   /** How long an answer waits for a disk that does not answer, in ms. Default 1,000. */
   readonly diskMs?: number;
   /** How many objects of one file are asked for without an edit or hover there. Default 50. */
@@ -79,15 +79,15 @@ export interface FolderSettings {
 }
 
 /** Another place that a finding is about; `uri`: in another file, applied together with this one. */
-export interface PlacedNote {
+export interface LocatedNote {
   readonly message: string;
   readonly range: Range;
   readonly uri?: string;
 }
 
 /** A finding with its place in the file: ranges are offsets in the whole text, not in its document. */
-export interface PlacedFinding extends Finding {
-  readonly related: readonly PlacedNote[];
+export interface LocatedFinding extends Finding {
+  readonly related: readonly LocatedNote[];
   readonly object: ObjectKey;
   /** Index of the document in the file, and of the object in the document (a List has several). */
   readonly document: number;
@@ -129,41 +129,41 @@ export interface SkippedDocument {
   readonly isApplied?: boolean;
 }
 
-export interface PlacedSnapshot {
+export interface LocatedSnapshot {
   readonly snapshot: Snapshot;
   /** Offset of the snapshot's document in the file. */
   readonly start: number;
 }
 
 /** A release of a Helm chart, as Helm is told of it. */
-export type AppliedRelease = NonNullable<Whole["release"]>;
+export type AppliedRelease = NonNullable<RenderedUnit["release"]>;
 
 /** What one command applies. */
 export interface AppliedTogether {
   /** The kustomization or release as part of which the file is applied; absent where it is applied as it stands. */
-  readonly whole?: Pick<Whole, "path" | "release">;
+  readonly whole?: Pick<RenderedUnit, "path" | "release">;
   readonly snapshots: readonly Snapshot[];
 }
 
-export interface PlacedHover {
+export interface LocatedHover {
   readonly markdown: string;
   readonly range: Range | undefined;
   readonly actions: readonly HoverAction[];
   /** Fixes in the text of the findings there, as far as those are known already. */
-  readonly fixes: readonly Required<Pick<PlacedFix, "title" | "link">>[];
+  readonly fixes: readonly Required<Pick<LocatedFix, "title" | "link">>[];
   /** Where the fixes are offered. */
   readonly linksAt: number;
 }
 
 /** A quick-fix with its edits, computed from the text it is asked for. */
-export interface PlacedFix {
+export interface LocatedFix {
   readonly id: string;
   readonly title: string;
   /** The same in a hover; none where a menu is the better place. */
   readonly link?: string;
   readonly preferred: boolean;
   /** Findings that it resolves. */
-  readonly findings: readonly PlacedFinding[];
+  readonly findings: readonly LocatedFinding[];
   readonly edits: readonly TextEdit[];
   /** A command for the user's own terminal, instead of edits. */
   readonly copies?: string;
@@ -193,21 +193,21 @@ export interface Session {
    * A session for other files that nobody looks at, which goes by all that this one was told, connections included. Whoever asked for it ends it.
    * `around`: what lies around those files; a session's own is about its open files only.
    */
-  aside(around: Required<Pick<SessionOptions, "files" | "renderings">>): Session;
+  fork(around: Required<Pick<SessionOptions, "files" | "renderings">>): Session;
   /** Nothing that is remembered counts any more: objects, kinds and files are read again. */
   refresh(): void;
 
-  diagnosticsOf(uri: string): Promise<readonly PlacedFinding[]>;
+  diagnosticsOf(uri: string): Promise<readonly LocatedFinding[]>;
   objectsOf(uri: string): Promise<readonly ObjectReport[]>;
   skippedOf(uri: string): Promise<readonly SkippedDocument[]>;
-  snapshotsOf(uri: string): Promise<readonly PlacedSnapshot[]>;
+  snapshotsOf(uri: string): Promise<readonly LocatedSnapshot[]>;
   /** All objects that are applied with a file: its own, or those of the kustomization that it is a part of. */
   appliedWith(uri: string): Promise<AppliedTogether>;
   /** Waits at most 250 ms for a live object that was not read yet. */
-  hoverAt(uri: string, offset: number): Promise<PlacedHover | undefined>;
-  fixesAt(uri: string, range: Range): Promise<readonly PlacedFix[]>;
+  hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
+  fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
   /** All that is safe to fix in a file, in one; undefined where there is nothing. `asked`: by the user, not because the file is saved. */
-  fixAllOf(uri: string, asked: boolean): Promise<PlacedFix | undefined>;
+  fixAllOf(uri: string, asked: boolean): Promise<LocatedFix | undefined>;
   /** What the `.field-ownership.yaml` that holds for a file says in vain, with its place. */
   ruleWarningsOf(uri: string): readonly string[];
   /** What is wrong with a `.field-ownership.yaml`, in its newest text; nothing for other files. */
@@ -215,7 +215,7 @@ export interface Session {
   /** Where a file may be applied as part of several things, and nobody said which is meant: all of them. */
   overlaysOf(uri: string): Promise<readonly string[]>;
   /** What stands above each object that is compared with a live object. */
-  lensesOf(uri: string): Promise<readonly PlacedLens[]>;
+  lensesOf(uri: string): Promise<readonly LocatedLens[]>;
   /** What a dry run of the object at an offset would send, and where to; said before it is sent. */
   verifyPlanAt(uri: string, offset: number): Promise<VerifyPlan>;
   /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
@@ -223,7 +223,7 @@ export interface Session {
   /** The whole live object, to be read: of the object at an offset, or of the id that an earlier answer gave. */
   liveObjectOf(uri: string, which: number | string): Promise<LiveObjectAnswer>;
   /** What the move to server-side apply does to the object at an offset. */
-  moveAt(uri: string, offset: number): Promise<ComparedStates>;
+  migrationAt(uri: string, offset: number): Promise<ComparedStates>;
   /** The releases of Helm in the cluster with which a file is compared. */
   helmReleasesFor(uri: string): Promise<readonly SeenRelease[]>;
   /** Reads the Secret in which Helm keeps the release of the object at an offset. Why it can't be read, if so. */
@@ -233,7 +233,7 @@ export interface Session {
   /** Undefined where the file holds nothing of ours. */
   statusOf(uri: string): Promise<Status | undefined>;
   /** What the status item's menu offers; `offset`: the cursor's. Undefined where the file is not open. */
-  menuAt(uri: string, offset: number): Promise<PlacedMenu | undefined>;
+  menuAt(uri: string, offset: number): Promise<LocatedMenu | undefined>;
   /** The cluster that a file is compared with, as its kubeconfig describes it. */
   targetOf(uri: string): Promise<TargetAnswer>;
   /** Until every live object of the visible file that may be asked for was answered, whatever the answer. */
@@ -244,7 +244,7 @@ export interface Session {
 }
 
 /** One of the things that stand above an object: what an apply would do, and the check with the cluster. */
-export interface PlacedLens {
+export interface LocatedLens {
   /** The object's place in the file. */
   readonly range: Range;
   readonly title: string;
@@ -253,7 +253,7 @@ export interface PlacedLens {
 }
 
 /** The status item's menu, with offsets instead of positions. */
-export type PlacedMenu = Omit<Menu, "errors" | "appliedBy"> & {
+export type LocatedMenu = Omit<Menu, "errors" | "appliedBy"> & {
   readonly errors: readonly { readonly message: string; readonly range: Range }[];
   readonly appliedBy?: Omit<AppliedBy, "comment"> & { readonly comment: number | undefined };
 };

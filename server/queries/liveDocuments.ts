@@ -9,7 +9,7 @@ import { sourceName } from "../../shared/ownership/words.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import { isCompared, isLiveObject } from "../documents/documentCache.ts";
-import type { PlacedObject } from "../documents/openFile.ts";
+import type { LocatedObject } from "../documents/openFile.ts";
 import { type KnownLiveObject, liveDocument } from "../features/liveObject.ts";
 import { moveDocuments } from "../features/migration.ts";
 import { savedAnswer, type WithObject } from "../live/liveAnswers.ts";
@@ -19,7 +19,7 @@ import { notChecked, roleReason } from "./skipping.ts";
 export async function liveDocumentOf(
   analysis: Analysis,
   sources: SnapshotSources,
-  placed: PlacedObject,
+  placed: LocatedObject,
   offset = 0,
 ): Promise<LiveObjectAnswer> {
   const { file, part, item, summary } = placed;
@@ -42,7 +42,7 @@ export async function liveDocumentOf(
 }
 
 /** The live object before the move to server-side apply and after it, as documents to compare. */
-export async function moveOf(analysis: Analysis, sources: SnapshotSources, placed: PlacedObject): Promise<ComparedStates> {
+export async function previewMigration(analysis: Analysis, sources: SnapshotSources, placed: LocatedObject): Promise<ComparedStates> {
   const found = await withLive(analysis, sources, placed);
   if ("problem" in found) return found;
   const title = titleOf(placed);
@@ -50,7 +50,7 @@ export async function moveOf(analysis: Analysis, sources: SnapshotSources, place
   return "problem" in move ? { problem: `${title}: ${move.problem}` } : { title, ...move };
 }
 
-function titleOf({ summary: { key } }: PlacedObject): string {
+function titleOf({ summary: { key } }: LocatedObject): string {
   return `${key.kind} ${key.name}`;
 }
 
@@ -58,7 +58,7 @@ function titleOf({ summary: { key } }: PlacedObject): string {
 async function withLive(
   analysis: Analysis,
   sources: SnapshotSources,
-  placed: PlacedObject,
+  placed: LocatedObject,
 ): Promise<(Snapshot & { readonly live: WithObject }) | NoLiveObject> {
   const snapshot = await comparedSnapshot(analysis, sources, placed);
   if ("problem" in snapshot) return snapshot;
@@ -70,7 +70,7 @@ async function withLive(
 export async function comparedSnapshot(
   analysis: Analysis,
   sources: SnapshotSources,
-  placed: PlacedObject,
+  placed: LocatedObject,
 ): Promise<Snapshot | NoLiveObject> {
   const { file, summary } = placed;
   const { key } = summary;

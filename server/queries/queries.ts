@@ -6,10 +6,10 @@ import { outcomeOf } from "../../shared/ownership/outcome.ts";
 import { decodeLive, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, oneLine } from "../../shared/ownership/words.ts";
 import type { Analysis, PartFinding } from "../analysis/analysis.ts";
-import { findingsIn, indexed, moved, placedFix, touches } from "../analysis/locations.ts";
+import { findingsIn, indexed, locateFix, moved, touches } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import { isCompared, isLiveObject } from "../documents/documentCache.ts";
-import { type FilePart, type OpenFile, type PlacedObject, partAt } from "../documents/openFile.ts";
+import { type LocatedObject, type OpenFile, partAt, type YamlDocument } from "../documents/openFile.ts";
 import type { OpenFiles } from "../documents/openFiles.ts";
 import { isAboutForm, isReadWithGaps, offsetRead, rangeInEditor } from "../documents/unfinished.ts";
 import { type Hover, hover, hoverLive } from "../features/hover.ts";
@@ -21,21 +21,21 @@ import type { Clusters } from "../live/clusters.ts";
 import { decidingRelease, type Releases } from "../live/releases.ts";
 import type {
   AppliedTogether,
+  LocatedFinding,
+  LocatedFix,
+  LocatedHover,
+  LocatedMenu,
+  LocatedSnapshot,
   ObjectReport,
-  PlacedFinding,
-  PlacedFix,
-  PlacedHover,
-  PlacedMenu,
-  PlacedSnapshot,
   Session,
   VerifyReport,
 } from "../model/session.ts";
-import type { Announcements } from "../service/changeEvents.ts";
+import type { ChangeEvents } from "../service/changeEvents.ts";
 import type { Build, Builds } from "../units/builds.ts";
 import { fixAllFrom, fixesFrom } from "../units/sourceFixes.ts";
 import { type BuiltPlace, builtAt, hoverFrom, replacedAt } from "../units/sourceHover.ts";
-import { findingsFrom, leftOutIn, lensesFrom, partsFrom, placedIn } from "../units/sourceLocations.ts";
-import { liveDocumentOf, moveOf } from "./liveDocuments.ts";
+import { findingsFrom, leftOutIn, lensesFrom, locateIn, partsFrom } from "../units/sourceLocations.ts";
+import { liveDocumentOf, previewMigration } from "./liveDocuments.ts";
 import { notChecked, roleReason, skippedIn } from "./skipping.ts";
 import { createStatusItems } from "./statusItem.ts";
 import { failed, type Verifications } from "./verifications.ts";
@@ -47,7 +47,7 @@ const hoverWaitMs = 250;
 const maxAhead = 10;
 const noObjectHere = "There is no Kubernetes object here";
 
-export type Questions = Pick<
+export type Queries = Pick<
   Session,
   | "diagnosticsOf"
   | "objectsOf"
@@ -64,7 +64,7 @@ export type Questions = Pick<
   | "ruleWarningsOf"
   | "rulesProblemsOf"
   | "liveObjectOf"
-  | "moveAt"
+  | "migrationAt"
   | "readReleaseAt"
   | "helmReleasesFor"
   | "explainWriteAt"
@@ -73,7 +73,7 @@ export type Questions = Pick<
   | "targetOf"
 >;
 
-export interface QuestionsOptions {
+export interface QueriesOptions {
   readonly open: OpenFiles;
   readonly analysis: Analysis;
   readonly builds: Builds;
@@ -81,7 +81,7 @@ export interface QuestionsOptions {
   readonly releases: Releases;
   readonly verifications: Verifications;
   readonly clusters: Clusters;
-  readonly announcements: Pick<Announcements, "told" | "note" | "noteLater">;
+  readonly changeEvents: Pick<ChangeEvents, "told" | "note" | "noteLater">;
   readonly files: Pick<Files, "isSaved" | "rulesOf">;
   /** Until nothing on disk is being read, or for as long as an answer may wait for that. */
   readonly ready: () => Promise<void>;
@@ -91,7 +91,7 @@ export interface QuestionsOptions {
   readonly isVisible: (file: OpenFile) => boolean;
 }
 
-export function createQuestions({
+export function createQueries({
   open,
   analysis,
   builds,
@@ -99,13 +99,13 @@ export function createQuestions({
   releases,
   verifications,
   clusters,
-  announcements,
+  changeEvents,
   files,
   ready,
   tick,
   calmMs,
   isVisible,
-}: QuestionsOptions): Questions {
+}: QueriesOptions): Queries {
   const { live, documentCache, pruning } = sources;
   const statusItems = createStatusItems({ analysis, builds, pruning, documentCache, clusters, files });
   const answered = new WeakSet<OpenFile>();
@@ -117,7 +117,7 @@ export function createQuestions({
     const file = open.get(uri);
     if (file !== undefined) await lookAt(file, isFinished);
     if (open.get(uri) !== file || file === undefined) return undefined;
-    announcements.told(file);
+    changeEvents.told(file);
     return file;
   }
 
@@ -140,7 +140,7 @@ export function createQuestions({
     const isKnown = (snapshot: Snapshot | undefined): boolean => snapshot?.live.state === "live" && snapshot.applier.decided;
     if (open.get(uri) !== file || builds.of(file) !== build || !own.map(analysis.snapshot).every(isKnown)) return undefined;
     // The editor asks again once all is known.
-    announcements.note(uri);
+    changeEvents.note(uri);
     return file;
   }
 
@@ -151,7 +151,7 @@ export function createQuestions({
     const early = left <= 0 ? [] : halfTyped(analysis, file);
     if (early.length === 0) return;
     documentCache.hold(file, early);
-    announcements.noteLater(file.uri, left);
+    changeEvents.noteLater(file.uri, left);
     await analysis.bringUpToDate(file);
   }
 
@@ -175,7 +175,7 @@ export function createQuestions({
     return object && { object, offset };
   }
 
-  async function overlayChoices(file: OpenFile): Promise<Pick<PlacedMenu, "overlays">> {
+  async function overlayChoices(file: OpenFile): Promise<Pick<LocatedMenu, "overlays">> {
     const [paths, now] = [builds.foldersOf(file), builds.of(file)?.chosen];
     const candidates = builds.candidatesOf(file);
     for (const { file: candidate } of candidates) await analysis.bringUpToDate(candidate);
@@ -189,7 +189,7 @@ export function createQuestions({
   }
 
   /** `canName`: a command can name the kustomization, since all of it is saved. */
-  function builtFixes(build: Build, file: OpenFile, range: Range, canName: boolean): readonly PlacedFix[] {
+  function builtFixes(build: Build, file: OpenFile, range: Range, canName: boolean): readonly LocatedFix[] {
     if (builds.isHeld(build.file)) return [];
     const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
     const saved = canName && build.by === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
@@ -203,7 +203,7 @@ export function createQuestions({
     return all.every((one) => one);
   }
 
-  function ofObjectAt<T>(uri: string, offset: number, none: T, answer: (object: PlacedObject) => T | Promise<T>): Promise<T> {
+  function ofObjectAt<T>(uri: string, offset: number, none: T, answer: (object: LocatedObject) => T | Promise<T>): Promise<T> {
     return ofFile(uri, none, (file) => {
       const object = placeAt(file, offset)?.object;
       return object === undefined ? none : answer(object);
@@ -227,14 +227,14 @@ export function createQuestions({
         const build = builds.of(file);
         return build === undefined
           ? reportsOf(analysis, file)
-          : placedIn(build, file, reportsOf(analysis, build.file, partsFrom(build, file)));
+          : locateIn(build, file, reportsOf(analysis, build.file, partsFrom(build, file)));
       }),
     skippedOf: (uri) =>
       ofFile(uri, [], (file) => {
         const build = builds.of(file);
         const of = build?.file ?? file;
         const skipped = of.parts.flatMap((part) => skippedIn(documentCache, of, part, builds.problemOf(file)));
-        return build === undefined ? skipped : [...placedIn(build, file, skipped), ...leftOutIn(build, file)];
+        return build === undefined ? skipped : [...locateIn(build, file, skipped), ...leftOutIn(build, file)];
       }),
     snapshotsOf: (uri) => ofFile(uri, [], (file) => snapshotsIn(analysis, file)),
     appliedWith: (uri) =>
@@ -261,7 +261,7 @@ export function createQuestions({
           const build = builds.of(file);
           if (build === undefined) return asOne(safeFixesOf(analysis, file, asked));
           if (builds.isHeld(build.file)) return undefined;
-          const safeIn = (document: number, found: readonly PlacedFinding[]) => safeFixIn(analysis, build.file, document, found, asked);
+          const safeIn = (document: number, found: readonly LocatedFinding[]) => safeFixIn(analysis, build.file, document, found, asked);
           return asOne(fixAllFrom(analysis, documentCache, build, file, safeIn));
         },
         true,
@@ -311,11 +311,12 @@ export function createQuestions({
       ofFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) => {
         const place = typeof which === "number" ? placeAt(file, which) : undefined;
         const whole = builds.of(file)?.file ?? file;
-        const object = place?.object ?? placedObjects(analysis, whole).find(({ summary }) => summary.id === which);
+        const object = place?.object ?? listObjects(analysis, whole).find(({ summary }) => summary.id === which);
         if (object === undefined) return { problem: noObjectHere };
         return liveDocumentOf(analysis, sources, object, place && place.offset - object.part.start);
       }),
-    moveAt: (uri, offset) => ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => moveOf(analysis, sources, object)),
+    migrationAt: (uri, offset) =>
+      ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),
     helmReleasesFor: (uri) => ofFile(uri, [], (file) => releases.all(file.target)),
     readReleaseAt: (uri, offset) =>
       ofObjectAt<string | undefined>(uri, offset, noObjectHere, (object) => {
@@ -358,16 +359,16 @@ function isBuilt(place: Place): place is BuiltPlace {
   return "range" in place;
 }
 
-function findingsOf(analysis: Analysis, file: OpenFile): readonly PlacedFinding[] {
+function findingsOf(analysis: Analysis, file: OpenFile): readonly LocatedFinding[] {
   const found = analysis.of(file);
   return file.parts.flatMap((part, index) => findingsIn(found[index], part, index));
 }
 
 /** The documents in which something is wrong with the form of what is being typed: half a word is no error yet. */
-function halfTyped(analysis: Analysis, file: OpenFile): readonly FilePart[] {
+function halfTyped(analysis: Analysis, file: OpenFile): readonly YamlDocument[] {
   const found = analysis.of(file);
   return file.parts.filter(
-    ({ typed, standIn }, index) => typed !== undefined && standIn == null && isWrongAt(typed, found[index]?.findings ?? []),
+    ({ typed, lastValidParse }, index) => typed !== undefined && lastValidParse == null && isWrongAt(typed, found[index]?.findings ?? []),
   );
 }
 
@@ -378,7 +379,7 @@ function isWrongAt(typed: Range, findings: readonly PartFinding[]): boolean {
 function reportsOf(analysis: Analysis, file: OpenFile, parts = file.parts): readonly ObjectReport[] {
   const verdicts = analysis.of(file).flatMap((found) => found.verdicts);
   const wanted = new Set(parts);
-  return placedObjects(analysis, file).flatMap((object, index) => {
+  return listObjects(analysis, file).flatMap((object, index) => {
     const snapshot = wanted.has(object.part) ? analysis.snapshot(object) : undefined;
     if (snapshot === undefined) return [];
     const { part, summary } = object;
@@ -394,15 +395,15 @@ function reportsOf(analysis: Analysis, file: OpenFile, parts = file.parts): read
   });
 }
 
-function snapshotsIn(analysis: Analysis, file: OpenFile): readonly PlacedSnapshot[] {
-  return placedObjects(analysis, file).flatMap((object) => {
+function snapshotsIn(analysis: Analysis, file: OpenFile): readonly LocatedSnapshot[] {
+  return listObjects(analysis, file).flatMap((object) => {
     const snapshot = analysis.snapshot(object);
     return snapshot === undefined ? [] : [{ snapshot, start: object.part.start }];
   });
 }
 
 /** The object at an offset; in a document that holds but one, anywhere in the document. */
-function objectAt(analysis: Analysis, file: OpenFile, offset: number): PlacedObject | undefined {
+function objectAt(analysis: Analysis, file: OpenFile, offset: number): LocatedObject | undefined {
   const part = partAt(file, offset);
   if (part === undefined) return undefined;
   const objects = analysis.objects(file, part);
@@ -414,27 +415,27 @@ function objectAt(analysis: Analysis, file: OpenFile, offset: number): PlacedObj
 function hoverOf(
   analysis: Analysis,
   sources: SnapshotSources,
-  object: PlacedObject,
+  object: LocatedObject,
   offset: number,
   problem?: string,
-): PlacedHover | undefined {
+): LocatedHover | undefined {
   const { file, part, item, summary } = object;
-  const within = offsetRead(part.standIn, offset - part.start);
+  const within = offsetRead(part.lastValidParse, offset - part.start);
   if (isCompared(summary, file.role)) {
     const snapshot = analysis.snapshot(object);
     if (snapshot === undefined) return undefined;
     const told = analysis.of(file)[file.parts.indexOf(part)]?.findings.filter((found) => found.item === item) ?? [];
     const found = hover(
-      isReadWithGaps(part) ? nothingForetold(snapshot) : snapshot,
+      isReadWithGaps(part) ? withoutPrediction(snapshot) : snapshot,
       within,
       told.map(({ finding }) => finding),
       { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key) },
     );
-    const placed = placedHover(part, found);
+    const placed = locateHover(part, found);
     const [first] = found?.findings ?? [];
     if (placed?.range === undefined || first === undefined) return placed;
     // Its squiggle may stand under another word than the one that is hovered.
-    const { start } = moved(rangeInEditor(part.standIn, first.range), part.start);
+    const { start } = moved(rangeInEditor(part.lastValidParse, first.range), part.start);
     const fixes = fixesOf(analysis, file, { start, end: start }, undefined);
     return { ...placed, fixes: linked(fixes), linksAt: start };
   }
@@ -449,7 +450,7 @@ function hoverOf(
       now: sources.clock(),
       names: file.names,
     };
-    return placedHover(part, hoverLive(common, decodeLive(own.value), within));
+    return locateHover(part, hoverLive(common, decodeLive(own.value), within));
   }
   const reason = problem ?? roleReason(file.role) ?? summary.nameless;
   return reason === undefined
@@ -458,7 +459,7 @@ function hoverOf(
 }
 
 /** Those that a hover offers too. */
-function linked(fixes: readonly PlacedFix[]): PlacedHover["fixes"] {
+function linked(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
   return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title, link }]));
 }
 
@@ -466,7 +467,7 @@ function linked(fixes: readonly PlacedFix[]): PlacedHover["fixes"] {
 const maxDetails = 5;
 
 /** On the object as a whole, first the answer of the cluster once it was asked. */
-function withReport(found: PlacedHover, report: VerifyReport | undefined): PlacedHover {
+function withReport(found: LocatedHover, report: VerifyReport | undefined): LocatedHover {
   if (report === undefined || !found.actions.includes("verify")) return found;
   const more = report.details.length - maxDetails;
   const details = [...report.details.slice(0, maxDetails), ...(more > 0 ? [`and ${more} more`] : [])];
@@ -476,7 +477,7 @@ function withReport(found: PlacedHover, report: VerifyReport | undefined): Place
 }
 
 /** Of a document that cannot be read as a whole nobody knows what an apply would do. */
-function nothingForetold(snapshot: Snapshot): Snapshot {
+function withoutPrediction(snapshot: Snapshot): Snapshot {
   return { ...snapshot, applier: { decided: false, ask: false, candidates: [], evidence: "does not parse" } };
 }
 
@@ -486,8 +487,8 @@ function holdsConflict(analysis: Analysis, file: OpenFile): boolean {
 }
 
 /** The fixes of the findings in a range, each once. `saved`: what a command can name, where the text is what is saved there. */
-function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved: SavedFile["source"] | undefined): readonly PlacedFix[] {
-  const fixes = new Map<string, PlacedFix>();
+function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved: SavedFile["source"] | undefined): readonly LocatedFix[] {
+  const fixes = new Map<string, LocatedFix>();
   const all = analysis.of(file);
   let whole: { readonly saved: SavedFile | undefined } | undefined;
   const asSaved = (): SavedFile | undefined => {
@@ -504,7 +505,7 @@ function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved: SavedF
       for (const offer of offersFor({ ...target, file: asSaved })) {
         if (seen.has(offer.edits)) continue;
         seen.add(offer.edits);
-        const fix = placedFix(file, part, offer, among);
+        const fix = locateFix(file, part, offer, among);
         fixes.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
       }
     }
@@ -516,7 +517,7 @@ function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved: SavedF
 const maxAsked = 50;
 
 /** All that is safe to fix in a file, by document. */
-function safeFixesOf(analysis: Analysis, file: OpenFile, asked: boolean): readonly PlacedFix[] {
+function safeFixesOf(analysis: Analysis, file: OpenFile, asked: boolean): readonly LocatedFix[] {
   const all = analysis.of(file);
   return file.parts.flatMap((part, index) => safeFixIn(analysis, file, index, findingsIn(all[index], part, index), asked) ?? []);
 }
@@ -526,25 +527,25 @@ function safeFixIn(
   analysis: Analysis,
   file: OpenFile,
   document: number,
-  found: readonly PlacedFinding[],
+  found: readonly LocatedFinding[],
   asked: boolean,
-): PlacedFix | undefined {
+): LocatedFix | undefined {
   const part = file.parts[document];
   const fixed = part === undefined || found.length === 0 ? undefined : fixAll(targetsOf(analysis, file, part, found), asked);
-  return part && fixed && placedFix(file, part, { ...fixed, id: "fix-all", title: "", preferred: true }, indexed(found));
+  return part && fixed && locateFix(file, part, { ...fixed, id: "fix-all", title: "", preferred: true }, indexed(found));
 }
 
 /** Undefined where there is nothing. */
-function asOne(fixes: readonly PlacedFix[]): PlacedFix | undefined {
+function asOne(fixes: readonly LocatedFix[]): LocatedFix | undefined {
   const [first] = fixes;
   const findings = fixes.flatMap((fix) => fix.findings);
   const title = `Fix all that is safe (${counted(findings.length, "finding")})`;
   return first && { ...first, title, findings, edits: fixes.flatMap(({ edits }) => edits) };
 }
 
-function targetsOf(analysis: Analysis, file: OpenFile, part: FilePart, found: readonly PlacedFinding[]): readonly FixTarget[] {
+function targetsOf(analysis: Analysis, file: OpenFile, part: YamlDocument, found: readonly LocatedFinding[]): readonly FixTarget[] {
   // What is not finished is not edited, and not the base of any edit.
-  if (part.standIn != null) return [];
+  if (part.lastValidParse != null) return [];
   const all = analysis.snapshots(file, part);
   const document = all.filter((snapshot) => snapshot !== undefined);
   return found.flatMap(({ code, path, ordinal, item }) => {
@@ -557,22 +558,22 @@ function targetsOf(analysis: Analysis, file: OpenFile, part: FilePart, found: re
 function savedFile(analysis: Analysis, file: OpenFile, source: SavedFile["source"] | undefined): SavedFile | undefined {
   const isAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
   const isUnfit = source === undefined || !isAlone || file.parts.length > maxAsked || file.parts.some(isUnreadable);
-  const placed = isUnfit ? [] : placedObjects(analysis, file);
+  const placed = isUnfit ? [] : listObjects(analysis, file);
   const objects = placed.flatMap((object) => analysis.snapshot(object) ?? []);
   return source === undefined || objects.length === 0 || objects.length < placed.length ? undefined : { source, objects };
 }
 
 /** kubectl refuses a file that holds such a document, and applies nothing behind it. */
-function isUnreadable({ standIn, summary }: FilePart): boolean {
-  return standIn != null || summary?.kind === "broken";
+function isUnreadable({ lastValidParse, summary }: YamlDocument): boolean {
+  return lastValidParse != null || summary?.kind === "broken";
 }
 
-function placedObjects(analysis: Analysis, file: OpenFile): readonly PlacedObject[] {
+function listObjects(analysis: Analysis, file: OpenFile): readonly LocatedObject[] {
   return file.parts.flatMap((part) => analysis.objects(file, part));
 }
 
-function placedHover(part: FilePart, found: Hover | undefined): PlacedHover | undefined {
+function locateHover(part: YamlDocument, found: Hover | undefined): LocatedHover | undefined {
   if (found === undefined) return undefined;
-  const range = moved(rangeInEditor(part.standIn, found.range), part.start);
+  const range = moved(rangeInEditor(part.lastValidParse, found.range), part.start);
   return { markdown: found.markdown, actions: found.actions, range, fixes: [], linksAt: range.start };
 }

@@ -5,7 +5,7 @@ import { readPathRules } from "../../shared/manifest/pathRules.ts";
 import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
 import { moved } from "../analysis/locations.ts";
 import { type DocumentCache, isLiveObject } from "../documents/documentCache.ts";
-import type { FilePart, OpenFile } from "../documents/openFile.ts";
+import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { FileRole } from "../files/files.ts";
 import type { SkippedDocument } from "../model/session.ts";
 
@@ -15,7 +15,7 @@ export const notChecked = (reason: string): string => `Not checked: ${reason}`;
 export function skippedIn(
   documentCache: DocumentCache,
   file: OpenFile,
-  part: FilePart,
+  part: YamlDocument,
   problem: string | undefined,
 ): readonly SkippedDocument[] {
   const { kind, objects, ranges } = documentCache.summary(part);
@@ -77,7 +77,7 @@ export function roleReason(role: FileRole): string | undefined {
   }
 }
 
-function documentReason(documentCache: DocumentCache, file: OpenFile, part: FilePart): string {
+function documentReason(documentCache: DocumentCache, file: OpenFile, part: YamlDocument): string {
   const { kind, problems } = documentCache.written(part);
   switch (kind) {
     case "template":
@@ -105,4 +105,4 @@ function atLine({ parts, text }: OpenFile, offset: number, problem: string): str
 }
 
 /** Of the text that the parts make up. */
-const indexes = new WeakMap<readonly FilePart[], LineIndex>();
+const indexes = new WeakMap<readonly YamlDocument[], LineIndex>();

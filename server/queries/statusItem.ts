@@ -9,13 +9,13 @@ import { findingsIn } from "../analysis/locations.ts";
 import type { Pruning } from "../analysis/pruning.ts";
 import type { ClusterTarget } from "../cluster/ports.ts";
 import { type DocumentCache, isCompared, isLiveObject } from "../documents/documentCache.ts";
-import type { OpenFile, PlacedObject } from "../documents/openFile.ts";
+import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { applyText, type ObjectState, type ObjectStatus, objectStates } from "../features/objectStatus.ts";
 import type { Files } from "../files/files.ts";
 import type { FileRules } from "../files/projectConfig.ts";
 import type { Clusters } from "../live/clusters.ts";
 import { decidingRelease } from "../live/releases.ts";
-import type { PlacedMenu } from "../model/session.ts";
+import type { LocatedMenu } from "../model/session.ts";
 import type { Builds } from "../units/builds.ts";
 import { notChecked, skippedIn } from "./skipping.ts";
 
@@ -23,7 +23,7 @@ export interface StatusItems {
   /** Undefined where the file holds nothing of ours. */
   of(file: OpenFile): Status | undefined;
   /** `object`: the one at the cursor. */
-  menu(file: OpenFile, object: PlacedObject | undefined): Promise<PlacedMenu>;
+  menu(file: OpenFile, object: LocatedObject | undefined): Promise<LocatedMenu>;
 }
 
 export interface StatusItemsOptions {
@@ -51,7 +51,7 @@ export function createStatusItems({ analysis, builds, pruning, documentCache, cl
   }
 
   /** The object whose applier is asked for, else the one at the cursor, else the first. */
-  function subjectOf(file: OpenFile, atCursor: PlacedObject | undefined): Snapshot | undefined {
+  function subjectOf(file: OpenFile, atCursor: LocatedObject | undefined): Snapshot | undefined {
     const all = file.parts.flatMap((part) => analysis.objects(file, part)).filter(({ summary }) => isCompared(summary, file.role));
     const states = analysis.of(file).flatMap(({ statuses }) => statuses);
     const asking = file.parts.flatMap((part) => analysis.objects(file, part))[states.findIndex((status) => status?.state === "asks")];
@@ -103,7 +103,7 @@ function appliedByText(applier: Parameters<typeof applyText>[0]): string {
   return applyText(applier).replace(/^by /, "");
 }
 
-function appliedBy({ applier, live }: Snapshot, text: string, rules: FileRules | undefined): NonNullable<PlacedMenu["appliedBy"]> {
+function appliedBy({ applier, live }: Snapshot, text: string, rules: FileRules | undefined): NonNullable<LocatedMenu["appliedBy"]> {
   const comment = text.search(/^#[ \t]*field-manager:/m);
   return {
     text: oneLine(applier.decided ? appliedByText(applier) : applier.isExempt ? "nobody" : "not known"),

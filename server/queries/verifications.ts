@@ -16,21 +16,21 @@ import { moved } from "../analysis/locations.ts";
 import type { Cluster, ClusterTarget, ObjectKey, TargetDescription } from "../cluster/ports.ts";
 import { areSame, isSameText } from "../common/graph.ts";
 import { isCompared } from "../documents/documentCache.ts";
-import type { FilePart, OpenFile, PlacedObject } from "../documents/openFile.ts";
+import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { ObjectStatus } from "../features/objectStatus.ts";
 import { verificationText } from "../features/verificationText.ts";
 import { processDigest } from "../files/processDigest.ts";
 import type { LiveStore } from "../live/liveStore.ts";
-import type { PlacedLens, VerifyPlan, VerifyReport } from "../model/session.ts";
+import type { LocatedLens, VerifyPlan, VerifyReport } from "../model/session.ts";
 
 export interface Verifications {
   /** `parts`: of these documents only. */
-  lensesOf(file: OpenFile, parts?: readonly FilePart[]): readonly PlacedLens[];
-  plan(object: PlacedObject): Promise<VerifyPlan>;
+  lensesOf(file: OpenFile, parts?: readonly YamlDocument[]): readonly LocatedLens[];
+  plan(object: LocatedObject): Promise<VerifyPlan>;
   /** How it came out, as long as it holds. */
-  reportOf(object: PlacedObject): VerifyReport | undefined;
+  reportOf(object: LocatedObject): VerifyReport | undefined;
   /** Sends the dry run, once at a time per object, provided that it is still what the user agreed to. */
-  run(object: PlacedObject, agreed: PlannedDryRun): Promise<VerifyReport>;
+  run(object: LocatedObject, agreed: PlannedDryRun): Promise<VerifyReport>;
   /** Verifies the objects of a file that were not since they changed. */
   runAll(file: OpenFile): Promise<void>;
   dispose(): void;
@@ -57,48 +57,49 @@ interface Known {
 }
 
 export function createVerifications({ analysis, live, cluster, isHeld, maxObjects, onChange }: VerificationsOptions): Verifications {
-  const known = new WeakMap<FilePart, Map<number, Known>>();
-  const shown = new WeakMap<OpenFile, readonly (readonly PlacedLens[])[]>();
+  const known = new WeakMap<YamlDocument, Map<number, Known>>();
+  const shown = new WeakMap<OpenFile, readonly (readonly LocatedLens[])[]>();
   const stop = new AbortController();
 
-  function aboutOf(object: PlacedObject): Known["about"] {
+  function aboutOf(object: LocatedObject): Known["about"] {
     const found = analysis.snapshot(object);
     return [live.known(object.file.target, object.summary.key), found?.applier, found?.namespaceTrouble];
   }
 
   /** Those of a file that are compared with a live object. */
-  function objectsOf(file: OpenFile, parts = file.parts): readonly PlacedObject[] {
-    const all = parts.flatMap((part) => (part.standIn == null ? analysis.objects(file, part) : []));
+  function objectsOf(file: OpenFile, parts = file.parts): readonly LocatedObject[] {
+    const all = parts.flatMap((part) => (part.lastValidParse == null ? analysis.objects(file, part) : []));
     return all.filter((object) => isCompared(object.summary, file.role)).slice(0, maxObjects);
   }
 
-  function canCheck(object: PlacedObject): boolean {
+  function canCheck(object: LocatedObject): boolean {
     const snapshot = isOnServer(object) ? analysis.snapshot(object) : undefined;
     return snapshot !== undefined && obstacle(snapshot) === undefined;
   }
 
-  function isOnServer({ file, summary }: PlacedObject): boolean {
+  function isOnServer({ file, summary }: LocatedObject): boolean {
     const answer = live.answer(file.target, summary.key);
     const isKnown = answer.state === "absent" || (answer.state === "live" && answer.stale === undefined);
     return isKnown && answer.source.from === "cluster";
   }
 
-  function knownOf(object: PlacedObject): Known | undefined {
+  function knownOf(object: LocatedObject): Known | undefined {
     const found = known.get(object.part)?.get(object.item);
     return found !== undefined && areSame(found.about, aboutOf(object)) ? found : undefined;
   }
 
-  function subjectOf(object: PlacedObject): VerifySubject | undefined {
+  function subjectOf(object: LocatedObject): VerifySubject | undefined {
     const snapshot = analysis.snapshot(object);
     if (snapshot === undefined) return undefined;
     const { file, part, item, summary } = object;
     const { document } = snapshot;
     // What is read in place of an unfinished text is not what the user would apply.
-    const written = part.standIn == null && !isHeld(file) ? snapshot : { ...snapshot, document: { ...document, kind: "broken" as const } };
+    const written =
+      part.lastValidParse == null && !isHeld(file) ? snapshot : { ...snapshot, document: { ...document, kind: "broken" as const } };
     return { snapshot: written, item, key: summary.key, target: file.target };
   }
 
-  async function send(object: PlacedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
+  async function send(object: LocatedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
     const subject = subjectOf(object);
     const room = await cluster();
     if (subject === undefined || room === undefined) return failed(notOfCluster);
@@ -111,7 +112,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     return { outcome, accepted: answer.kind === "accepted", ...verificationText(result.verification) };
   }
 
-  function start(object: PlacedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
+  function start(object: LocatedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
     const { part, item, file } = object;
     const about = aboutOf(object);
     const running = knownOf(object);
@@ -129,22 +130,22 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
   }
 
   /** Lines that come and go would move the text under the fingers: what does not parse for the moment keeps the lenses it had. */
-  function lensesOf(file: OpenFile, parts = file.parts): readonly PlacedLens[] {
+  function lensesOf(file: OpenFile, parts = file.parts): readonly LocatedLens[] {
     const objects = objectsOf(file, parts);
     const before = shown.get(file) ?? [];
     const found = analysis.of(file);
     const now = file.parts.map((part, index) => {
-      if (part.standIn != null || part.summary?.kind === "broken") return before[index] ?? [];
+      if (part.lastValidParse != null || part.summary?.kind === "broken") return before[index] ?? [];
       return objects.filter((object) => object.part === part).flatMap((object) => lensesAbove(object, found[index]?.statuses[object.item]));
     });
     shown.set(file, now);
     return file.parts.flatMap(({ start }, index) => (now[index] ?? []).map((lens) => ({ ...lens, range: moved(lens.range, start) })));
   }
 
-  function lensesAbove(object: PlacedObject, status: ObjectStatus | undefined): readonly PlacedLens[] {
+  function lensesAbove(object: LocatedObject, status: ObjectStatus | undefined): readonly LocatedLens[] {
     const { range } = object;
     if (status?.sentence === undefined) return [];
-    const verdict: PlacedLens = { range, title: status.sentence, opens: "menu" };
+    const verdict: LocatedLens = { range, title: status.sentence, opens: "menu" };
     return canCheck(object) ? [verdict, { range, ...checkLens(knownOf(object)) }] : [verdict];
   }
 
@@ -174,7 +175,7 @@ export function failed(problem: string): VerifyReport {
   return { outcome: "failed", accepted: undefined, summary: `Not checked with the cluster: ${problem}`, details: [] };
 }
 
-function checkLens(found: Known | undefined): Pick<PlacedLens, "title" | "opens"> {
+function checkLens(found: Known | undefined): Pick<LocatedLens, "title" | "opens"> {
   if (found === undefined) return { title: "Try a dry run", opens: "check" };
   const { report } = found;
   if (report === undefined) return { title: "Dry run: waiting for the cluster …", opens: "check" };

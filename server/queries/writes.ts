@@ -6,7 +6,7 @@ import { evaluate } from "../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../shared/yaml/node.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
-import type { PlacedObject } from "../documents/openFile.ts";
+import type { LocatedObject } from "../documents/openFile.ts";
 import { explainWrite } from "../features/explainWrite.ts";
 import { processDigest } from "../files/processDigest.ts";
 import type { ExplainedWrite, GivenWrite } from "../model/session.ts";
@@ -30,7 +30,7 @@ export function bodyIn(text: string): { readonly body: Value } | { readonly prob
 export async function explainGivenWrite(
   analysis: Analysis,
   sources: SnapshotSources,
-  object: PlacedObject,
+  object: LocatedObject,
   { text, ...write }: GivenWrite,
 ): Promise<ExplainedWrite> {
   const snapshot = await comparedSnapshot(analysis, sources, object);

@@ -9,14 +9,14 @@ import { targetOf, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
 import { Refused } from "./model.ts";
 
 /** A value, and where it is written. */
-export interface PlacedValue {
+export interface LocatedValue {
   readonly value: Value;
   readonly node: YamlNode;
   /** The key beside it. */
   readonly key: YamlNode | undefined;
   readonly text: TextPlace;
   /** The parts of a map or list that is gathered from several places. */
-  readonly gathered?: ReadonlyMap<string, PlacedValue> | readonly PlacedValue[];
+  readonly gathered?: ReadonlyMap<string, LocatedValue> | readonly LocatedValue[];
 }
 
 /** Where a text is written: it is a whole file, or a value in one. */
@@ -38,23 +38,23 @@ export function wholeFile(file: string, text: string): TextPlace {
 }
 
 /** A text of ours that stands for this part: nobody wrote its parts. */
-export function inPlaceOf(part: PlacedValue): TextPlace {
+export function inPlaceOf(part: LocatedValue): TextPlace {
   const whole = placeOf(part).value;
   return { file: part.text.file, isOnePlace: true, lines: part.text.lines, rangeOf: () => whole };
 }
 
 /** A list of parts from several places, which stands where `at` does. */
-export function listOf(parts: readonly PlacedValue[], at: PlacedValue): PlacedValue {
+export function listOf(parts: readonly LocatedValue[], at: LocatedValue): LocatedValue {
   return { ...at, value: parts.map(({ value }) => value), gathered: parts };
 }
 
 /** The same of a map. */
-export function mapOf(parts: ReadonlyMap<string, PlacedValue>, at: PlacedValue): PlacedValue {
+export function mapOf(parts: ReadonlyMap<string, LocatedValue>, at: LocatedValue): LocatedValue {
   return { ...at, value: new Map([...parts].map(([name, { value }]) => [name, value])), gathered: parts };
 }
 
 /** What became of a template: its parts with other values. */
-export function withValues(part: PlacedValue, value: Value): PlacedValue {
+export function withValues(part: LocatedValue, value: Value): LocatedValue {
   if (isMap(value)) {
     const fields = fieldsOf(part);
     return mapOf(new Map([...value].map(([name, below]) => [name, withValues(fields.get(name) ?? part, below)])), part);
@@ -70,7 +70,7 @@ export function withValues(part: PlacedValue, value: Value): PlacedValue {
 }
 
 /** The documents of a text. Throws where kustomize would refuse them, or understand something else than we do. */
-export function documentsIn(text: string, place: TextPlace): readonly PlacedValue[] {
+export function documentsIn(text: string, place: TextPlace): readonly LocatedValue[] {
   return splitDocuments(text).flatMap((document) => {
     const shifted = shift(place, document.start);
     const fail = ({ message, start, end }: YamlError): never => {
@@ -99,9 +99,9 @@ function shift({ rangeOf, ...place }: TextPlace, by: number): TextPlace {
 }
 
 /** The fields of a map, as merge keys and aliases leave them; none of anything else. */
-export function fieldsOf({ value, node, text, gathered }: PlacedValue): ReadonlyMap<string, PlacedValue> {
+export function fieldsOf({ value, node, text, gathered }: LocatedValue): ReadonlyMap<string, LocatedValue> {
   if (gathered !== undefined) return gathered instanceof Map ? gathered : new Map();
-  const fields = new Map<string, PlacedValue>();
+  const fields = new Map<string, LocatedValue>();
   const map = targetOf(node);
   if (!isMap(value) || map.kind !== "map") return fields;
   for (const [name, below] of value) {
@@ -112,14 +112,14 @@ export function fieldsOf({ value, node, text, gathered }: PlacedValue): Readonly
 }
 
 /** The fields of the map that stands at these keys; none where there is no such map. */
-export function fieldsAt(part: PlacedValue, ...names: readonly string[]): ReadonlyMap<string, PlacedValue> {
-  let at: PlacedValue | undefined = part;
+export function fieldsAt(part: LocatedValue, ...names: readonly string[]): ReadonlyMap<string, LocatedValue> {
+  let at: LocatedValue | undefined = part;
   for (const name of names) at = at && fieldsOf(at).get(name);
   return at === undefined ? new Map() : fieldsOf(at);
 }
 
 /** The items of a list; none of anything else. */
-export function itemsOf({ value, node, text, gathered }: PlacedValue): readonly PlacedValue[] {
+export function itemsOf({ value, node, text, gathered }: LocatedValue): readonly LocatedValue[] {
   if (gathered !== undefined) return gathered instanceof Map ? [] : [...gathered.values()];
   const list = targetOf(node);
   if (!isList(value) || list.kind !== "list") return [];
@@ -132,12 +132,12 @@ export interface Place {
   readonly key: Range | undefined;
 }
 
-export function placeOf({ node, key, text }: PlacedValue): Place {
+export function placeOf({ node, key, text }: LocatedValue): Place {
   return { file: text.file, value: text.rangeOf(node), key: key && text.rangeOf(key) };
 }
 
 /** The place of the end of a text, such as the value in `key=value`; undefined where escapes or line breaks are in between. */
-export function placeOfEnd(part: PlacedValue, start: number): Place | undefined {
+export function placeOfEnd(part: LocatedValue, start: number): Place | undefined {
   const node = targetOf(part.node);
   if (node.kind !== "scalar" || part.text.isOnePlace === true) return undefined;
   const quotes = node.style === "single" || node.style === "double" ? 1 : 0;
@@ -146,7 +146,7 @@ export function placeOfEnd(part: PlacedValue, start: number): Place | undefined 
 }
 
 /** The text that stands in a value, such as an inline patch. Its lines are found again in the file where it is a literal block. */
-export function textInside(part: PlacedValue): { readonly text: string; readonly place: TextPlace } {
+export function textInside(part: LocatedValue): { readonly text: string; readonly place: TextPlace } {
   const node = targetOf(part.node);
   const text = typeof part.value === "string" ? part.value : "";
   const whole = part.text.rangeOf(node);
@@ -165,7 +165,7 @@ export function textInside(part: PlacedValue): { readonly text: string; readonly
 }
 
 /** A part of a text, at its own place. */
-export function textIn(part: PlacedValue, start: number, end: number): PlacedValue {
+export function textIn(part: LocatedValue, start: number, end: number): LocatedValue {
   const place = placeOfEnd(part, start)?.value;
   const range = place && { start: place.start, end: place.start + end - start };
   const value = String(part.value).slice(start, end);

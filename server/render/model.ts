@@ -2,7 +2,7 @@
 import { comparePathElements, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf } from "../../shared/typed/atPath.ts";
 
@@ -75,7 +75,7 @@ export function isSetIn(object: RenderedObject | undefined, file: string): boole
   return object !== undefined && filesOf(object).has(file);
 }
 
-const filesOf = once(({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)));
+const filesOf = memoize(({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)));
 
 /** The JSON pointer of a field of what stands at another. */
 export function pointer(above: string, name: string): string {

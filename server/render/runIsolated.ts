@@ -8,7 +8,7 @@ import path from "node:path";
 import { codeOf } from "../files/regularFile.ts";
 import { type ProgramEnd, runProgram } from "../files/runProgram.ts";
 
-export interface AloneOptions {
+export interface IsolationOptions {
   /** Folders of the workspace, whose programs are never run. */
   readonly roots: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
@@ -45,7 +45,7 @@ async function write(files: ReadonlyMap<string, string | Buffer>, folder: string
   await Promise.all([...files].map(([name, content]) => writeFile(path.join(folder, name), content, { mode: 0o600 })));
 }
 
-export function runAlone(program: string, args: readonly string[], folder: string, maxMs: number = defaultMaxMs): Promise<ProgramEnd> {
+export function runIsolated(program: string, args: readonly string[], folder: string, maxMs: number = defaultMaxMs): Promise<ProgramEnd> {
   return runProgram(...limited(program, args), { cwd: folder, env: alone(folder), maxMs, maxBytes });
 }
 

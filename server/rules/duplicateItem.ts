@@ -1,7 +1,13 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { firstDifference } from "../../shared/ownership/compareValues.ts";
-import { isServerSide, judgedBy, misfitPath, misfitsOf, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import {
+  findValidationErrors,
+  isServerSide,
+  judgedBy,
+  schemaCertainty,
+  validationErrorPath,
+} from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { serverSideFailure, shortPath } from "../../shared/ownership/words.ts";
 import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
@@ -22,18 +28,18 @@ export const duplicateItem: Rule = {
   severity: "error",
   check(snapshot, { serverMessage, result }, report) {
     const isRefused = isServerSide(snapshot) || serverMessage?.includes("$setElementOrder") === true;
-    for (const misfit of misfitsOf(snapshot)) {
-      if (misfit.kind !== "duplicate" || misfit.item === undefined) continue;
-      const path = misfitPath(misfit);
+    for (const validationError of findValidationErrors(snapshot)) {
+      if (validationError.kind !== "duplicate" || validationError.item === undefined) continue;
+      const path = validationErrorPath(validationError);
       const harm = isRefused || result === undefined ? undefined : harmDone(snapshot, path, result.object);
       if (!isRefused && harm === undefined) continue;
       const list = path.at(-2);
       const isVariable = list?.kind === "field" && list.name === "env";
       report({
         path,
-        ordinal: misfit.item.equalBefore,
-        message: `${harm ?? serverSideFailure(snapshot)}: ${shortPath(path)} is there twice${isVariable ? ". Containers see the last one: remove the first" : ""}${judgedBy(snapshot, misfit.kind)}`,
-        ...schemaCertainty(snapshot, misfit.kind),
+        ordinal: validationError.item.equalBefore,
+        message: `${harm ?? serverSideFailure(snapshot)}: ${shortPath(path)} is there twice${isVariable ? ". Containers see the last one: remove the first" : ""}${judgedBy(snapshot, validationError.kind)}`,
+        ...schemaCertainty(snapshot, validationError.kind),
         ...(!isRefused && { severity: "warning" }),
         related: [{ path, ordinal: 0, message: "the first one" }],
       });

@@ -3,7 +3,7 @@ import { isList } from "../../shared/fieldpath/value.ts";
 import { mayBecomeLive } from "../../shared/manifest/placeholders.ts";
 import { changeText, partChanges, valuesText } from "../../shared/ownership/changeText.ts";
 import { recreation } from "../../shared/ownership/deployers.ts";
-import { type FrozenChange, frozenChanges } from "../../shared/ownership/immutable.ts";
+import { findImmutableChanges, type ImmutableChange } from "../../shared/ownership/immutable.ts";
 import { schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, shortPath, shortValue } from "../../shared/ownership/words.ts";
@@ -30,7 +30,7 @@ export const immutableField: Rule = {
     if (!applier.decided || live.state !== "live" || live.stale !== undefined) return;
     const anew = recreation(applier, object.value, live.live.object, deployedBy);
     const verdict = anew === undefined ? "Apply will fail" : "Apply will delete the object and create it again";
-    for (const change of frozenChanges(snapshot)) {
+    for (const change of findImmutableChanges(snapshot)) {
       if (mayBecomeLive(object, change.path, kind.type, change.live)) continue;
       report({
         path: change.path,
@@ -43,14 +43,14 @@ export const immutableField: Rule = {
 };
 
 /** "image can't change once the object exists (live a, file b)"; a definition may say why in its own words. */
-function reasonText(snapshot: Snapshot, change: FrozenChange): string {
+function reasonText(snapshot: Snapshot, change: ImmutableChange): string {
   const { path, reason, frozen, byDefinition } = change;
   const whole = isWhole(change) ? "" : ` is part of ${frozen.replace(/^\.(?:spec\.)?/, "")}, which`;
   const because = byDefinition ? `: ${reason}` : "";
   return `${shortPath(path)}${whole} can't change once the object exists (${differenceText(snapshot, change)})${because}`;
 }
 
-function differenceText(snapshot: Snapshot, { path, live, sent }: FrozenChange): string {
+function differenceText(snapshot: Snapshot, { path, live, sent }: ImmutableChange): string {
   if (sent === undefined) return `live ${shortValue(live, 40)}, no longer in the file`;
   if (live === null) return `new in the file: ${shortValue(sent, 40)}`;
   // Where an item came or went, that is the change. The items themselves differ also by the defaults that the server filled in.
@@ -61,7 +61,7 @@ function differenceText(snapshot: Snapshot, { path, live, sent }: FrozenChange):
 }
 
 /** Whether the frozen field itself changes, not a part of it; list items in the paths are not compared. */
-function isWhole({ path, frozen }: FrozenChange): boolean {
+function isWhole({ path, frozen }: ImmutableChange): boolean {
   const [own, whole] = [printPath(path), frozen].map((text) => text.replaceAll(/\[[^[\]]*\]/g, "[]"));
   return own === whole;
 }

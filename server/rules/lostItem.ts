@@ -3,7 +3,7 @@ import { difference, pathsOf } from "../../shared/fieldpath/set.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { clientName, serverSideWay } from "../../shared/ownership/clientSideApply.ts";
 import { recordedLeaves } from "../../shared/ownership/owners.ts";
-import { misfitPath, misfitsOf } from "../../shared/ownership/schemaProblems.ts";
+import { findValidationErrors, validationErrorPath } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortPath } from "../../shared/ownership/words.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
@@ -26,7 +26,9 @@ export const lostItem: Rule = {
     if (!applier.decided || applier.with === "server-side" || live.state !== "live" || result === undefined) return;
     if (kind.schemaSource === "deduced") return;
     // Of items that are there twice the rule duplicate-item speaks.
-    const told = misfitsOf(snapshot).flatMap((misfit) => (misfit.kind === "duplicate" ? [misfitPath(misfit)] : []));
+    const told = findValidationErrors(snapshot).flatMap((validationError) =>
+      validationError.kind === "duplicate" ? [validationErrorPath(validationError)] : [],
+    );
     for (const path of pathsOf(difference(recordedLeaves([object.value], kind), recordedLeaves([result.object], kind)))) {
       const existing = existingPart(result.object, path, kind.type).length;
       // Where the whole list is gone, its items are.

@@ -1,10 +1,16 @@
 import { isMap } from "../../shared/fieldpath/value.ts";
-import { isServerSide, judgedBy, misfitPath, misfitsOf, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import {
+  findValidationErrors,
+  isServerSide,
+  judgedBy,
+  schemaCertainty,
+  validationErrorPath,
+} from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listed, serverSideFailure, shortPath } from "../../shared/ownership/words.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
-import type { Misfit } from "../../shared/typed/validate.ts";
+import type { ValidationError } from "../../shared/typed/validate.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -17,28 +23,28 @@ export const missingMergeKey: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     if (!isServerSide(snapshot)) return;
-    for (const misfit of misfitsOf(snapshot)) {
-      if (misfit.kind !== "noElement") continue;
+    for (const validationError of findValidationErrors(snapshot)) {
+      if (validationError.kind !== "noElement") continue;
       report({
-        path: misfitPath(misfit),
-        message: messageOf(snapshot, misfit),
-        ...schemaCertainty(snapshot, misfit.kind),
+        path: validationErrorPath(validationError),
+        message: messageOf(snapshot, validationError),
+        ...schemaCertainty(snapshot, validationError.kind),
       });
     }
   },
 };
 
-function messageOf(snapshot: Snapshot, misfit: Misfit): string {
+function messageOf(snapshot: Snapshot, validationError: ValidationError): string {
   const { kind, object } = snapshot;
-  const type = typeAtPath(kind.type, misfit.path);
+  const type = typeAtPath(kind.type, validationError.path);
   const keys = (type === undefined ? undefined : resolve(type)?.list?.keys) ?? [];
-  const item = valueAtPath(object.value, misfitPath(misfit), kind.type);
-  const list = shortPath(misfit.path);
+  const item = valueAtPath(object.value, validationErrorPath(validationError), kind.type);
+  const list = shortPath(validationError.path);
   const reason =
     keys.length === 0
       ? `an item of ${list} must be a single value`
       : isMap(item)
         ? `this item of ${list} has no ${listed(keys)}, by which the items are told apart`
         : `this item of ${list} must be a map with ${listed(keys)}`;
-  return `${serverSideFailure(snapshot)}: ${reason}${judgedBy(snapshot, misfit.kind)}`;
+  return `${serverSideFailure(snapshot)}: ${reason}${judgedBy(snapshot, validationError.kind)}`;
 }

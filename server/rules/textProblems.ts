@@ -2,7 +2,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { pathAt } from "../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestObject, ManifestProblem } from "../../shared/manifest/model.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Found, Rule } from "./rule.ts";
 
@@ -60,7 +60,7 @@ function textProblems(snapshot: Snapshot, code: ManifestProblem["code"]): readon
 }
 
 /** A document's problems by the root of the object that they stand in, or of the first one; copies of an object share their root. */
-const byObject = once(({ objects, problems }: ManifestDocument) => {
+const byObject = memoize(({ objects, problems }: ManifestDocument) => {
   const found = new Map<ManifestObject["source"]["root"], ManifestProblem[]>();
   for (const problem of problems) {
     const within = objects.find(({ range }) => range.start <= problem.range.start && problem.range.start <= range.end) ?? objects[0];

@@ -1,5 +1,5 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { dropsUnknown, judgedBy, meantField, misfitsOf, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import { dropsUnknown, findValidationErrors, judgedBy, meantField, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -17,7 +17,7 @@ export const unknownField: Rule = {
   code: "unknown-field",
   severity: "error",
   check(snapshot, _prediction, report) {
-    for (const { kind, path } of misfitsOf(snapshot)) {
+    for (const { kind, path } of findValidationErrors(snapshot)) {
       if (kind !== "undeclared") continue;
       const meant = meantField(snapshot, path);
       const isDropped = dropsUnknown(snapshot);

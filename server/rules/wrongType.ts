@@ -2,7 +2,7 @@ import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.t
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { metadataProblem } from "../../shared/manifest/kubectlValues.ts";
 import { scalarAt } from "../../shared/manifest/locate.ts";
-import { judgedBy, misfitsOf, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import { findValidationErrors, judgedBy, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortPath, shortValue } from "../../shared/ownership/words.ts";
 import { resolve, shapeOf } from "../../shared/schema/resolve.ts";
@@ -21,7 +21,7 @@ export const wrongType: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const kubectlRefuses = metadataProblem(snapshot.object.value)?.path;
-    for (const { kind, path } of misfitsOf(snapshot)) {
+    for (const { kind, path } of findValidationErrors(snapshot)) {
       if (kind === "unreadable") report({ path, message: `Apply will fail: ${unreadableText(snapshot, path)}` });
       if (kind !== "wrongType") continue;
       const byKubectl = kubectlRefuses !== undefined && equalPaths(path, kubectlRefuses);
@@ -39,7 +39,7 @@ function unreadableText({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   const name = typeAtPath(kind.type, path)?.type.named ?? "";
   const form = [...forms].find(([type]) => name.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
-  const meant = typeof value === "string" && name.endsWith("Quantity") ? meantAmount(value) : undefined;
+  const meant = typeof value === "string" && name.endsWith("Quantity") ? intendedQuantity(value) : undefined;
   const found = object.hidesValues ? "" : `, not ${shortValue(value, 40)}${meant === undefined ? "" : `. Did you mean ${meant}?`}`;
   return `${shortPath(path)} must be ${form}${found}`;
 }
@@ -50,7 +50,7 @@ const forms: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** "1GiB", "1gi" and "512 MB" with the suffix that Kubernetes knows; undefined where none is near. */
-function meantAmount(text: string): string | undefined {
+function intendedQuantity(text: string): string | undefined {
   const [, amount, suffix = ""] = /^([0-9]{1,20}(?:\.[0-9]{1,20})?) ?([kmgtpe]i?)b?$/i.exec(text.trim()) ?? [];
   if (amount === undefined) return undefined;
   const unit = suffix.charAt(0);

@@ -13,7 +13,7 @@ export interface NamedText {
 const maxAtOnce = 16;
 
 /** All are opened before the first question: who applies is found out from the folder as a whole too. */
-export async function lookInTurn<Input extends NamedText, File>(
+export async function queryInBatches<Input extends NamedText, File>(
   session: Session,
   inputs: readonly Input[],
   look: (input: Input) => Promise<File>,

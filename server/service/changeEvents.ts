@@ -3,7 +3,7 @@ import type { Analysis } from "../analysis/analysis.ts";
 import type { Graph } from "../common/graph.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 
-export interface Announcements {
+export interface ChangeEvents {
   listen(listener: (uris: readonly string[]) => void): () => void;
   /** Somebody was told what is known of a file now. */
   told(file: OpenFile): void;
@@ -16,8 +16,8 @@ export interface Announcements {
   dispose(): void;
 }
 
-export interface AnnouncementsOptions {
-  readonly analysis: Pick<Analysis, "bringUpToDate" | "basis">;
+export interface ChangeEventsOptions {
+  readonly analysis: Pick<Analysis, "bringUpToDate" | "dependencies">;
   readonly files: () => readonly OpenFile[];
   /** Until nothing on disk is being read, or for as long as an answer may wait for that. */
   readonly ready: () => Promise<void>;
@@ -26,7 +26,7 @@ export interface AnnouncementsOptions {
 /** So that fifty arrivals are one message. */
 const gatherMs = 15;
 
-export function createAnnouncements(graph: Graph, { analysis, files, ready }: AnnouncementsOptions): Announcements {
+export function createChangeEvents(graph: Graph, { analysis, files, ready }: ChangeEventsOptions): ChangeEvents {
   const listeners = new Set<(uris: readonly string[]) => void>();
   /** What the last answers rest on. What nobody asked for needs no telling. */
   const given = new WeakMap<OpenFile, unknown>();
@@ -43,9 +43,9 @@ export function createAnnouncements(graph: Graph, { analysis, files, ready }: An
       for (const file of files()) {
         await analysis.bringUpToDate(file);
         if (!given.has(file)) continue;
-        const basis = analysis.basis(file);
-        if (given.get(file) !== basis) noted.add(file.uri);
-        given.set(file, basis);
+        const dependencies = analysis.dependencies(file);
+        if (given.get(file) !== dependencies) noted.add(file.uri);
+        given.set(file, dependencies);
       }
       const uris = [...noted];
       noted.clear();
@@ -77,10 +77,10 @@ export function createAnnouncements(graph: Graph, { analysis, files, ready }: An
       return () => listeners.delete(listener);
     },
     told(file) {
-      const basis = analysis.basis(file);
+      const dependencies = analysis.dependencies(file);
       // What was told of it before rests on something else.
-      if (given.has(file) && given.get(file) !== basis) note(file.uri);
-      given.set(file, basis);
+      if (given.has(file) && given.get(file) !== dependencies) note(file.uri);
+      given.set(file, dependencies);
     },
     edited: (file) => void given.delete(file),
     noteLater(uri, ms) {

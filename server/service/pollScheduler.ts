@@ -7,7 +7,7 @@ import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { Pruning } from "../analysis/pruning.ts";
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
-import type { FilePart, ObjectSummary, OpenFile } from "../documents/openFile.ts";
+import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { deployersOf } from "../documents/openFiles.ts";
 import type { Targeted } from "../documents/targets.ts";
 import type { LiveStore } from "../live/liveStore.ts";
@@ -33,12 +33,12 @@ export interface PollSchedulerOptions {
   readonly files: () => Iterable<OpenFile>;
   readonly isVisible: (file: OpenFile) => boolean;
   /** A file's documents, those first that matter most. */
-  readonly inOrder: (file: OpenFile) => readonly FilePart[];
+  readonly inOrder: (file: OpenFile) => readonly YamlDocument[];
   /** Time passed: what is said to be of some age may be older. */
   readonly tick: () => void;
   /** Somebody looks on: answers are to stay fresh. */
   readonly keepsFresh: boolean;
-  readonly quietMs: number;
+  readonly debounceMs: number;
   readonly objectsPerFile: number;
 }
 
@@ -60,7 +60,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
 
   /** The objects of a file that are read without anybody pointing at them, edited ones first. */
   function objectsOf(file: OpenFile): readonly ObjectSummary[] {
-    const comparedIn = (part: FilePart): readonly ObjectSummary[] =>
+    const comparedIn = (part: YamlDocument): readonly ObjectSummary[] =>
       documentCache.summary(part).objects.filter((object) => isCompared(object, file.role));
     const edited = file.parts.filter((part) => part.edited).flatMap(comparedIn);
     const first: ObjectSummary[] = [];
@@ -113,7 +113,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
     schedule(file, ageMs) {
       const youngest = Math.min(ageMs, scheduled.get(file)?.ageMs ?? ageMs);
       cancel(file);
-      const wait = Math.max(0, file.editedAt + options.quietMs - performance.now());
+      const wait = Math.max(0, file.editedAt + options.debounceMs - performance.now());
       const timer = setTimeout(() => {
         scheduled.delete(file);
         begun.set(file, ask(file, youngest));

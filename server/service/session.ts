@@ -3,7 +3,7 @@
  * Invariants: an answer is about the newest text and the newest live object; nothing waits for the network but a hover, for 250 ms;
  * what belongs to a closed file is dropped.
  */
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { createAnalysis } from "../analysis/analysis.ts";
 import { createAppliers } from "../analysis/appliers.ts";
 import { createPruning } from "../analysis/pruning.ts";
@@ -21,10 +21,10 @@ import { createLiveStore } from "../live/liveStore.ts";
 import { createNamespaces } from "../live/namespaces.ts";
 import { createReleases } from "../live/releases.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
-import { createQuestions } from "../queries/queries.ts";
+import { createQueries } from "../queries/queries.ts";
 import { createVerifications } from "../queries/verifications.ts";
 import { createBuilds, withBuilds } from "../units/builds.ts";
-import { createAnnouncements } from "./changeEvents.ts";
+import { createChangeEvents } from "./changeEvents.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
 /** How often the cluster is asked whether the kinds in view are still what they were. */
@@ -40,7 +40,7 @@ export function createSession(options: SessionOptions): Session {
     now,
     flags = false,
     together,
-    quietMs = 300,
+    debounceMs = 300,
     diskMs = 1_000,
     objectsPerFile = 50,
     keepsFresh = false,
@@ -92,12 +92,12 @@ export function createSession(options: SessionOptions): Session {
   const pruning = createPruning(graph, { live, documentCache, appliedBy: (deployer) => builds.appliedBy(deployer) });
   const sources = { live, kinds, documentCache, appliers, namespaces, pruning, definitions, history, releases, namespaceFlag, clock };
   // Thousands of files ask for the same list.
-  const wholes = once((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
+  const wholes = memoize((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
   const analysis = createAnalysis(graph, {
     ...sources,
     companions: (file) => (together === undefined || builds.isPartial(file) ? [file] : wholes(open.inClusterOf(file))),
     oneCommand: together === "applied",
-    quietMs,
+    debounceMs,
     log,
   });
   const builds = createBuilds(graph, open, {
@@ -123,7 +123,7 @@ export function createSession(options: SessionOptions): Session {
   });
   const ready = (): Promise<void> => diskScanner.soon(diskMs);
   const all = withBuilds(graph, analysis, builds);
-  const announcements = createAnnouncements(graph, { analysis: all, files: open.all, ready });
+  const changeEvents = createChangeEvents(graph, { analysis: all, files: open.all, ready });
   const scheduler = createPollScheduler({
     live,
     namespaces,
@@ -136,7 +136,7 @@ export function createSession(options: SessionOptions): Session {
     inOrder: builds.inOrder,
     tick,
     keepsFresh,
-    quietMs,
+    debounceMs,
     objectsPerFile,
   });
   const verifications = createVerifications({
@@ -145,13 +145,13 @@ export function createSession(options: SessionOptions): Session {
     cluster: clusters.loadAllowed,
     isHeld: builds.isHeld,
     maxObjects: objectsPerFile,
-    onChange: announcements.note,
+    onChange: changeEvents.note,
   });
 
   /** Once typing has paused. */
   function buildSoon(): void {
     clearTimeout(building);
-    building = setTimeout(buildNow, quietMs);
+    building = setTimeout(buildNow, debounceMs);
   }
 
   function buildNow(): void {
@@ -190,7 +190,7 @@ export function createSession(options: SessionOptions): Session {
   const relearning = keepsFresh ? setInterval(relearn, relearnMs) : undefined;
 
   /** Clusters that rest after failures are asked again at once: the user may have signed in. */
-  async function askAnew(): Promise<void> {
+  async function resetBackoff(): Promise<void> {
     (await clusters.loaded()?.catch(() => undefined))?.refresh();
   }
 
@@ -209,7 +209,7 @@ export function createSession(options: SessionOptions): Session {
   diskScanner.look();
 
   return {
-    ...createQuestions({
+    ...createQueries({
       open,
       analysis: all,
       builds,
@@ -217,12 +217,12 @@ export function createSession(options: SessionOptions): Session {
       releases,
       verifications,
       clusters,
-      announcements,
+      changeEvents,
       files: disk,
       ready,
       tick,
       isVisible,
-      calmMs: keepsFresh ? 2 * quietMs : 0,
+      calmMs: keepsFresh ? 2 * debounceMs : 0,
     }),
     open(source) {
       const file = open.add(source);
@@ -237,7 +237,7 @@ export function createSession(options: SessionOptions): Session {
       builds.typed(file);
       pruning.outdate();
       if (builds.isBuilt(file)) buildSoon();
-      announcements.edited(file);
+      changeEvents.edited(file);
       scheduler.schedule(file, maxAge.edit);
     },
     save(uri) {
@@ -289,7 +289,7 @@ export function createSession(options: SessionOptions): Session {
     },
     connect(identities) {
       clusters.connect(identities);
-      void askAnew();
+      void resetBackoff();
       startOver();
     },
     chooseContexts(contexts) {
@@ -308,7 +308,7 @@ export function createSession(options: SessionOptions): Session {
       diskScanner.look();
       definitions.filesChanged(changed);
     },
-    aside(around) {
+    fork(around) {
       const { settings, contexts, ...now } = configured();
       const { connected: _, cluster: __, ...others } = options;
       const { load } = clusters;
@@ -322,7 +322,7 @@ export function createSession(options: SessionOptions): Session {
         ...(load && { cluster: async () => ({ ...(await load()), dispose: () => undefined }) }),
         together: "found",
         keepsFresh: false,
-        quietMs: 0,
+        debounceMs: 0,
         objectsPerFile: Number.POSITIVE_INFINITY,
       });
     },
@@ -342,11 +342,11 @@ export function createSession(options: SessionOptions): Session {
       if (file !== undefined) await all.bringUpToDate(file).then(() => history.settled(file));
     },
     refresh() {
-      void askAnew().then(relearn);
+      void resetBackoff().then(relearn);
       this.filesChanged();
       scheduleAll(maxAge.save);
     },
-    onRefresh: announcements.listen,
+    onRefresh: changeEvents.listen,
     dispose() {
       clearInterval(relearning);
       clearTimeout(building);
@@ -354,7 +354,7 @@ export function createSession(options: SessionOptions): Session {
       kinds.forget();
       scheduler.dispose();
       verifications.dispose();
-      announcements.dispose();
+      changeEvents.dispose();
       namespaces.keepOnly([]);
       live.dispose();
       open.clear();

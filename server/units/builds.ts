@@ -6,14 +6,14 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { readTrees, splitDocuments } from "../../shared/manifest/documents.ts";
 import { directivesOf } from "../../shared/manifest/parseDocument.ts";
-import { once } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
-import type { Renderings, Whole } from "../catalog/renderings.ts";
+import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
 import { areSame, type Graph, isSameText } from "../common/graph.ts";
-import type { FilePart, OpenFile } from "../documents/openFile.ts";
+import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { AppliedAs, OpenFiles } from "../documents/openFiles.ts";
-import type { Deployer } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
 import { isSetIn, type RenderedObject, type Rendering } from "../render/model.ts";
 import { withText } from "../render/typing.ts";
 import { chosenByCluster } from "./chooseOverlay.ts";
@@ -28,7 +28,7 @@ export interface Builds {
   /** What a file is applied as part of; undefined where it is applied as it stands, or nobody knows. */
   of(file: OpenFile): Build | undefined;
   /** The folders of the kustomizations that it may be a part of. */
-  foldersOf(file: OpenFile): Whole["folders"];
+  foldersOf(file: OpenFile): RenderedUnit["folders"];
   /** Why nobody knows. */
   problemOf(file: OpenFile): string | undefined;
   /** The open files that a build was made of; none where it is an ordinary file. */
@@ -38,16 +38,16 @@ export interface Builds {
   /** What the Flux and Argo CD objects in a file apply, as far as they set something there. */
   setIn(file: OpenFile): readonly Build[];
   /** See `Renderings.appliedBy`: with the texts of the open files. `unfinished`: somebody is in the middle of a line. */
-  appliedBy(deployer: Deployer): Promise<Whole | "unfinished" | undefined>;
+  appliedBy(deployer: DeployerObject): Promise<RenderedUnit | "unfinished" | undefined>;
   /** Whether a build is kept from before, since somebody is in the middle of a line: nothing is edited, copied or sent from it. */
   isHeld(built: OpenFile): boolean;
   /** Whether a build is no whole: nothing else is applied with it. */
   isPartial(built: OpenFile): boolean;
   /** The documents of a file in the order in which they matter: of a long build those first that are written in an open file. */
-  inOrder(file: OpenFile): readonly FilePart[];
+  inOrder(file: OpenFile): readonly YamlDocument[];
 }
 
-export interface Build extends Whole {
+export interface Build extends RenderedUnit {
   /** What nobody sees. */
   readonly file: OpenFile;
   /** By which an open file is known that lies at a path. */
@@ -58,7 +58,7 @@ type Known = { readonly build: Build } | Unbuilt;
 
 interface Unbuilt {
   readonly problem?: string;
-  readonly folders?: Whole["folders"];
+  readonly folders?: RenderedUnit["folders"];
   /** The file as each of several overlays makes it, without their other objects. */
   readonly candidates?: readonly Build[];
 }
@@ -93,7 +93,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
   /** The same thing until anything changes, here or on disk. */
   let openTexts: ReadonlyMap<string, string> | undefined;
   let held: ReadonlySet<OpenFile> = new Set();
-  const chosen = once((file: OpenFile) =>
+  const chosen = memoize((file: OpenFile) =>
     graph.derived(() => {
       const found = knownOf(file);
       const candidates = "build" in found ? [] : (found.candidates ?? []);
@@ -110,7 +110,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     (before, after) => before.namespace === after.namespace && before.rendered === after.rendered && isSameDeployer(before.by, after.by),
   );
 
-  function openBuilt(uri: string, { path, by, release, rendering }: Whole): OpenFile {
+  function openBuilt(uri: string, { path, by, release, rendering }: RenderedUnit): OpenFile {
     const text = textOf(rendering);
     const before = open.get(uri);
     // Flux leaves a chart to Helm, whose records tell by themselves. What a user named has its namespace from the rules.
@@ -169,7 +169,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
       const setBelow = await renderings?.setIn?.(textsOf(visible));
       const before = new Set(open.all());
       const current = new Map<string, Pick<Build, "rendering" | "file">>();
-      const built = (whole: Whole, uri: string): Build => {
+      const built = (whole: RenderedUnit, uri: string): Build => {
         const rendering = current.get(uri)?.rendering ?? withTexts(whole.rendering, visible);
         const file = current.get(uri)?.file ?? openBuilt(uri, { ...whole, rendering });
         current.set(uri, { rendering, file });
@@ -187,7 +187,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
       };
       for (const file of visible) {
         const { path = "" } = file;
-        const apart = (one: Whole): Build => built(one, `${partial}${idOf(one)}#${path}`);
+        const apart = (one: RenderedUnit): Build => built(one, `${partial}${idOf(one)}#${path}`);
         const part = found?.get(path);
         const now: Known | undefined =
           part && "problem" in part
@@ -239,11 +239,11 @@ function buildsIn(known: Known): readonly Build[] {
 
 /** What is saved is meant as it stands. A template is no YAML even when it is finished. */
 function isUnfinished(file: OpenFile): boolean {
-  const isBroken = ({ edited, text }: FilePart): boolean => edited && readTrees(text).error !== undefined;
+  const isBroken = ({ edited, text }: YamlDocument): boolean => edited && readTrees(text).error !== undefined;
   return (file.role.kind === "template" || file.parts.some(isBroken)) && !file.isSaved;
 }
 
-function isSameDeployer(before: Deployer | undefined, after: Deployer | undefined): boolean {
+function isSameDeployer(before: DeployerObject | undefined, after: DeployerObject | undefined): boolean {
   if (before === undefined || after === undefined) return before === after;
   return before.file === after.file && before.sameName.size === after.sameName.size && equalValues(before.value, after.value);
 }
@@ -252,12 +252,12 @@ function textsOf(files: readonly OpenFile[]): ReadonlyMap<string, string> {
   return new Map(files.map(({ path = "", text }) => [path, text]));
 }
 
-function idOf({ path, by }: Whole): string {
+function idOf({ path, by }: RenderedUnit): string {
   return by === undefined ? path : `${path}#${by.file}#${by.namespace ?? ""}/${by.name}`;
 }
 
 /** With no other objects than those that are written in a file, all or in part. */
-function onlyOf(whole: Whole, file: string): Whole {
+function onlyOf(whole: RenderedUnit, file: string): RenderedUnit {
   return { ...whole, rendering: { ...whole.rendering, objects: whole.rendering.objects.filter((one) => isSetIn(one, file)) } };
 }
 
@@ -293,15 +293,19 @@ function commentsOf({ sources }: RenderedObject, { files }: Rendering): string {
 
 /** With all that is known of what a file is a part of. */
 export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): Analysis {
-  const basisOf = once((file: OpenFile) =>
+  const dependenciesOf = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => {
       const all = [builds.of(file) ?? [], builds.setIn(file)].flat();
-      return [analysis.basis(file), builds.problemOf(file), ...all.flatMap((build) => [build.rendering, analysis.basis(build.file)])];
+      return [
+        analysis.dependencies(file),
+        builds.problemOf(file),
+        ...all.flatMap((build) => [build.rendering, analysis.dependencies(build.file)]),
+      ];
     }, areSame),
   );
   return {
     ...analysis,
-    basis: (file) => basisOf(file).get(),
+    dependencies: (file) => dependenciesOf(file).get(),
     async bringUpToDate(file) {
       await analysis.bringUpToDate(file);
       for (const build of [builds.of(file) ?? [], builds.setIn(file)].flat()) await analysis.bringUpToDate(build.file);

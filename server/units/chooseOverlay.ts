@@ -1,11 +1,11 @@
 /** Which of several overlays a file is applied as part of, as the cluster tells: its objects say by whom they are applied, or are there for one only. */
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { isBy } from "../deployers/deployedBy.ts";
-import type { Deployer } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
 
 /** One of the overlays: who applies it, and the live objects of what it makes of the file. */
 export interface Candidate {
-  readonly by: Deployer | undefined;
+  readonly by: DeployerObject | undefined;
   /** The cluster has another object of that one's name. */
   readonly isElsewhere: boolean;
   readonly live: readonly LiveAnswer[];

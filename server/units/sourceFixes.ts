@@ -19,7 +19,7 @@ import { moved, touches } from "../analysis/locations.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import { type OpenFile, partAt } from "../documents/openFile.ts";
 import { maxTitle } from "../fixes/titles.ts";
-import type { PlacedFinding, PlacedFix } from "../model/session.ts";
+import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import { pointer, type RenderedObject, type Source } from "../render/model.ts";
 import type { Build } from "./builds.ts";
 import { isOwn, objectsIn, pairsFrom, pathOf, writtenIn } from "./sourceLocations.ts";
@@ -34,8 +34,8 @@ export function fixesFrom(
   build: Build,
   file: OpenFile,
   range: Range,
-  fixesIn: (range: Range) => readonly PlacedFix[],
-): readonly PlacedFix[] {
+  fixesIn: (range: Range) => readonly LocatedFix[],
+): readonly LocatedFix[] {
   const found = pairsFrom(analysis, build, file).filter(({ here }) => touches(here.range, range));
   return found.flatMap(({ built, here }) =>
     fixesIn(built.range).flatMap((fix) => {
@@ -60,8 +60,8 @@ export function fixAllFrom(
   documentCache: Pick<DocumentCache, "document">,
   build: Build,
   file: OpenFile,
-  safeIn: (document: number, findings: readonly PlacedFinding[]) => PlacedFix | undefined,
-): readonly PlacedFix[] {
+  safeIn: (document: number, findings: readonly LocatedFinding[]) => LocatedFix | undefined,
+): readonly LocatedFix[] {
   // What others are made of too is for somebody to decide.
   if (build.alsoIn.length > 0) return [];
   const pairs = pairsFrom(analysis, build, file);

@@ -13,16 +13,16 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { moved, touches } from "../analysis/locations.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
-import { type OpenFile, type PlacedObject, partAt } from "../documents/openFile.ts";
+import { type LocatedObject, type OpenFile, partAt } from "../documents/openFile.ts";
 import { escaped } from "../features/markdown.ts";
-import type { PlacedHover } from "../model/session.ts";
+import type { LocatedHover } from "../model/session.ts";
 import { type RenderedObject, type Source, sourceAt } from "../render/model.ts";
 import type { Build } from "./builds.ts";
 import { findingsFrom, isOwn, lineText, objectsIn, pathOf } from "./sourceLocations.ts";
 
 /** The field of a build that is written at an offset of a file. */
 export interface BuiltPlace {
-  readonly object: PlacedObject;
+  readonly object: LocatedObject;
   /** In the text of the build. */
   readonly offset: number;
   /** In the text of the file. */
@@ -70,11 +70,11 @@ export function builtAt(analysis: Analysis, build: Build, file: OpenFile, offset
 
 /** The hover of a build as it stands in a file; `fixes`: those of the findings there. */
 export function hoverFrom(
-  found: PlacedHover,
+  found: LocatedHover,
   { range, isOwn, isTold }: BuiltPlace,
   { name }: Build,
-  fixes: PlacedHover["fixes"],
-): PlacedHover {
+  fixes: LocatedHover["fixes"],
+): LocatedHover {
   const lines = found.markdown.split("  \n").filter((line) => isOwn || !line.startsWith("Remove it from the file"));
   const markdown = lines.join("  \n");
   return { ...found, markdown: isTold ? markdown : `${markdown} · in ${escaped(name)}`, range, fixes, linksAt: range.start };
@@ -87,7 +87,7 @@ export function replacedAt(
   build: Build,
   file: OpenFile,
   offset: number,
-): PlacedHover | undefined {
+): LocatedHover | undefined {
   const part = partAt(file, offset);
   const within = offset - (part?.start ?? 0);
   const written = part && documentCache.document(part).objects.find(({ range }) => range.start <= within && within <= range.end);

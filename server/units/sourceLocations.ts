@@ -10,21 +10,21 @@ import type { Analysis } from "../analysis/analysis.ts";
 import { findingsIn, moved } from "../analysis/locations.ts";
 import { reasonOf } from "../catalog/renderings.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
-import { type FilePart, type OpenFile, partAt } from "../documents/openFile.ts";
-import type { PlacedFinding, PlacedLens, PlacedNote, SkippedDocument } from "../model/session.ts";
+import { type OpenFile, partAt, type YamlDocument } from "../documents/openFile.ts";
+import type { LocatedFinding, LocatedLens, LocatedNote, SkippedDocument } from "../model/session.ts";
 import { isSetIn, type RenderedObject, type Source, sourceAt } from "../render/model.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 import type { Build } from "./builds.ts";
 
 /** What was found in a build that is written in this file. */
-export function findingsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly PlacedFinding[] {
+export function findingsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly LocatedFinding[] {
   return pairsFrom(analysis, build, file).map(({ here }) => here);
 }
 
 /** A finding at its place in the build, and in the file. */
 interface Pair {
-  readonly built: PlacedFinding;
-  readonly here: PlacedFinding;
+  readonly built: LocatedFinding;
+  readonly here: LocatedFinding;
 }
 
 export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly Pair[] {
@@ -67,7 +67,7 @@ function takenOutOf(file: OpenFile, object: RenderedObject, path: FieldPath, typ
 export function writtenIn(
   file: OpenFile,
   { value, sources }: RenderedObject,
-): { readonly written: ManifestObject; readonly part: FilePart } | undefined {
+): { readonly written: ManifestObject; readonly part: YamlDocument } | undefined {
   const source = [sources.get(""), ...sources.values()].find((one) => one?.file === file.path);
   const part = source && partAt(file, source.value.start);
   const [written, other] = part === undefined ? [] : parseDocument(part.text).objects;
@@ -85,12 +85,12 @@ export function isOwn({ sources }: RenderedObject, { file }: Source): boolean {
 }
 
 /** The documents of a build of which a file writes something. A long build has many others, which must not be read for each of its files. */
-export function partsFrom({ file: built, rendering }: Build, { path = "" }: OpenFile): readonly FilePart[] {
+export function partsFrom({ file: built, rendering }: Build, { path = "" }: OpenFile): readonly YamlDocument[] {
   return built.parts.filter((_, index) => isSetIn(rendering.objects[index], path));
 }
 
 /** Of what is known of the objects of a build, that of the objects that begin in this file. */
-export function placedIn<T extends { readonly range: Range }>(build: Build, file: OpenFile, known: readonly T[]): readonly T[] {
+export function locateIn<T extends { readonly range: Range }>(build: Build, file: OpenFile, known: readonly T[]): readonly T[] {
   return known.flatMap((one) => {
     const part = partAt(build.file, one.range.start);
     const source = part && build.rendering.objects[build.file.parts.indexOf(part)]?.sources.get("");
@@ -110,8 +110,8 @@ export function lensesFrom(
   documentCache: Pick<DocumentCache, "summary">,
   build: Build,
   file: OpenFile,
-  lenses: readonly PlacedLens[],
-): readonly PlacedLens[] {
+  lenses: readonly LocatedLens[],
+): readonly LocatedLens[] {
   const patched = new Map<number, Set<RenderedObject>>();
   const placed = lenses.flatMap((lens) => {
     const part = partAt(build.file, lens.range.start);
@@ -125,7 +125,7 @@ export function lensesFrom(
 }
 
 /** The objects of which a document of a file writes something, by their index. */
-export function objectsIn({ rendering }: Build, file: OpenFile, part: FilePart | undefined): readonly number[] {
+export function objectsIn({ rendering }: Build, file: OpenFile, part: YamlDocument | undefined): readonly number[] {
   if (part === undefined) return [];
   const isHere = (source: Source): boolean => source.file === file.path && partAt(file, source.value.start) === part;
   return rendering.objects.flatMap(({ sources }, index) => ([...sources.values()].some(isHere) ? [index] : []));
@@ -143,7 +143,7 @@ function placeIn(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, 
 }
 
 /** Where a chart writes the value, or a variable stands for it. */
-function notesOf({ writtenBy }: Source, build: Build): readonly PlacedNote[] {
+function notesOf({ writtenBy }: Source, build: Build): readonly LocatedNote[] {
   const uri = writtenBy && build.uriOf(writtenBy.file);
   return writtenBy === undefined || uri === undefined
     ? []

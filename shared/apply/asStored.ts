@@ -12,7 +12,7 @@ import { type GoFields, goFieldsOf } from "../schema/goFields.ts";
 import type { MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { keyType, resolveRef } from "../schema/resolve.ts";
 import { partsOf, valueBelow } from "../typed/atPath.ts";
-import { sameAmount, storedAmount } from "./quantity.ts";
+import { isSameQuantity, storedQuantity } from "./quantity.ts";
 
 /** The object as the server stores it. */
 export function asStored(object: Value, live: Value, { schema, type }: SchemaType): Value {
@@ -57,7 +57,7 @@ function edited(value: ValueMap, edit: (child: Value, key: string) => Value | un
 
 function store(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   if (value === live) return value;
-  if (ref.named === "io.k8s.apimachinery.pkg.api.resource.Quantity") return amountAsStored(value, live);
+  if (ref.named === "io.k8s.apimachinery.pkg.api.resource.Quantity") return canonicalizeQuantity(value, live);
   const inner = value instanceof Map && ref.named !== undefined ? innerSchema.exec(ref.named)?.[1] : undefined;
   if (inner !== undefined) return store(withoutUnknown(value, live, { named: inner }, schema), live, { named: inner }, schema);
   const atom = resolveRef(schema, ref);
@@ -120,10 +120,10 @@ function withNewName(pod: ValueMap, { named }: TypeRef): ValueMap {
 }
 
 /** Where it is not known how an amount is stored, the live object's text is as good as any of the same amount. */
-function amountAsStored(value: Value, live: Value | undefined): Value {
+function canonicalizeQuantity(value: Value, live: Value | undefined): Value {
   const text = typeof value === "number" || typeof value === "bigint" ? String(value) : value;
   if (typeof text !== "string") return value;
-  return storedAmount(text) ?? (typeof live === "string" && sameAmount(text, live) ? live : value);
+  return storedQuantity(text) ?? (typeof live === "string" && isSameQuantity(text, live) ? live : value);
 }
 
 /** Base64 text, or a map of such; a field that is empty is left out where the Go type does so. */

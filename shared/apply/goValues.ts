@@ -31,8 +31,8 @@ export function unreadableValues(config: Value, { schema, type }: SchemaType): r
     const read = ref.named === undefined ? undefined : readers.get(ref.named);
     if (read !== undefined) {
       // A map or list that fits no type was found before.
-      const isMisfit = typeof value === "object" && resolveRef(schema, ref)?.map === undefined;
-      const reason = isMisfit ? undefined : read(value);
+      const isValidationError = typeof value === "object" && resolveRef(schema, ref)?.map === undefined;
+      const reason = isValidationError ? undefined : read(value);
       if (reason !== undefined) found.push({ path: [...steps], reason });
       return;
     }

@@ -4,17 +4,17 @@
  */
 
 /** Both are quantities, and of one amount. */
-export function sameAmount(a: string, b: string): boolean {
-  return compareAmounts(a, b) === 0;
+export function isSameQuantity(a: string, b: string): boolean {
+  return compareQuantities(a, b) === 0;
 }
 
 /** Below zero where the first is less; undefined where one of them is no quantity. */
-export function compareAmounts(a: string, b: string): number | undefined {
+export function compareQuantities(a: string, b: string): number | undefined {
   const left = parse(a);
   const right = parse(b);
   if (left === undefined || right === undefined) return undefined;
   const ten = Math.min(left.ten, right.ten);
-  const scale = ({ digits, ten: own, two }: Amount) => digits * 10n ** BigInt(own - ten) * 2n ** BigInt(two);
+  const scale = ({ digits, ten: own, two }: Quantity) => digits * 10n ** BigInt(own - ten) * 2n ** BigInt(two);
   const difference = scale(left) - scale(right);
   return difference === 0n ? 0 : difference < 0n ? -1 : 1;
 }
@@ -23,7 +23,7 @@ export function compareAmounts(a: string, b: string): number | undefined {
  * The text that the API server stores of an amount: "1" of "1000m", "1536Mi" of "1.5Gi"; suffixes by powers of two stay such. Undefined for
  * what is no quantity, is rounded, or has no suffix that is large enough.
  */
-export function storedAmount(text: string): string | undefined {
+export function storedQuantity(text: string): string | undefined {
   const amount = parse(text);
   if (amount === undefined || isKept(text)) return amount && text;
   if (amount.digits === 0n) return "0";
@@ -65,7 +65,7 @@ function isKept(text: string): boolean {
 }
 
 /** The amount in units of 10^ten, undefined where it is no whole number of them. */
-function scaled({ digits, ten, two }: Amount, unit: number): bigint | undefined {
+function scaled({ digits, ten, two }: Quantity, unit: number): bigint | undefined {
   const all = digits * 2n ** BigInt(two);
   const by = ten - unit;
   if (by >= 0) return all * 10n ** BigInt(by);
@@ -81,13 +81,13 @@ function withoutFactors(value: bigint, factor: bigint): { readonly left: bigint;
 }
 
 /** digits · 10^ten · 2^two */
-interface Amount {
+interface Quantity {
   readonly digits: bigint;
   readonly ten: number;
   readonly two: number;
 }
 
-function parse(text: string): Amount | undefined {
+function parse(text: string): Quantity | undefined {
   const match = /^([+-]?)(\d{1,40})?(?:\.(\d{0,40}))?([EPTGMK]i|[numkMGTPE]|[eE][+-]?\d{1,2})?$/.exec(text);
   if (match === null || ((match[2] ?? "") === "" && (match[3] ?? "") === "")) return undefined;
   const [, sign, whole = "", fraction = "", suffix = ""] = match;

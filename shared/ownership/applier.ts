@@ -26,7 +26,7 @@ import {
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { ManifestObject } from "../manifest/model.ts";
 import { ways } from "../manifest/pathRules.ts";
-import { asAnnotated, isDeployerMark, isHelmMark, isMark } from "./deployers.ts";
+import { asAnnotated, isHelmTrackingLabel, isMark, isTrackingLabel } from "./deployers.ts";
 import { forces, isBackupTool, kubectlClientSide, mayApply, plainName, wayOf, writesWholeObjects } from "./managers.ts";
 import { lastAppliedObject, recordedLeaves } from "./owners.ts";
 import { stringDataAsData } from "./secrets.ts";
@@ -163,7 +163,7 @@ function chooseApply(fitting: readonly Candidate[]): Candidate | undefined {
   const others = fitting.filter((candidate) => candidate !== first);
   if (!isEmpty(difference(first.inFile, unionOf(others)))) return first;
   const equal = fitting.filter((candidate) => candidate.cover === first.cover);
-  const marked = equal.filter((candidate) => candidate.marks.some(isDeployerMark));
+  const marked = equal.filter((candidate) => candidate.marks.some(isTrackingLabel));
   if (marked.length === 1) return marked[0];
   return equal.reduce((newest, candidate) => (ageOf(candidate.entry) > ageOf(newest.entry) ? candidate : newest));
 }
@@ -182,7 +182,7 @@ function byRelease({ release }: Facts): Applier | undefined {
 /** Helm 3 upgraded a release of Helm 4: its Update stands beside the older Apply of the same name. */
 function switchedToHelm3(applier: Candidate, facts: Facts): boolean {
   return (
-    facts.helmMarks &&
+    facts.helmTrackingLabels &&
     facts.candidates.some(
       ({ entry, inFile }) =>
         entry.operation === "Update" && entry.manager === applier.entry.manager && !isEmpty(inFile) && ageOf(entry) > ageOf(applier.entry),
@@ -246,10 +246,10 @@ function gatherFacts({ objects, kind }: ApplierQuestion, live: LiveObject): Fact
   const base = size(unionOf(appliers));
   const lastApplied = lastAppliedObject(live);
   const owner = entries.find(({ operation, fields }) => operation === "Update" && has(fields, lastAppliedPath));
-  const release = held.findLast(({ marks }) => marks.some(isDeployerMark));
+  const release = held.findLast(({ marks }) => marks.some(isTrackingLabel));
   const candidates = appliers
     .filter(({ entry }) => !isControlledBy(entry, live.object, objects))
-    .map((one): Candidate => ({ ...one, cover: ratio(size(one.inFile), base), helm: one.marks.some(isHelmMark) }));
+    .map((one): Candidate => ({ ...one, cover: ratio(size(one.inFile), base), helm: one.marks.some(isHelmTrackingLabel) }));
   return {
     total,
     candidates,
@@ -261,10 +261,10 @@ function gatherFacts({ objects, kind }: ApplierQuestion, live: LiveObject): Fact
     holders: countHolders(appliers),
     recorded: entries.length > 0,
     isSameService: objects.some((object) => isSameService(object, live.object)),
-    helmMarks: candidates.some((candidate) => candidate.helm),
+    helmTrackingLabels: candidates.some((candidate) => candidate.helm),
     release: release && {
       entry: release.entry,
-      helm: release.marks.some(isHelmMark),
+      helm: release.marks.some(isHelmTrackingLabel),
       knownToFile: release.marks.length === size(release.fields) ? 1 : release.knownToFile,
       latest: owner === undefined || ageOf(release.entry) >= ageOf(owner),
     },
@@ -311,7 +311,7 @@ interface Facts {
   readonly recorded: boolean;
   /** A Service that selects the same pods as the live one: with the number of its only port almost all its fields are others. */
   readonly isSameService: boolean;
-  readonly helmMarks: boolean;
+  readonly helmTrackingLabels: boolean;
   /** The record that says which deployer applies the object now. */
   readonly release: Release | undefined;
 }

@@ -12,7 +12,7 @@ import { fieldType, resolve } from "../schema/resolve.ts";
 import { compare } from "../typed/compare.ts";
 import { pairs, spellingOf } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { predict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -27,7 +27,7 @@ export interface ChangedPlace {
 }
 
 /** All of them, parents first; none where the apply is not accepted, or not known to be. */
-export const changedPlaces: (snapshot: Snapshot) => readonly ChangedPlace[] = once((snapshot) => {
+export const changedPlaces: (snapshot: Snapshot) => readonly ChangedPlace[] = memoize((snapshot) => {
   const { result } = predict(snapshot);
   const { live, kind } = snapshot;
   return live.state === "live" && result !== undefined ? [...changesIn([], live.live.object, result.object, kind.type)] : [];
@@ -63,7 +63,7 @@ export interface Extent {
 }
 
 /** How much an apply changes; undefined where it is not predicted to change the live object. Computed once. */
-export const extentOf: (snapshot: Snapshot) => Extent | undefined = once((snapshot) => {
+export const extentOf: (snapshot: Snapshot) => Extent | undefined = memoize((snapshot) => {
   const prediction = predict(snapshot);
   if (prediction.verdict !== "changes" || prediction.result === undefined || snapshot.live.state !== "live") return undefined;
   const { added, modified, removed } = compare(snapshot.live.live.object, prediction.result.object, snapshot.kind.type);

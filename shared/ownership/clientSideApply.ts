@@ -25,9 +25,9 @@ import { fieldSetOf } from "../typed/toFieldSet.ts";
 import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isMarkOf, markerOf } from "./deployers.ts";
 import { argo, knownManager, plainName } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { lastAppliedObject, ownRecord } from "./owners.ts";
-import { dropsUnknown, misfitPath, misfitsOf } from "./schemaProblems.ts";
+import { dropsUnknown, findValidationErrors, validationErrorPath } from "./schemaProblems.ts";
 import { sentObject, withMarks } from "./sentObject.ts";
 import type { Applier, LiveObject, Names, Snapshot } from "./snapshot.ts";
 
@@ -41,8 +41,8 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
     const { message, undecided, path } = patched.problem;
     return undecided ? { verdict: "undecided", reasons: [message], conflicts: [] } : { verdict: "refused", code: 400, message, path };
   }
-  const unknown = dropsUnknown(snapshot) ? misfitsOf(snapshot).filter(({ kind }) => kind === "undeclared") : [];
-  const fitting = unknown.length === 0 ? patched.value : removeItems(patched.value, setOfAll(unknown.map(misfitPath)), kind.type);
+  const unknown = dropsUnknown(snapshot) ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared") : [];
+  const fitting = unknown.length === 0 ? patched.value : removeItems(patched.value, setOfAll(unknown.map(validationErrorPath)), kind.type);
   const stored = (isBuiltIn ? asStored : metadataAsStored)(fitting, before, kind.type);
   // An object without a namespace stays without one, whatever the file says.
   const written = withReset(stored, before, union(union(setByServer, namespaceField), kind.resetFields));
@@ -89,7 +89,7 @@ export function clientPatch(snapshot: Snapshot, live: LiveObject): Patched {
  * record names, as it is now, without what the server may have filled in: what others have set since is missing. Undefined where there is nothing
  * of it.
  */
-export const lastSent: (snapshot: Snapshot) => ValueMap | undefined = once((snapshot) => {
+export const lastSent: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
   const { applier, live, kind, object, released } = snapshot;
   if (!applier.decided || live.state !== "live") return undefined;
   if (applier.with !== "helm3") return lastAppliedObject(live.live);
@@ -123,7 +123,7 @@ function asSentBefore(now: ValueMap, { found, recorded, live }: Record<"found" |
 }
 
 /** Why the server refuses the object for the annotation in which the client notes what it sent; undefined where it does not. */
-export const longAnnotation: (snapshot: Snapshot) => string | undefined = once((snapshot) => {
+export const longAnnotation: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { applier, object } = snapshot;
   // JSON writes no character of a text as more than six.
   const isShort = (object.range.end - object.range.start) * 6 <= maxAnnotationBytes;

@@ -3,7 +3,7 @@
  * is written: it finds conflicts between values that mean the same.
  * Invariant: `spellingOf` in doubt says that they differ, `firstDifference` in doubt that they are the same: each then claims nothing.
  */
-import { sameAmount } from "../apply/quantity.ts";
+import { isSameQuantity } from "../apply/quantity.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
@@ -36,7 +36,7 @@ export function scalarSpelling(live: Value | undefined, sent: Value | undefined,
   if (live === undefined || sent === undefined || isList(live) || isList(sent) || isMap(live) || isMap(sent)) return undefined;
   if (type === undefined || resolve(type)?.scalar !== "untyped" || equalValues(live, sent)) return undefined;
   if (String(live) === String(sent)) return "numberOrText";
-  return sameAmount(String(live), String(sent)) ? "amount" : undefined;
+  return isSameQuantity(String(live), String(sent)) ? "amount" : undefined;
 }
 
 interface Place {
@@ -96,8 +96,8 @@ function nanoseconds(text: string): bigint | undefined {
   if (at === text.length || text.length > longestDuration) return undefined;
   let sum = 0n;
   while (at < text.length) {
-    amountAndUnit.lastIndex = at;
-    const [part = "", whole = "", fraction = "", unit = ""] = amountAndUnit.exec(text) ?? [];
+    splitQuantity.lastIndex = at;
+    const [part = "", whole = "", fraction = "", unit = ""] = splitQuantity.exec(text) ?? [];
     if (whole === "" && fraction === "") return undefined;
     sum += (BigInt(`${whole}${fraction}`) * (units[unit] ?? 0n)) / 10n ** BigInt(fraction.length);
     at += part.length;
@@ -108,7 +108,7 @@ function nanoseconds(text: string): bigint | undefined {
 /** Nobody writes a longer one; it may come from anywhere. */
 const longestDuration = 200;
 
-const amountAndUnit = /(\d*)(?:\.(\d*))?(ns|us|µs|ms|s|m|h)/y;
+const splitQuantity = /(\d*)(?:\.(\d*))?(ns|us|µs|ms|s|m|h)/y;
 
 const units: Readonly<Record<string, bigint>> = {
   ns: 1n,

@@ -186,7 +186,7 @@ const argoKey = "argocd.argoproj.io/sync-options";
 export function isMark(path: FieldPath): boolean {
   const key = metadataKey(path);
   if (key === undefined) return equalPaths(path, fieldPath("metadata", "annotations"));
-  return ambiguousMarks.includes(key) || deployerMarks.some((mark) => mark.test(key));
+  return ambiguousMarks.includes(key) || trackingLabels.some((mark) => mark.test(key));
 }
 
 /** The path is a label or annotation that this manager adds to what a manifest says; kubectl's last-applied text goes with any name. */
@@ -211,13 +211,13 @@ const ownMarks: readonly { readonly by: RegExp; readonly keys: RegExp }[] = [
 ];
 
 /** The path is a label or annotation that only a deployer adds. */
-export function isDeployerMark(path: FieldPath): boolean {
+export function isTrackingLabel(path: FieldPath): boolean {
   const key = metadataKey(path);
-  return key !== undefined && deployerMarks.some((mark) => mark.test(key));
+  return key !== undefined && trackingLabels.some((mark) => mark.test(key));
 }
 
 /** Keys of labels and annotations by which a deployer is known. */
-const deployerMarks: readonly RegExp[] = [
+const trackingLabels: readonly RegExp[] = [
   /^kustomize\.toolkit\.fluxcd\.io\//,
   /^helm\.toolkit\.fluxcd\.io\//,
   /^meta\.helm\.sh\//,
@@ -229,12 +229,12 @@ const deployerMarks: readonly RegExp[] = [
 const ambiguousMarks: readonly string[] = ["app.kubernetes.io/instance", "app.kubernetes.io/managed-by", lastAppliedAnnotation];
 
 /** The path is a label or annotation of Helm or of Flux for Helm. */
-export function isHelmMark(path: FieldPath): boolean {
+export function isHelmTrackingLabel(path: FieldPath): boolean {
   const key = metadataKey(path);
-  return key !== undefined && helmMarks.some((mark) => mark.test(key));
+  return key !== undefined && helmTrackingLabels.some((mark) => mark.test(key));
 }
 
-const helmMarks: readonly RegExp[] = [/^helm\.toolkit\.fluxcd\.io\//, /^meta\.helm\.sh\//];
+const helmTrackingLabels: readonly RegExp[] = [/^helm\.toolkit\.fluxcd\.io\//, /^meta\.helm\.sh\//];
 
 /** The key of a label or annotation, undefined for all other paths. */
 function metadataKey(path: FieldPath): string | undefined {

@@ -20,17 +20,17 @@ import { comparedWithDefault, type Default, defaultAt, wasSentEmpty } from "./de
 import { isAdopted, isMarkOf, markerOf } from "./deployers.ts";
 import { fieldsText, pathsText } from "./groupByAncestor.ts";
 import { forces, knownManager } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { ownRecord, recordedLeaves } from "./owners.ts";
 import { type FieldConflict, mended, overwrittenFields, predict, withoutFields } from "./predict.ts";
-import { misfitPath, misfitsOf, misspelledFields } from "./schemaProblems.ts";
+import { findValidationErrors, misspelledFields, validationErrorPath } from "./schemaProblems.ts";
 import { stringDataAsData, withStringData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { isRequired } from "./withoutField.ts";
 import { plural, shortPath, shortValue, whoSet } from "./words.ts";
 
 /** What the apply of a snapshot lets go of; computed once. */
-export const droppedFields: (snapshot: Snapshot) => Dropped = once(findDropped);
+export const droppedFields: (snapshot: Snapshot) => Dropped = memoize(findDropped);
 
 /** Fields that the manifest no longer has, by what becomes of them. */
 export interface Dropped {
@@ -72,8 +72,8 @@ function findDropped(snapshot: Snapshot): Dropped {
   const own = sentBefore(snapshot);
   if (own === undefined) return nothing;
   // What is misspelled or there twice is not gone.
-  const repeated = misfitsOf(snapshot).filter(({ kind }) => kind === "duplicate");
-  const present = [...misspelledFields(snapshot), ...repeated.map(misfitPath)];
+  const repeated = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
+  const present = [...misspelledFields(snapshot), ...repeated.map(validationErrorPath)];
   const paths = droppedPaths(snapshot, own).filter((path) => !present.some((field) => isAtOrBelow(path, field)));
   if (paths.length === 0 || sendsMore(snapshot, paths)) return nothing;
   const accepted = objectAfter(snapshot);
@@ -124,7 +124,7 @@ function keysBeyond(usual: Value, live: Value): readonly (readonly [string, Valu
  * The replicas that Helm 3 resets if its last release set them, where nobody told what that sent: somebody has scaled since, and so Helm's own
  * record has lost them.
  */
-export const perhapsReset: (snapshot: Snapshot) => readonly RemovedField[] = once((snapshot) => {
+export const perhapsReset: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
   const { applier, kind, live, released } = snapshot;
   if (!applier.decided || applier.with !== "helm3" || released !== undefined || live.state !== "live") return [];
   if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
@@ -172,7 +172,7 @@ function asData({ object }: Snapshot, set: FieldSet): FieldSet {
  * Whether the manifest is not all that its manager sends: it is configured so, or something of the manager's record stands in no known text. A
  * configured manager is assumed to send the complete object.
  */
-export const isPartial: (snapshot: Snapshot) => boolean = once((snapshot) => {
+export const isPartial: (snapshot: Snapshot) => boolean = memoize((snapshot) => {
   const { applier } = snapshot;
   if (applier.decided && applier.partial !== undefined) return applier.partial;
   const own = sentBefore(snapshot);
@@ -202,7 +202,7 @@ function mayComeFromElsewhere({ rendered, applier, object }: Snapshot): (path: F
 
 const noTexts: readonly Value[] = [];
 /** Many texts take a while, and stay the same while somebody types. */
-const leavesOfTexts = once((texts: readonly Value[]) => once((kind: Snapshot["kind"]) => recordedLeaves(texts, kind)));
+const leavesOfTexts = memoize((texts: readonly Value[]) => memoize((kind: Snapshot["kind"]) => recordedLeaves(texts, kind)));
 
 /**
  * The object after the apply, as if neither a conflict nor a field that the server refuses stood in its way: what is removed or missing does not
@@ -233,7 +233,7 @@ export function staysWithout(snapshot: Snapshot, { path, live }: Pick<FieldConfl
 }
 
 /** The live object after that apply. */
-const withoutOthersFields: (snapshot: Snapshot) => Value | undefined = once((snapshot) => {
+const withoutOthersFields: (snapshot: Snapshot) => Value | undefined = memoize((snapshot) => {
   const { object, kind } = snapshot;
   const others = [...predict(snapshot).conflicts, ...overwrittenFields(snapshot)].map(({ path }) => path);
   const value = withoutFields(object.value, others, kind.type);
@@ -295,7 +295,7 @@ interface MovedItem {
 }
 
 /** The moved items of a snapshot; computed once. */
-export const movedItems: (snapshot: Snapshot) => readonly MovedItem[] = once(findMoved);
+export const movedItems: (snapshot: Snapshot) => readonly MovedItem[] = memoize(findMoved);
 
 /** What the manifest dropped, but for items that live on under another key. */
 export function droppedForGood(snapshot: Snapshot): Dropped {

@@ -10,12 +10,12 @@ import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { changedPlaces } from "./changedPlaces.ts";
 import { alternatives, isUnset } from "./kindRules.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { ownersAt } from "./owners.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 
 /** All of them, in text order of the manifest; found once. */
-export const exclusionsOf: (snapshot: Snapshot) => readonly Exclusion[] = once(findExcluded);
+export const exclusionsOf: (snapshot: Snapshot) => readonly Exclusion[] = memoize(findExcluded);
 
 /** A field of the manifest and one that stays beside it. */
 interface Exclusion {

@@ -17,7 +17,7 @@ import { comparedWithDefault } from "./defaults.ts";
 import { isAdopted, isMark } from "./deployers.ts";
 import { withoutIgnored } from "./ignoredFields.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** One field that was edited by hand. */
@@ -32,7 +32,7 @@ export interface HandEdit {
 }
 
 /** All of them; none where the live object or who applies is not known. */
-export const handEditsOf: (snapshot: Snapshot) => readonly HandEdit[] = once(find);
+export const handEditsOf: (snapshot: Snapshot) => readonly HandEdit[] = memoize(find);
 
 function find(snapshot: Snapshot): readonly HandEdit[] {
   const { applier, live } = snapshot;

@@ -13,7 +13,7 @@ import { matches } from "../schema/pattern.ts";
 import { type Part, partsOf, valueAtPath } from "../typed/atPath.ts";
 import { deployerName, respectsIgnored } from "./deployers.ts";
 import { argo, flux } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** What an object's deployer is told to ignore of it. */
@@ -27,7 +27,7 @@ export interface IgnoredFields {
 
 const nothing: IgnoredFields = { paths: [], because: "", isApplied: false };
 
-export const ignoredFields: (snapshot: Snapshot) => IgnoredFields = once((snapshot) => {
+export const ignoredFields: (snapshot: Snapshot) => IgnoredFields = memoize((snapshot) => {
   const { applier, deployedBy, live } = snapshot;
   if (!applier.decided || deployedBy === undefined || live.state !== "live") return nothing;
   const of = deployerName(deployedBy);
@@ -59,7 +59,7 @@ export function ignoredAt(snapshot: Snapshot, path: FieldPath): IgnoredFields | 
 }
 
 /** The manifest as the deployer takes it: with the live values of what it leaves alone. */
-export const withoutIgnored: (snapshot: Snapshot) => Value = once((snapshot) => {
+export const withoutIgnored: (snapshot: Snapshot) => Value = memoize((snapshot) => {
   const { live, kind, object } = snapshot;
   const { paths, isApplied } = ignoredFields(snapshot);
   if (paths.length === 0 || isApplied || live.state !== "live") return object.value;

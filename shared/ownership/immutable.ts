@@ -13,7 +13,7 @@ import { has, pathsOf } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { bundledKind } from "../schema/bundled.ts";
 import data from "../schema/immutable.json" with { type: "json" };
-import type { FrozenRule, SchemaType } from "../schema/model.ts";
+import type { ImmutableRule, SchemaType } from "../schema/model.ts";
 import { fieldType, resolve } from "../schema/resolve.ts";
 import { typeBelow, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
@@ -21,17 +21,17 @@ import { indexItems } from "../typed/listItem.ts";
 import { type Difference, firstDifference, isEmpty, pairs } from "./compareValues.ts";
 import { droppedFields } from "./droppedFields.ts";
 import { withoutIgnored } from "./ignoredFields.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { hiddenAsData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Each change of what never changes; found once per snapshot. */
-export const frozenChanges: (snapshot: Snapshot) => readonly FrozenChange[] = once((snapshot) => {
+export const findImmutableChanges: (snapshot: Snapshot) => readonly ImmutableChange[] = memoize((snapshot) => {
   if (snapshot.live.state !== "live") return [];
   const { object } = snapshot;
   const written = { ...snapshot, object: { ...object, value: hiddenAsData(withoutIgnored(snapshot)) }, live: snapshot.live.live.object };
   const removed = droppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
-    const frozen = becomes === "unknown" ? undefined : (frozenByTable(written, path) ?? frozenByRule(written, path));
+    const frozen = becomes === "unknown" ? undefined : (immutableByTable(written, path) ?? immutableByRule(written, path));
     return frozen === undefined ? [] : [{ ...frozen, path, live, sent: undefined }];
   });
   const changed = takingEffect(written, [...changedByTable(written), ...changedByRule(written)]);
@@ -39,7 +39,7 @@ export const frozenChanges: (snapshot: Snapshot) => readonly FrozenChange[] = on
 });
 
 /** What the server drops or replaces on the way in changes nothing. */
-function takingEffect({ object, kind }: Written, changes: readonly FrozenChange[]): readonly FrozenChange[] {
+function takingEffect({ object, kind }: Written, changes: readonly ImmutableChange[]): readonly ImmutableChange[] {
   if (changes.length === 0) return [];
   const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
   const stored = isBuiltIn ? asStored(object.value, null, kind.type) : object.value;
@@ -50,7 +50,7 @@ function takingEffect({ object, kind }: Written, changes: readonly FrozenChange[
 }
 
 /** A change of it. */
-export interface FrozenChange extends Frozen {
+export interface ImmutableChange extends Immutability {
   /** The first place where both differ. */
   readonly path: FieldPath;
   /** Null where the live object lacks it. */
@@ -60,7 +60,7 @@ export interface FrozenChange extends Frozen {
 }
 
 /** Something that never changes. */
-export interface Frozen {
+export interface Immutability {
   /** As a whole: `.spec.template`. */
   readonly frozen: string;
   /** In the server's words, as far as they are known. */
@@ -77,18 +77,18 @@ export interface Written {
 }
 
 /** What a write that leaves nothing out changes of it: the first. */
-export function frozenInWhole(written: Written): FrozenChange | undefined {
+export function immutableInAtomic(written: Written): ImmutableChange | undefined {
   const [changed] = [...changedByTable(written), ...changedByRule(written)];
   if (changed !== undefined) return changed;
   for (const path of pathsOf(compare(written.live, written.object.value, written.kind.type).removed)) {
-    const frozen = frozenByTable(written, path) ?? frozenByRule(written, path);
+    const frozen = immutableByTable(written, path) ?? immutableByRule(written, path);
     if (frozen !== undefined) return { ...frozen, path, live: valueAtPath(written.live, path, written.kind.type) ?? null, sent: undefined };
   }
   return undefined;
 }
 
 /** A Secret's data that the manifest has as stringData. */
-function asWritten(change: FrozenChange, manifest: Value): FrozenChange {
+function asWritten(change: ImmutableChange, manifest: Value): ImmutableChange {
   const [data, key, ...more] = change.path;
   const isData = data?.kind === "field" && data.name === "data" && key?.kind === "field";
   if (!isData || valueAt(manifest, "stringData", key.name) === undefined) return change;
@@ -96,14 +96,14 @@ function asWritten(change: FrozenChange, manifest: Value): FrozenChange {
 }
 
 /** What the manifest changes of what the table lists. */
-function changedByTable({ object, live, kind }: Written): readonly FrozenChange[] {
+function changedByTable({ object, live, kind }: Written): readonly ImmutableChange[] {
   return entriesOf(object, live).flatMap((entry) =>
     changesAt(entry, entry.steps, [], object.value, live, kind.type).map((change) => ({ ...change, ...entry })),
   );
 }
 
 /** The unchangeable thing of the table that a removed field is part of: the field, what is around it, or a list none of whose items may go. */
-function frozenByTable({ object, live }: Written, path: FieldPath): Frozen | undefined {
+function immutableByTable({ object, live }: Written, path: FieldPath): Immutability | undefined {
   return entriesOf(object, live).find(({ steps }) => {
     if (steps.at(-1) === "[]" && steps.length !== path.length) return false;
     return steps.every((step, i) => {
@@ -113,7 +113,7 @@ function frozenByTable({ object, live }: Written, path: FieldPath): Frozen | und
   });
 }
 
-interface Entry extends Frozen {
+interface Entry extends Immutability {
   readonly steps: readonly string[];
 }
 
@@ -185,14 +185,14 @@ function newItems(at: FieldPath, sent: Value, live: Value, type: SchemaType): re
  * What the manifest changes of what the definition freezes. A rule holds only where the server finds an old value to compare with: not in lists
  * whose items it cannot tell apart, nor where the value comes or goes as a whole.
  */
-function changedByRule({ object, kind, live }: Written): readonly FrozenChange[] {
-  const found: FrozenChange[] = [];
+function changedByRule({ object, kind, live }: Written): readonly ImmutableChange[] {
+  const found: ImmutableChange[] = [];
   if (bundledKind(object.apiVersion, object.kind) !== undefined) return found;
   const visit = (path: FieldPath, sent: Value | undefined, old: Value | undefined, type: SchemaType | undefined): void => {
     if (sent === undefined || sent === null || old === undefined || type === undefined || has(kind.resetFields, path)) return;
     for (const rule of type.type.frozen ?? []) {
       const difference = differenceAt(path, rule.at, sent, old, type);
-      if (difference !== undefined) found.push({ ...difference, ...frozenBy(path, rule) });
+      if (difference !== undefined) found.push({ ...difference, ...immutableBy(path, rule) });
     }
     if (isMap(sent) && isMap(old)) for (const [key, below] of sent) visit([...path, field(key)], below, old.get(key), fieldType(type, key));
     else if (isList(sent) && isList(old) && isKeyed(type))
@@ -203,12 +203,12 @@ function changedByRule({ object, kind, live }: Written): readonly FrozenChange[]
 }
 
 /** The same by the definition. */
-function frozenByRule({ kind }: Written, path: FieldPath): Frozen | undefined {
+function immutableByRule({ kind }: Written, path: FieldPath): Immutability | undefined {
   let type: SchemaType | undefined = kind.type;
   for (let length = 0; type !== undefined && length < path.length; length++) {
     const below = path.slice(length);
     const rule = type.type.frozen?.find(({ at }) => at.every((name, i) => isField(below[i], name)));
-    if (rule !== undefined) return frozenBy(path.slice(0, length), rule);
+    if (rule !== undefined) return immutableBy(path.slice(0, length), rule);
     type = typeBelow(type, path[length] as FieldPath[number]);
   }
   return undefined;
@@ -221,7 +221,7 @@ function differenceAt(path: FieldPath, at: readonly string[], sent: Value, live:
   return firstDifference([...path, ...fieldPath(...at)], own, old, below);
 }
 
-function frozenBy(path: FieldPath, { at, message }: FrozenRule): Frozen {
+function immutableBy(path: FieldPath, { at, message }: ImmutableRule): Immutability {
   return { frozen: printPath([...path, ...fieldPath(...at)]), reason: message ?? "its definition says so", byDefinition: true };
 }
 

@@ -9,7 +9,7 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { partsOf, typeAtPath } from "../typed/atPath.ts";
 import { knownManager } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A field, and what fills it in. */
@@ -43,7 +43,7 @@ export function isFilledAnyway(snapshot: Snapshot, path: FieldPath, owners: read
 }
 
 /** By their path. */
-const filledFields: (snapshot: Snapshot) => ReadonlyMap<string, FilledField> = once(
+const filledFields: (snapshot: Snapshot) => ReadonlyMap<string, FilledField> = memoize(
   (snapshot) => new Map(findFilled(snapshot).map((found) => [printPath(found.path), found])),
 );
 

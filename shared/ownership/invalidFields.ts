@@ -11,12 +11,12 @@ import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
 import { isPartial, objectAfter } from "./droppedFields.ts";
 import { brokenRules, childOf, type InvalidField, isUnset, itemsOf, labels, missing, type Place, requiredIn } from "./kindRules.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { predict, refusedPlaces } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** All of them in the server's order; found once per snapshot. */
-export const invalidFields: (snapshot: Snapshot) => readonly InvalidField[] = once((snapshot) => {
+export const invalidFields: (snapshot: Snapshot) => readonly InvalidField[] = memoize((snapshot) => {
   const { object, kind, live, duplicates } = snapshot;
   const after = objectAfter(snapshot);
   if (after === undefined || kind.schemaSource === "deduced" || duplicates !== undefined) return [];

@@ -3,7 +3,7 @@
  * there only once. No schema tells of most of it.
  * Invariant: each answer is what a real server said. The tables were learned from one (test/cluster/tables), the rules were tried on it.
  */
-import { compareAmounts } from "../apply/quantity.ts";
+import { compareQuantities } from "../apply/quantity.ts";
 import { compareNames } from "../fieldpath/compare.ts";
 import { parseJson, printJson } from "../fieldpath/json.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
@@ -268,7 +268,7 @@ function* requests(place: Place, value: ValueMap): Iterable<InvalidField> {
   const [asked, limits] = [valueAt(value, "resources", "requests"), valueAt(value, "resources", "limits") ?? null];
   for (const [resource, amount] of isMap(asked) ? asked : []) {
     const limit = valueAt(limits, resource);
-    if (limit === undefined || (compareAmounts(String(amount), String(limit)) ?? 0) <= 0) continue;
+    if (limit === undefined || (compareQuantities(String(amount), String(limit)) ?? 0) <= 0) continue;
     const answer = `Invalid value: ${quote(String(amount))}: must be less than or equal to ${resource} limit of ${limit}`;
     const path = [...place.path, ...["resources", "requests", resource].map(field)];
     const problem = { kind: "notAllowed", value: amount, keyword: "limit", bound: limit, answer } as const;
@@ -397,9 +397,9 @@ function* size(place: Place, value: ValueMap): Iterable<InvalidField> {
   // The templates of a StatefulSet are no claims yet.
   if (place.path.length > 0 || now === undefined || before === undefined || phase === undefined) return;
   const isBound = phase === "Bound";
-  const against = (amount: Value | undefined): number => compareAmounts(String(now), String(amount)) ?? 0;
+  const against = (amount: Value | undefined): number => compareQuantities(String(now), String(amount)) ?? 0;
   // What could not grow may shrink again, to more than there is.
-  const least = (compareAmounts(String(capacity), String(before)) ?? 0) < 0 ? capacity : before;
+  const least = (compareQuantities(String(capacity), String(before)) ?? 0) < 0 ? capacity : before;
   if (isBound ? against(before) >= 0 || against(capacity) > 0 : against(before) === 0) return;
   const problem = { kind: "notAllowed", value: now, keyword: isBound ? "minimum" : "unbound", bound: least ?? null, answer: "" } as const;
   yield { path: steps.map(field), name: steps.join("."), problem, answer: "" };

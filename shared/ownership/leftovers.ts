@@ -17,7 +17,7 @@ import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isMarkOf } from "./deployers.ts";
 import { isPartial } from "./droppedFields.ts";
 import { writesWholeObjects } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { isApplyOf, isOwnButNotApply, lastAppliedObject, ownRecord, recordedLeaves } from "./owners.ts";
 import { withStringData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -32,7 +32,7 @@ export interface Leftover {
 }
 
 /** The leftovers of a live object; none where they are not known. */
-export const leftoversOf: (snapshot: Snapshot) => readonly Leftover[] = once(find);
+export const leftoversOf: (snapshot: Snapshot) => readonly Leftover[] = memoize(find);
 
 function find(snapshot: Snapshot): readonly Leftover[] {
   const { applier, kind, live, object } = snapshot;

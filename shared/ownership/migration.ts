@@ -25,7 +25,7 @@ import { liveForApply } from "./deployers.ts";
 import { droppedFields, type RemovedField } from "./droppedFields.ts";
 import { pathsText } from "./groupByAncestor.ts";
 import { argo, flux, forces, forcingOf, kubectlClientSide } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { outcomeOf, refusedFields } from "./outcome.ts";
 import { lastAppliedObject, recordedLeaves } from "./owners.ts";
 import { type FieldConflict, predict } from "./predict.ts";
@@ -63,7 +63,7 @@ export interface NoMigration {
 }
 
 /** Undefined where nothing is left to move. Computed once. */
-export const migrationOf: (snapshot: Snapshot) => Migration | NoMigration | undefined = once((snapshot) => {
+export const migrationOf: (snapshot: Snapshot) => Migration | NoMigration | undefined = memoize((snapshot) => {
   const { applier, duplicates, kind, live, object } = snapshot;
   if (live.state !== "live" || !isAppliedClientSide(live.live)) return undefined;
   const stale = staleText(live, snapshot.now);

@@ -6,18 +6,18 @@ import { metadataProblem } from "../manifest/kubectlValues.ts";
 import { mayBecomeLive, touchesPlaceholder } from "../manifest/placeholders.ts";
 import { recreation } from "./deployers.ts";
 import { exclusionsOf } from "./excludedFields.ts";
-import { frozenChanges } from "./immutable.ts";
+import { findImmutableChanges } from "./immutable.ts";
 import { invalidFields, invalidMessage } from "./invalidFields.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { type Prediction, predict } from "./predict.ts";
-import { isServerSide, refusedMisfits, schemaCertainty } from "./schemaProblems.ts";
+import { findFatalValidationErrors, isServerSide, schemaCertainty } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { failsForUnkept, unkeptFields } from "./unkeptFields.ts";
 
 /** The verdict on which hover, status, squiggles and the command line rest, so that they agree. */
 export type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
-export const outcomeOf: (snapshot: Snapshot) => Outcome = once((snapshot) => {
+export const outcomeOf: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
   const refused = refusedFields(snapshot);
@@ -39,7 +39,9 @@ function isRefusedAnyway(snapshot: Snapshot): boolean {
   }
   if (isServerSide(snapshot) && isList(valueAt(object.value, "metadata", "managedFields"))) return true;
   if (isOfOtherNamespace(snapshot) || isOfNoKind(snapshot) || metadataProblem(snapshot.object.value) !== undefined) return true;
-  return refusedMisfits(snapshot).some((misfit) => schemaCertainty(snapshot, misfit.kind).severity === "error");
+  return findFatalValidationErrors(snapshot).some(
+    (validationError) => schemaCertainty(snapshot, validationError.kind).severity === "error",
+  );
 }
 
 /** It names another namespace than the flag of the apply. */
@@ -58,11 +60,13 @@ export function isOfNoKind({ live, definesKind = false }: Snapshot): boolean {
  * Fields that never change and do here, unless the object is made anew for it, fields that exclude others that stay, and what validation
  * refuses.
  */
-export const refusedFields: (snapshot: Snapshot) => readonly FieldPath[] = once((snapshot) => {
+export const refusedFields: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
   const { object, kind, live, applier, deployedBy } = snapshot;
   if (!applier.decided || (live.state === "live" && live.stale !== undefined)) return [];
   const frozen =
-    live.state !== "live" || recreation(applier, object.value, live.live.object, deployedBy) !== undefined ? [] : frozenChanges(snapshot);
+    live.state !== "live" || recreation(applier, object.value, live.live.object, deployedBy) !== undefined
+      ? []
+      : findImmutableChanges(snapshot);
   return [
     ...(failsForUnkept(snapshot) ? unkeptFields(snapshot) : []),
     ...frozen.filter((change) => !mayBecomeLive(object, change.path, kind.type, change.live)),

@@ -15,7 +15,7 @@ import { resolve } from "../schema/resolve.ts";
 import { typeBelow } from "../typed/atPath.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import { isUs, kubectlClientSide } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import type { KindInfo, LiveObject, Snapshot } from "./snapshot.ts";
 
 /** The owners of a path of the live object, by its records. */
@@ -112,7 +112,7 @@ export function isOwnButNotApply({ applier, names }: Pick<Snapshot, "applier" | 
 }
 
 /** The record is that of whoever applies the file, whatever name or operation it has. */
-export function isOwnRecord(snapshot: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
+export function isOwnEntry(snapshot: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
   const { applier } = snapshot;
   return isOwnButNotApply(snapshot, owner) || (applier.decided && isApplyOf(applier.manager, owner));
 }
@@ -129,4 +129,4 @@ export function recordedLeaves(objects: readonly Value[], kind: Pick<KindInfo, "
 }
 
 /** The object as the last client-side apply sent it, by the annotation that such an apply leaves; undefined where none did. */
-export const lastAppliedObject: (live: LiveObject) => ValueMap | undefined = once(({ object }) => lastAppliedOf(object).value);
+export const lastAppliedObject: (live: LiveObject) => ValueMap | undefined = memoize(({ object }) => lastAppliedOf(object).value);

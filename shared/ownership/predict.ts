@@ -24,9 +24,9 @@ import { spellingOf } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
 import { liveForApply } from "./deployers.ts";
 import { plainName } from "./managers.ts";
-import { once } from "./memoize.ts";
-import { isOwnRecord, isSelfConflict } from "./owners.ts";
-import { misfitPath, refusedMisfits, unfitPlaceholders } from "./schemaProblems.ts";
+import { memoize } from "./memoize.ts";
+import { isOwnEntry, isSelfConflict } from "./owners.ts";
+import { findFatalValidationErrors, unfitPlaceholders, validationErrorPath } from "./schemaProblems.ts";
 import { hiddenAsData } from "./secrets.ts";
 import { deployedObject, namespaceIn, sentObject } from "./sentObject.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
@@ -57,7 +57,7 @@ export interface FieldConflict {
 }
 
 /** The prediction of a snapshot; computed once. */
-export const predict: (snapshot: Snapshot) => Prediction = once((snapshot) => {
+export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) => {
   const prediction = compute(snapshot, deployedObject(snapshot), liveForApply);
   if (prediction.verdict === "refused") return { ...prediction, conflicts: conflictsBeside(snapshot, refusedPlaces(snapshot)) };
   const conflicts = prediction.verdict === "undecided" ? conflictsBeside(snapshot, unfitPlaceholders(snapshot)) : [];
@@ -73,7 +73,7 @@ export function asUnrecorded(snapshot: Snapshot): Snapshot {
 }
 
 /** The prediction of the request alone, without what Flux does before it: a dry run answers that. */
-export const predictRequest: (snapshot: Snapshot) => Prediction = once((snapshot) =>
+export const predictRequest: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
   compute(snapshot, sentObject(snapshot), (_, live) => live),
 );
 
@@ -89,7 +89,7 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
   const tooLong = isPatch ? longAnnotation(snapshot) : undefined;
   if (tooLong !== undefined) return { ...answer("refused"), serverMessage: tooLong };
   // The server's words would quote the whole patch.
-  if (isPatch && refusedMisfits(snapshot).length > 0) return answer("refused");
+  if (isPatch && findFatalValidationErrors(snapshot).length > 0) return answer("refused");
   if (isPatch && live.state === "absent") return created(snapshot, answer("creates"));
 
   const outcome =
@@ -188,7 +188,7 @@ function itemIfKey(path: FieldPath): FieldPath {
  * The snapshot without the fields for which the server refuses the object before it compares owners. Undefined where there are none, or nothing
  * else is left.
  */
-export const mended: (snapshot: Snapshot) => Snapshot | undefined = once((snapshot) => without(snapshot, refusedPlaces(snapshot)));
+export const mended: (snapshot: Snapshot) => Snapshot | undefined = memoize((snapshot) => without(snapshot, refusedPlaces(snapshot)));
 
 function without(snapshot: Snapshot, places: readonly FieldPath[]): Snapshot | undefined {
   const value = places.length === 0 ? null : withoutFields(snapshot.object.value, places, snapshot.kind.type);
@@ -200,7 +200,7 @@ export function refusedPlaces(snapshot: Snapshot): readonly FieldPath[] {
   const own = ["managedFields", "resourceVersion", "uid"].filter(
     (name) => (valueAt(snapshot.object.value, "metadata", name) ?? null) !== null,
   );
-  return [...refusedMisfits(snapshot).map(misfitPath), ...own.map((name) => fieldPath("metadata", name))];
+  return [...findFatalValidationErrors(snapshot).map(validationErrorPath), ...own.map((name) => fieldPath("metadata", name))];
 }
 
 /** The value without these fields, and without the maps and lists that this empties. */
@@ -278,7 +278,7 @@ function undecided(reason: string): Prediction {
  * The fields that an apply takes from others unasked. By force these are those that would be conflicts without it, except with records of our own.
  * A client-side apply takes all that it changes. None where the apply is refused.
  */
-export const overwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[] = once((snapshot) => {
+export const overwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[] = memoize((snapshot) => {
   const { applier } = snapshot;
   if (!applier.decided || predict(snapshot).verdict === "refused") return [];
   if (applier.with !== "server-side") return overwrittenByPatch(snapshot);
@@ -294,7 +294,7 @@ function overwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
   if (live.state !== "live" || result === undefined) return [];
   // Argo CD also writes roles under another name.
   const others = live.live.managedFields.filter(
-    (entry) => !isOwnRecord(snapshot, entry) && plainName(entry, names) !== clientName(applier, names),
+    (entry) => !isOwnEntry(snapshot, entry) && plainName(entry, names) !== clientName(applier, names),
   );
   const { modified, removed } = compare(withoutManagedFields(live.live.object), result.object, kind.type);
   const found = new Map<string, FieldConflict & { managers: ManagedFieldsEntry[] }>();
@@ -339,7 +339,7 @@ export function contestedAt(snapshot: Snapshot, path: FieldPath): Contested | un
   return byPath(snapshot).get(printPath(path));
 }
 
-const byPath = once((snapshot: Snapshot): ReadonlyMap<string, Contested> => {
+const byPath = memoize((snapshot: Snapshot): ReadonlyMap<string, Contested> => {
   const taken = overwrittenFields(snapshot).map((conflict) => ({ conflict, taken: true }));
   const refused = predict(snapshot).conflicts.map((conflict) => ({ conflict, taken: false }));
   return new Map([...taken, ...refused].map((one) => [printPath(one.conflict.path), one]));

@@ -33,7 +33,7 @@ import { typeAtPath } from "../typed/atPath.ts";
 import { printProblems } from "../typed/problem.ts";
 import { validate } from "../typed/validate.ts";
 import { withDefaults } from "./defaults.ts";
-import { frozenInWhole } from "./immutable.ts";
+import { immutableInAtomic } from "./immutable.ts";
 import { hiddenAsData } from "./secrets.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 
@@ -239,7 +239,7 @@ function staleWrite({ object, live }: WriteTarget, how: WriteRequest["how"], who
 }
 
 function frozenField({ object, kind }: WriteTarget, after: Value, before: Value): Refusal | undefined {
-  const change = before === null ? undefined : frozenInWhole({ object: { ...object, value: after }, kind, live: before });
+  const change = before === null ? undefined : immutableInAtomic({ object: { ...object, value: after }, kind, live: before });
   return change && { ...refused(422, invalidObject(after, `${change.frozen.slice(1)}: ${change.reason}`)), path: change.path };
 }
 

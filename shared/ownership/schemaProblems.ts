@@ -12,31 +12,31 @@ import { bundledKind, bundledVersion } from "../schema/bundled.ts";
 import { resolve } from "../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import type { Problem } from "../typed/problem.ts";
-import { type Misfit, misfits } from "../typed/validate.ts";
+import { type ValidationError, validationErrors } from "../typed/validate.ts";
 import type { Finding } from "./finding.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Where a value has no place in its type, or is none that a type of Kubernetes' own can read: `1GiB` is no amount. */
-export type SchemaProblem = Misfit | (Problem & { readonly kind: "unreadable"; readonly item?: undefined });
+export type SchemaProblem = ValidationError | (Problem & { readonly kind: "unreadable"; readonly item?: undefined });
 
 /** All of them, also those that the server does not get to, but no more than anybody reads; found once per snapshot. */
-export const misfitsOf: (snapshot: Snapshot) => readonly SchemaProblem[] = once((snapshot) =>
-  misfitsAsWritten(snapshot).filter((misfit) => !isFilledIn(snapshot, misfit)),
+export const findValidationErrors: (snapshot: Snapshot) => readonly SchemaProblem[] = memoize((snapshot) =>
+  validateAsWritten(snapshot).filter((validationError) => !isFilledIn(snapshot, validationError)),
 );
 
 /** The fields that fit their type only once they are filled in, like `replicas: ${COUNT}`. */
 export function unfitPlaceholders(snapshot: Snapshot): readonly FieldPath[] {
-  return misfitsAsWritten(snapshot)
-    .filter((misfit) => isFilledIn(snapshot, misfit))
-    .map(misfitPath);
+  return validateAsWritten(snapshot)
+    .filter((validationError) => isFilledIn(snapshot, validationError))
+    .map(validationErrorPath);
 }
 
-function isFilledIn({ object, kind }: Snapshot, misfit: SchemaProblem): boolean {
-  return touchesPlaceholder(object, misfitPath(misfit), kind.type);
+function isFilledIn({ object, kind }: Snapshot, validationError: SchemaProblem): boolean {
+  return touchesPlaceholder(object, validationErrorPath(validationError), kind.type);
 }
 
-const misfitsAsWritten = once((snapshot: Snapshot): readonly SchemaProblem[] => {
+const validateAsWritten = memoize((snapshot: Snapshot): readonly SchemaProblem[] => {
   const { object, kind } = snapshot;
   if (kind.schemaSource === "deduced") return [];
   // In a patch null only removes.
@@ -44,15 +44,15 @@ const misfitsAsWritten = once((snapshot: Snapshot): readonly SchemaProblem[] => 
   const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
   const unreadable = isBuiltIn ? unreadableValues(sent, kind.type) : [];
   const all = [
-    ...misfits(sent, kind.type),
+    ...validationErrors(sent, kind.type),
     ...unreadable.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
   ];
-  return all.slice(0, maxMisfits).filter((misfit) => !isNoField(misfit.path));
+  return all.slice(0, maxValidationErrors).filter((validationError) => !isNoField(validationError.path));
 });
 
 /** Those for which the apply fails. In a patch the server takes items twice, and what Helm 3 sends loses its unknown fields on the way in. */
-export function refusedMisfits(snapshot: Snapshot): readonly SchemaProblem[] {
-  const all = misfitsOf(snapshot);
+export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaProblem[] {
+  const all = findValidationErrors(snapshot);
   if (isServerSide(snapshot)) return all;
   return all.filter(({ kind }) => kind === "wrongType" || kind === "unreadable" || (kind === "undeclared" && !dropsUnknown(snapshot)));
 }
@@ -63,14 +63,14 @@ export function dropsUnknown({ applier }: Pick<Snapshot, "applier">): boolean {
 }
 
 /** To find the place of each takes as long as its map or list. */
-const maxMisfits = 100;
+const maxValidationErrors = 100;
 
 function isNoField(path: FieldPath): boolean {
   return path.some((element) => element.kind === "field" && /^[$(]/.test(element.name));
 }
 
 /** The path of a misfit's own place: that of the item, where it is about one. */
-export function misfitPath({ path, item }: SchemaProblem): FieldPath {
+export function validationErrorPath({ path, item }: SchemaProblem): FieldPath {
   return item === undefined ? path : [...path, item.element];
 }
 
@@ -78,16 +78,22 @@ export function misfitPath({ path, item }: SchemaProblem): FieldPath {
  * How much a schema's word counts. That of the target server is certain. By another a field may be unknown that the cluster knows, which is a
  * warning; but no newer version of a kind takes another type, or other keys of a list.
  */
-export function schemaCertainty({ kind }: Snapshot, misfit: SchemaProblem["kind"] = "undeclared"): Pick<Finding, "severity" | "certainty"> {
+export function schemaCertainty(
+  { kind }: Snapshot,
+  validationError: SchemaProblem["kind"] = "undeclared",
+): Pick<Finding, "severity" | "certainty"> {
   const by = schemaName(kind.schemaSource);
-  if (by === undefined || (misfit !== "undeclared" && kind.schemaSource === "bundled"))
+  if (by === undefined || (validationError !== "undeclared" && kind.schemaSource === "bundled"))
     return { severity: "error", certainty: { kind: "certain" } };
-  return { severity: misfit === "undeclared" ? "warning" : "error", certainty: { kind: "serverDecides", reason: `judged by ${by}` } };
+  return {
+    severity: validationError === "undeclared" ? "warning" : "error",
+    certainty: { kind: "serverDecides", reason: `judged by ${by}` },
+  };
 }
 
 /** " (by the definition in this workspace)", where another schema than the server's may be wrong. */
-export function judgedBy(snapshot: Snapshot, misfit?: SchemaProblem["kind"]): string {
-  return schemaCertainty(snapshot, misfit).certainty.kind === "certain" ? "" : ` (by ${schemaName(snapshot.kind.schemaSource)})`;
+export function judgedBy(snapshot: Snapshot, validationError?: SchemaProblem["kind"]): string {
+  return schemaCertainty(snapshot, validationError).certainty.kind === "certain" ? "" : ` (by ${schemaName(snapshot.kind.schemaSource)})`;
 }
 
 function schemaName(source: Snapshot["kind"]["schemaSource"]): string | undefined {
@@ -114,7 +120,7 @@ export function meantField({ object, kind }: Snapshot, path: FieldPath): string 
 
 /** The fields that unknown ones were probably meant to be: they are not gone from the file, only misspelled. */
 export function misspelledFields(snapshot: Snapshot): readonly FieldPath[] {
-  return misfitsOf(snapshot).flatMap(({ kind, path }) => {
+  return findValidationErrors(snapshot).flatMap(({ kind, path }) => {
     const meant = kind === "undeclared" ? meantField(snapshot, path) : undefined;
     return meant === undefined ? [] : [[...path.slice(0, -1), field(meant)]];
   });

@@ -20,16 +20,16 @@ import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isMarkOf } from "./deployers.ts";
 import { withoutIgnored } from "./ignoredFields.ts";
 import { flux } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { ownRecord } from "./owners.ts";
 import { hiddenAsData } from "./secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
 /** The object of a snapshot with what is added to it; put together once. */
-export const sentObject: (snapshot: Snapshot) => Value = once(compute);
+export const sentObject: (snapshot: Snapshot) => Value = memoize(compute);
 
 /** The same as its deployer sends it: Flux's library turns a Secret's stringData into data, and leaves out what its Go types do. */
-export const deployedObject: (snapshot: Snapshot) => Value = once((snapshot) => {
+export const deployedObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
   const sent = sentObject(snapshot);
   return isRewritten(snapshot) ? asStored(hiddenAsData(sent), null, snapshot.kind.type) : sent;
 });

@@ -10,7 +10,7 @@ import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
 import { ignoredFields } from "./ignoredFields.ts";
 import { flux } from "./managers.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { atomicAncestor } from "./owners.ts";
 import { predict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -22,7 +22,7 @@ export interface UnkeptField {
   readonly whole: FieldPath | undefined;
 }
 
-export const unkeptFields: (snapshot: Snapshot) => readonly UnkeptField[] = once((snapshot) => {
+export const unkeptFields: (snapshot: Snapshot) => readonly UnkeptField[] = memoize((snapshot) => {
   const { applier, live, kind, object } = snapshot;
   if (!applier.decided || applier.manager !== flux || live.state !== "live" || kind.schemaSource === "deduced") return [];
   const before = withoutManagedFields(live.live.object);

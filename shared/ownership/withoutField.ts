@@ -16,7 +16,7 @@ import { bundledKind } from "../schema/bundled.ts";
 import { typeAtPath } from "../typed/atPath.ts";
 import { liveForApply } from "./deployers.ts";
 import { requiredIn } from "./kindRules.ts";
-import { once } from "./memoize.ts";
+import { memoize } from "./memoize.ts";
 import { isApplyOf } from "./owners.ts";
 import type { FieldConflict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -43,7 +43,7 @@ interface Keepers {
   readonly migrated: readonly ManagedFieldsEntry[];
 }
 
-const recordsForApply: (snapshot: Snapshot) => readonly ManagedFieldsEntry[] = once((snapshot) => {
+const recordsForApply: (snapshot: Snapshot) => readonly ManagedFieldsEntry[] = memoize((snapshot) => {
   const { live } = snapshot;
   return live.state === "live" ? liveForApply(snapshot, live.live).managedFields : [];
 });

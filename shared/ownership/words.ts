@@ -8,7 +8,7 @@ import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { printElement } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { plainName } from "./managers.ts";
-import { isOwnRecord } from "./owners.ts";
+import { isOwnEntry } from "./owners.ts";
 import { hiddenBytes } from "./secrets.ts";
 import type { LiveAnswer, LiveSource, Snapshot } from "./snapshot.ts";
 
@@ -44,7 +44,7 @@ function clusterOf({ live }: Pick<Snapshot, "live">) {
  * record says; `max` as in `listed`.
  */
 export function whoSet(snapshot: Pick<Snapshot, "applier" | "names">, owners: readonly ManagerIdentity[], max?: number): string {
-  return listed([...new Set(owners.map((owner) => (isOwnRecord(snapshot, owner) ? "this file" : plainName(owner, snapshot.names))))], max);
+  return listed([...new Set(owners.map((owner) => (isOwnEntry(snapshot, owner) ? "this file" : plainName(owner, snapshot.names))))], max);
 }
 
 /**

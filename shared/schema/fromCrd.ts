@@ -9,7 +9,7 @@ import { boundingKeywords } from "./bounds.ts";
 import { bundledType } from "./bundled.ts";
 import { deducedType } from "./deduced.ts";
 import { schemaFromDefinitions } from "./fromOpenApi.ts";
-import { frozenRules, ruled } from "./immutableRules.ts";
+import { immutableRules, ruled } from "./immutableRules.ts";
 import type { Atom, SchemaType } from "./model.ts";
 
 export interface CustomKind {
@@ -51,7 +51,10 @@ function typeOfVersion(schema: Value | undefined, preserveUnknown: boolean): Sch
   const { schema: converted, problems } = schemaFromDefinitions(new Map([[root, asServed(schema, 0)]]), preserveUnknown);
   if (problems.length > 0) return deducedType;
   const metadata = bundledType(objectMeta)?.schema.types ?? new Map<string, Atom>();
-  return { schema: { types: new Map([...metadata, ...converted.types]) }, type: { named: root, ...frozenRules(schema), ...ruled(schema) } };
+  return {
+    schema: { types: new Map([...metadata, ...converted.types]) },
+    type: { named: root, ...immutableRules(schema), ...ruled(schema) },
+  };
 }
 
 /** What the server keeps of a schema for the merge: a definition has no references and no patch strategies. */

@@ -8,7 +8,7 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { boundingKeywords } from "./bounds.ts";
 import { commonTypes, deducedRef, untypedRef } from "./deduced.ts";
-import { frozenRules, ruled } from "./immutableRules.ts";
+import { immutableRules, ruled } from "./immutableRules.ts";
 import { type ReportAt, reportMalformed } from "./malformedKeywords.ts";
 import type { Atom, ListType, MapType, Schema, SchemaType, StructField, TypeRef } from "./model.ts";
 import { referredName } from "./reference.ts";
@@ -39,7 +39,7 @@ export function schemaFromDefinitions(definitions: Value, preserveUnknown: boole
     if (isReference(definition)) continue;
     types.set(name, malformed ? { scalar: "untyped" } : (wellKnown.get(name) ?? new Converter(report).atom(definition, preserveUnknown)));
     for (const kind of kindsOf(definition))
-      kinds.set(kind, { schema, type: { named: name, ...frozenRules(definition), ...ruled(definition) } });
+      kinds.set(kind, { schema, type: { named: name, ...immutableRules(definition), ...ruled(definition) } });
   }
   for (const [name, atom] of commonTypes) types.set(name, atom);
   return { schema, kinds, problems };
@@ -103,7 +103,7 @@ class Converter {
     const more = {
       ...(valueAt(definition, "nullable") === true && { nullable: true }),
       ...(bounds.size > 0 && { bounds }),
-      ...frozenRules(definition),
+      ...immutableRules(definition),
     };
     if (named === undefined) return { inlined: this.atom(definition, preserve), ...more };
     const relationship = mapRelationship(definition, this.#report);

@@ -4,10 +4,10 @@
  * Invariant: nothing is made of any other rule, nor of one that sees an absent old value (`optionalOldSelf`).
  */
 import { isList, isMap, maxDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import type { FrozenRule, TypeRef } from "./model.ts";
+import type { ImmutableRule, TypeRef } from "./model.ts";
 
 /** As part of a type; nothing where there are none. */
-export function frozenRules(definition: Value): Pick<TypeRef, "frozen"> {
+export function immutableRules(definition: Value): Pick<TypeRef, "frozen"> {
   const rules = valueAt(definition, "x-kubernetes-validations");
   const frozen = (isList(rules) ? rules : []).flatMap(readRule);
   return frozen.length === 0 ? {} : { frozen };
@@ -20,7 +20,7 @@ export function ruled(definition: Value, depth = 0): Pick<TypeRef, "ruled"> {
   return found || (depth < maxDepth && below.some((one) => ruled(one, depth + 1).ruled)) ? { ruled: true } : {};
 }
 
-function readRule(rule: Value): readonly FrozenRule[] {
+function readRule(rule: Value): readonly ImmutableRule[] {
   if (valueAt(rule, "optionalOldSelf") === true) return [];
   const message = valueAt(rule, "messageExpression") === undefined ? stringAt(rule, "message") : undefined;
   const parts = (stringAt(rule, "rule") ?? "").split("&&").map(fieldOf);

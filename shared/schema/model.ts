@@ -64,11 +64,11 @@ export interface TypeRef {
   /** Of a whole object: its definition has validation rules, which the server runs beside its bounds. The merge doesn't care. */
   readonly ruled?: true;
   /** What the definition of a custom kind says never changes here. The merge doesn't care. */
-  readonly frozen?: readonly FrozenRule[];
+  readonly frozen?: readonly ImmutableRule[];
 }
 
 /** A validation rule by which a value never changes as long as it is there. */
-export interface FrozenRule {
+export interface ImmutableRule {
   /** The keys that lead from where the rule stands to what it is about; none: the value itself. */
   readonly at: readonly string[];
   /** What the server says when it refuses; undefined where only the server can tell. */

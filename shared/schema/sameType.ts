@@ -5,7 +5,7 @@
  * Counterpart in Go: schema `Schema.Equals`, which compares names too.
  */
 import { equalValues } from "../fieldpath/compare.ts";
-import type { Atom, FrozenRule, ListType, MapType, PatchMeta, SchemaType, StructField, TypeRef } from "./model.ts";
+import type { Atom, ImmutableRule, ListType, MapType, PatchMeta, SchemaType, StructField, TypeRef } from "./model.ts";
 
 /** Whether the types are equal, with all that they refer to. */
 export function sameType(a: SchemaType, b: SchemaType): boolean {
@@ -51,7 +51,7 @@ function samePatch(x: PatchMeta, y: PatchMeta): boolean {
   return x.strategy === y.strategy && x.mergeKey === y.mergeKey;
 }
 
-function sameRules(x: readonly FrozenRule[], y: readonly FrozenRule[]): boolean {
+function sameRules(x: readonly ImmutableRule[], y: readonly ImmutableRule[]): boolean {
   return JSON.stringify(x) === JSON.stringify(y);
 }
 

@@ -17,7 +17,7 @@ export interface ValidateOptions {
 }
 
 /** One place where a value does not fit. */
-export interface Misfit extends Problem {
+export interface ValidationError extends Problem {
   readonly kind: "undeclared" | "wrongType" | "duplicate" | "noElement" | "tooDeep" | "schema";
   /** Of a list that is itself at `path`: the item, and how many equal ones stand before it. */
   readonly item?: { readonly element: PathElement; readonly equalBefore: number };
@@ -26,15 +26,15 @@ export interface Misfit extends Problem {
 /** Every problem of the value. Within one map the walk stops at the first undeclared key, as the server's does, and in a list at the first item without element. */
 export function validate(value: Value, type: SchemaType, { allowDuplicates }: ValidateOptions): readonly Problem[] {
   const problems: Problem[] = [];
-  const report = ({ path, message }: Misfit): void => void problems.push({ path, message });
+  const report = ({ path, message }: ValidationError): void => void problems.push({ path, message });
   new Validation(type.schema, allowDuplicates, false, report).value(value, type.type, []);
   return problems;
 }
 
 /** Every place where an applied value does not fit, also those that the server does not get to. */
-export function misfits(value: Value, type: SchemaType): readonly Misfit[] {
-  const found: Misfit[] = [];
-  new Validation(type.schema, false, true, (misfit) => void found.push(misfit)).value(value, type.type, []);
+export function validationErrors(value: Value, type: SchemaType): readonly ValidationError[] {
+  const found: ValidationError[] = [];
+  new Validation(type.schema, false, true, (validationError) => void found.push(validationError)).value(value, type.type, []);
   return found;
 }
 
@@ -42,9 +42,9 @@ class Validation {
   readonly #schema: Schema;
   readonly #allowDuplicates: boolean;
   readonly #goesOn: boolean;
-  readonly #report: (misfit: Misfit) => void;
+  readonly #report: (validationError: ValidationError) => void;
 
-  constructor(schema: Schema, allowDuplicates: boolean, goesOn: boolean, report: (misfit: Misfit) => void) {
+  constructor(schema: Schema, allowDuplicates: boolean, goesOn: boolean, report: (validationError: ValidationError) => void) {
     this.#schema = schema;
     this.#allowDuplicates = allowDuplicates;
     this.#goesOn = goesOn;
@@ -113,7 +113,7 @@ class Validation {
     }
   }
 
-  #found(kind: Misfit["kind"], path: FieldPath, message: string): void {
+  #found(kind: ValidationError["kind"], path: FieldPath, message: string): void {
     this.#report({ kind, path, message });
   }
 }

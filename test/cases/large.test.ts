@@ -21,7 +21,7 @@ async function opened(text: string, live: (name: string) => Value | undefined) {
   };
   const { cluster, asked } = liveCluster(({ name }) => live(name), kind, now);
   const settings = { apply: { manager: "team-cd", with: "server-side" } };
-  const { session, open } = startSession({}, { cluster, quietMs: 0, now: () => now, settings });
+  const { session, open } = startSession({}, { cluster, debounceMs: 0, now: () => now, settings });
   open(uri, text);
   session.setVisible([uri]);
   await session.settled(uri);

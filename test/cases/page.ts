@@ -18,7 +18,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/cluster/ports.ts";
 import { definitionsIn, kindIn } from "../../server/files/customKinds.ts";
-import type { PlacedFinding, PlacedFix, Session } from "../../server/model/session.ts";
+import type { LocatedFinding, LocatedFix, Session } from "../../server/model/session.ts";
 import type { DecodedObject, ManagerIdentity } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { has as holds, pathsOf } from "../../shared/fieldpath/set.ts";
@@ -124,7 +124,7 @@ async function afterFix(wanted: string, asked: Asked): Promise<string> {
   );
 }
 
-function textAfter(fix: PlacedFix | undefined, { uri, text, id }: Asked): string {
+function textAfter(fix: LocatedFix | undefined, { uri, text, id }: Asked): string {
   if (fix === undefined) return "not offered";
   const after = applied(text, fix.edits);
   const same = cases.find((other) => other.startsWith(id.slice(0, 3)) && has(other, uri) && readCase(other, uri) === after);
@@ -158,7 +158,7 @@ function inOrder(value: Value): Value {
 }
 
 /** The line's text with the squiggle's part in brackets, the message, what is related, the fixes. */
-async function findingText(finding: PlacedFinding, { session, uri, text }: Asked): Promise<string> {
+async function findingText(finding: LocatedFinding, { session, uri, text }: Asked): Promise<string> {
   const { severity, code, message, certainty, range, related } = finding;
   const unsure = certainty.kind === "certain" ? "" : ` (server decides: ${certainty.reason})`;
   const fixes = (await session.fixesAt(uri, range)).filter(({ findings }) => findings.some((one) => isSame(one, finding)));
@@ -170,7 +170,7 @@ async function findingText(finding: PlacedFinding, { session, uri, text }: Asked
   ].join("\n");
 }
 
-function isSame(a: PlacedFinding, b: PlacedFinding): boolean {
+function isSame(a: LocatedFinding, b: LocatedFinding): boolean {
   return a.code === b.code && a.range.start === b.range.start && a.range.end === b.range.end;
 }
 
@@ -193,7 +193,7 @@ function sessionOf(id: string): SessionFixture {
   const { manager, force, offline } = applierOf(id);
   const apply = { manager, with: manager === "auto" ? "auto" : "server-side", force: force ? "on" : "off" };
   const live = has(id, "live.yaml") ? readCase(id, "live.yaml") : undefined;
-  const options = { settings: { apply }, quietMs: 0, now: () => now };
+  const options = { settings: { apply }, debounceMs: 0, now: () => now };
   if (!offline) return startSession({}, { ...options, cluster: clusterOf(live && objectOf(live)) });
   return startSession({ "crds/kinds.yaml": definitions, ...(live !== undefined && { "live/live.yaml": live }) }, options);
 }

@@ -23,7 +23,7 @@ describe.each(["C34a", "C34b"])("%s", (id) => {
     ]),
   )("at $place, $tree", async ({ place, tree }) => {
     const { cluster, asked } = playedCluster();
-    const { session, open } = startSession(tree, { cluster, quietMs: 0 });
+    const { session, open } = startSession(tree, { cluster, debounceMs: 0 });
     stops.push(() => session.dispose());
     open(place, text);
     session.setVisible([place]);

@@ -4,7 +4,7 @@ import type { CodeAction, Diagnostic } from "vscode-languageserver/node";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
-import type { PlacedFinding, Session } from "../../server/model/session.ts";
+import type { LocatedFinding, Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
 import { pathFromData } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
@@ -38,7 +38,7 @@ export function findingsFor(
   text: string,
   apply: { readonly force: "on" | "off" },
   tree: Readonly<Record<string, string>> = {},
-): Promise<readonly PlacedFinding[]> {
+): Promise<readonly LocatedFinding[]> {
   return asked(kubeconfig, text, { apply }, (session, uri) => session.diagnosticsOf(uri), tree);
 }
 
@@ -108,7 +108,7 @@ async function asked<T>(
     files: createFiles({ roots: [root], liveGlobs: [] }),
     cluster: async () => createCluster(),
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
   });
   try {
     const uri = "untitled:manifest";

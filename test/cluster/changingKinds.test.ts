@@ -35,7 +35,7 @@ function openManifest(text: string): Session {
     files: createFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => cluster(),
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
   });
   toClose.push(() => session.dispose());
   session.open({ uri, path: undefined, text, version: 1 });

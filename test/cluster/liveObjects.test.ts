@@ -30,7 +30,7 @@ async function open(server: ClusterClient, context: string, text: string): Promi
     files: createFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => createCluster(),
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
     objectsPerFile: Number.POSITIVE_INFINITY,
     keepsFresh: true,
   });

@@ -9,7 +9,7 @@ import { createRenderings, filesOfKustomization } from "../../server/catalog/ren
 import { createCluster } from "../../server/cluster/cluster.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
-import type { PlacedFinding, PlacedFix, Session } from "../../server/model/session.ts";
+import type { LocatedFinding, LocatedFix, Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
@@ -159,7 +159,7 @@ async function asked<T>(overlay: string, ask: (session: Session, files: readonly
     renderings: createRenderings(files, { only: folder }),
     cluster: async () => createCluster(),
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
   });
   try {
     const reached = await filesOfKustomization(folder, root);
@@ -175,8 +175,8 @@ async function asked<T>(overlay: string, ask: (session: Session, files: readonly
 
 interface Found {
   readonly file: string;
-  readonly finding: PlacedFinding;
-  readonly fixes: readonly PlacedFix[];
+  readonly finding: LocatedFinding;
+  readonly fixes: readonly LocatedFix[];
 }
 
 function findings(overlay: string): Promise<readonly Found[]> {

@@ -8,7 +8,7 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { definitionsIn, kindIn } from "../../server/files/customKinds.ts";
-import { sameAmount } from "../../shared/apply/quantity.ts";
+import { isSameQuantity } from "../../shared/apply/quantity.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { bundledKind } from "../../shared/schema/bundled.ts";
@@ -148,7 +148,7 @@ async function preferredTexts({ text, live, apply }: Given): Promise<readonly { 
   const liveOf = ({ kind, name }: { readonly kind: string; readonly name: string }): Value | undefined =>
     live.find((one) => kind === stringAt(one, "kind") && name === stringAt(one, "metadata", "name"));
   const { cluster } = liveCluster(liveOf, described, now);
-  const { session, open } = startSession({}, { settings: { apply }, cluster, quietMs: 0, now: () => now });
+  const { session, open } = startSession({}, { settings: { apply }, cluster, debounceMs: 0, now: () => now });
   try {
     open("a.yaml", text);
     session.setVisible(["a.yaml"]);
@@ -195,7 +195,7 @@ async function compare(before: string, after: string, space: string): Promise<re
 
 /** Quantities, and durations of custom resources, are stored as they are written. They are compared by their value. */
 function isSameValue(a: unknown, b: unknown): boolean {
-  return a === b || (typeof a === "string" && typeof b === "string" && (sameAmount(a, b) || secondsOf(a) === secondsOf(b)));
+  return a === b || (typeof a === "string" && typeof b === "string" && (isSameQuantity(a, b) || secondsOf(a) === secondsOf(b)));
 }
 
 function secondsOf(text: string): number {

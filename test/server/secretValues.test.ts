@@ -203,7 +203,7 @@ test.each(Object.entries(manifests))("%s: the editor, with saved objects and wit
         cluster: async () => createCluster({ limits: patientLimits, log }),
         log,
         now: Date.now,
-        quietMs: 0,
+        debounceMs: 0,
       });
       session.open({ uri: "s.yaml", path: undefined, text, version: 1 });
       await session.settled("s.yaml");
@@ -222,7 +222,7 @@ test("commands to copy are offered of Secrets too, and hold no value", async () 
     files: createFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => createCluster({ limits: patientLimits }),
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
   });
   const text = manifests.plain ?? "";
   session.open({ uri: "s.yaml", path: undefined, text, version: 1 });
@@ -240,7 +240,7 @@ test("what stands for a hidden value is written into no file", async () => {
     trusted: true,
     files: createFiles({ roots: [root], liveGlobs: [] }),
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
   });
   const text = externalSecret(`type: b\n      data: {password: ${word}}`);
   session.open({ uri: "e.yaml", path: undefined, text, version: 1 });
@@ -260,7 +260,7 @@ test("a saved Secret that is opened itself", async () => {
     trusted: true,
     files: createFiles({ roots: [root], liveGlobs: [] }),
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
   });
   session.open({ uri: "s.json", path: `${root}/live/s.json`, text, version: 1 });
   expect((await session.statusOf("s.json"))?.text).toBe("live object");
@@ -310,10 +310,10 @@ test("the move of a Secret to server-side apply, the file that undoes it, and th
     files: createFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => createCluster({ limits: patientLimits }),
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
   });
   session.open({ uri: "s.yaml", path: undefined, text: manifests.plain ?? "", version: 1 });
-  const move = await session.moveAt("s.yaml", 0);
+  const move = await session.migrationAt("s.yaml", 0);
   expect(move).toMatchObject({ before: expect.stringContaining("gone: (hidden"), after: expect.stringContaining("will delete data.gone") });
   expectNoValue(JSON.stringify(move));
   session.dispose();
@@ -352,7 +352,7 @@ test("a release of Helm, whose Secret holds values, notes and other Secrets", as
     cluster: async () => createCluster({ limits: patientLimits, log: (_, line) => logged.push(line) }),
     log: (_, line) => logged.push(line),
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
   });
   const text = manifests.plain ?? "";
   session.open({ uri: "s.yaml", path: undefined, text, version: 1 });

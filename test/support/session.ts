@@ -26,7 +26,7 @@ export interface SessionOverrides {
   readonly connected?: readonly string[] | undefined;
   readonly trusted?: boolean;
   readonly flags?: boolean;
-  readonly quietMs?: number;
+  readonly debounceMs?: number;
   readonly keepsFresh?: boolean;
   readonly now?: () => number;
   readonly log?: Log;
@@ -34,7 +34,7 @@ export interface SessionOverrides {
 
 export function startSession(tree: Readonly<Record<string, string>> = {}, options: SessionOverrides = {}): SessionFixture {
   const { root, write } = folderWith(tree);
-  const { cluster, connected, folders = {}, trusted = true, flags = false, quietMs = 20, keepsFresh = false } = options;
+  const { cluster, connected, folders = {}, trusted = true, flags = false, debounceMs = 20, keepsFresh = false } = options;
   const { now = () => Date.parse("2026-01-02T00:00:00Z") } = options;
   // A busy machine is no disk that hangs.
   const files = createFiles({ roots: [root], liveGlobs: [], menuWaitMs: 60_000 });
@@ -51,7 +51,7 @@ export function startSession(tree: Readonly<Record<string, string>> = {}, option
     files,
     renderings: withReleases(files, createRenderings(files)),
     now,
-    quietMs,
+    debounceMs,
     // A busy machine is no disk that hangs.
     diskMs: 60_000,
     keepsFresh,

@@ -12,12 +12,12 @@ import { patientLimits } from "./patientLimits.ts";
 export interface WireOptions extends LspClientOptions {
   /** Absent: the real time, in which objects are read again now and then. */
   readonly now?: number;
-  readonly quietMs?: number;
+  readonly debounceMs?: number;
   readonly objectsPerFile?: number;
   readonly limits?: Partial<Limits>;
 }
 
-export function startWire({ now, quietMs = 20, objectsPerFile = 50, limits, ...options }: WireOptions = {}): Promise<LspClient> {
+export function startWire({ now, debounceMs = 20, objectsPerFile = 50, limits, ...options }: WireOptions = {}): Promise<LspClient> {
   const toServer = new PassThrough();
   const toClient = new PassThrough();
   const watchDog = { shutdownReceived: false, initialize: () => undefined, exit: () => undefined };
@@ -26,7 +26,7 @@ export function startWire({ now, quietMs = 20, objectsPerFile = 50, limits, ...o
     watchDog,
   );
   const loadCluster = async (log: Log): Promise<Cluster> => createCluster({ limits: { ...patientLimits, ...limits }, log });
-  serve(connection, { loadCluster, now: () => now ?? Date.now(), timing: { quietMs, objectsPerFile } });
+  serve(connection, { loadCluster, now: () => now ?? Date.now(), timing: { debounceMs, objectsPerFile } });
   connection.listen();
   return startLspClient(new StreamMessageReader(toClient), new StreamMessageWriter(toServer), options);
 }

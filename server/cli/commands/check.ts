@@ -9,14 +9,14 @@ import { definitionsIn } from "../../files/customKinds.ts";
 import { nameWithin } from "../../files/findFiles.ts";
 import type { ObjectReport, Session, SkippedDocument } from "../../model/session.ts";
 import { failed } from "../../queries/verifications.ts";
-import { lookInTurn } from "../../service/batch.ts";
+import { queryInBatches } from "../../service/batch.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { type ReleaseInputs, releaseInputs, releaseNotes, withReleaseFound } from "../chart.ts";
 import { cannotRead, cannotReadAll, givenDefinitions, type Input, type Inputs, type Reading, readInputs } from "../inputs.ts";
 import { jsonReport } from "../jsonReport.ts";
 import { type CheckedFile, type CheckedObject, type Environment, exitCodes, failingObjects, reasonsNotChecked } from "../model.ts";
 import { notes } from "../notes.ts";
-import { openSession, ruleTops, savedFiles } from "../openSession.ts";
+import { findRepositoryRoots, openSession, savedFiles } from "../openSession.ts";
 import { printableJson, printLine } from "../printable.ts";
 import { textReport } from "../textReport.ts";
 import { foundLines, isValues, withoutSecrets } from "../withoutSecrets.ts";
@@ -49,7 +49,7 @@ export async function checkFiles<File extends CheckedFile>(
   for (const problem of unread) printLine(environment.stderr, `error: ${problem}`);
   if (saved.problems.length + given.problems.length + released.problems.length > 0 || manifests.inputs.length === 0) return undefined;
 
-  const tops = ruleTops(
+  const repositoryRoots = findRepositoryRoots(
     manifests.inputs.map((input) => input.path),
     environment.cwd,
   );
@@ -57,10 +57,10 @@ export async function checkFiles<File extends CheckedFile>(
   const definitions = [
     ...given.definitions,
     ...(manifests.definitions ?? []),
-    ...manifests.inputs.flatMap(({ text, name, path = name }) => definitionsIn(text, nameWithin(path, tops)).definitions),
+    ...manifests.inputs.flatMap(({ text, name, path = name }) => definitionsIn(text, nameWithin(path, repositoryRoots)).definitions),
   ];
   const only = options.kustomize && path.resolve(environment.cwd, options.kustomize);
-  const where = { ...(await savedFiles(options, environment.cwd)), tops, definitions };
+  const where = { ...(await savedFiles(options, environment.cwd)), repositoryRoots, definitions };
   const verify = options.verify ? environment : undefined;
   const asked = new Set<string>();
   const checkAs = async (overlay: NonNullable<Parameters<typeof openSession>[3]>["overlay"], inputs: readonly Input[]) => {
@@ -69,7 +69,7 @@ export async function checkFiles<File extends CheckedFile>(
       release: manifests.release,
       released: released.inputs.map(({ text }) => text).join("\n---\n"),
     });
-    return lookInTurn(session, inputs, async (input) => {
+    return queryInBatches(session, inputs, async (input) => {
       if (options.readRelease) await readReleases(session, input.name, asked, environment);
       const file = await look(session, await checkedFile(session, input, verify));
       return { input, file, overlays: only === undefined && overlay === undefined ? await session.overlaysOf(input.name) : [] };
@@ -103,7 +103,7 @@ async function manifestInputs(options: CheckOptions, environment: Environment): 
 /** `-k`: all files that the kustomization in a folder reaches. */
 async function kustomizedInputs(name: string, reading: Reading): Promise<Inputs> {
   const folder = path.resolve(reading.cwd, name);
-  const [top = folder] = ruleTops([path.join(folder, "kustomization.yaml")], reading.cwd);
+  const [top = folder] = findRepositoryRoots([path.join(folder, "kustomization.yaml")], reading.cwd);
   const found = await filesOfKustomization(folder, top);
   if ("problem" in found) return { inputs: [], problems: [cannotRead(name, found.problem)] };
   return readInputs(

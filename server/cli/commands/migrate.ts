@@ -1,6 +1,6 @@
 /** `migrate`: what the move to server-side apply will do to the objects of these files, and the commands that move them. */
 import { writeUndo } from "../../migrate/commands.ts";
-import { combined, isHarmed, type MovePlan, type MovingObject, planFile, planText, undoText } from "../../migrate/plan.ts";
+import { combined, isHarmed, type MigrationPlan, type MovingObject, planFile, planText, undoText } from "../../migrate/plan.ts";
 import type { MigrateOptions } from "../arguments.ts";
 import { type CheckedFile, type Environment, exitCodes } from "../model.ts";
 import { printable, printableJson, printLine } from "../printable.ts";
@@ -46,16 +46,16 @@ interface MigrationReport {
 }
 
 interface PlannedFile extends CheckedFile {
-  readonly plan: MovePlan;
+  readonly plan: MigrationPlan;
 }
 
 /** Who applied the objects so far is no news: the answer says who does next. */
-function withPlan(file: CheckedFile, plan: MovePlan, moving: ReadonlySet<string>): PlannedFile {
+function withPlan(file: CheckedFile, plan: MigrationPlan, moving: ReadonlySet<string>): PlannedFile {
   return { ...file, objects: file.objects.filter(({ object }) => !moving.has(JSON.stringify(object))), plan };
 }
 
 /** The answer first, then what to do. */
-function textOf(plan: MovePlan, undo: string | undefined): string {
+function textOf(plan: MigrationPlan, undo: string | undefined): string {
   const steps = undo === undefined ? [] : [undoText(plan, undo), ["To do it, run in this order:", ...plan.commands].join("\n")];
   const lines = [planText(plan), ...steps].join("\n\n").split("\n");
   return `${lines.map(printable).join("\n")}\n`;

@@ -9,12 +9,12 @@ import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { codeOf, inTime, readRegularFile } from "../../files/regularFile.ts";
 import { type ReadOptions, unreadWords } from "../kustomize/layers.ts";
-import type { PlacedValue } from "../locatedValues.ts";
+import type { LocatedValue } from "../locatedValues.ts";
 import { type Refusal, Refused } from "../model.ts";
 
 /** Values that are a part of a file. */
 export interface WrittenValues {
-  readonly part: PlacedValue;
+  readonly part: LocatedValue;
   /** All of the file. */
   readonly text: string;
 }

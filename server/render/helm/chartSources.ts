@@ -5,14 +5,14 @@ import { readTrees, splitDocuments } from "../../../shared/manifest/documents.ts
 import { evaluate } from "../../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
 import { sourceOfPart } from "../kustomize/sources.ts";
-import { fieldsOf, itemsOf, type PlacedValue, wholeFile } from "../locatedValues.ts";
+import { fieldsOf, itemsOf, type LocatedValue, wholeFile } from "../locatedValues.ts";
 import { pointer, type RenderedObject, type Source } from "../model.ts";
 import type { TemplateLine, TemplateLines } from "./templateLines.ts";
-import { type FoundValue, isMarkable, type ValueMarks, type WrittenValue } from "./valueSentinels.ts";
+import { type FoundValue, isMarkable, type ValueSentinels, type WrittenValue } from "./valueSentinels.ts";
 
 /** An object as Helm prints it. */
 export interface HelmObject {
-  readonly part: PlacedValue;
+  readonly part: LocatedValue;
   /** The text that the part's offsets are of. */
   readonly text: string;
   /** "shop/templates/deployment.yaml" */
@@ -24,11 +24,11 @@ export interface ChartRenderings {
   readonly withLines: readonly HelmObject[];
   readonly withValues: readonly (readonly HelmObject[])[];
   readonly lines: TemplateLines;
-  readonly values: ValueMarks;
+  readonly values: ValueSentinels;
   /** The value that a line of a template names, where it names one. */
-  readonly valueOn: (line: TemplateLine) => PlacedValue | undefined;
+  readonly valueOn: (line: TemplateLine) => LocatedValue | undefined;
   /** The value of this name, where there is only one. */
-  readonly onlyValueOf: (name: string) => PlacedValue | undefined;
+  readonly onlyValueOf: (name: string) => LocatedValue | undefined;
   /** Where a template begins. */
   readonly startOf: (template: string) => TemplateLine | undefined;
 }
@@ -38,7 +38,7 @@ export function helmObjects(rendered: string): readonly HelmObject[] {
     const template = /^# Source: (.*)$/m.exec(text)?.[1] ?? "";
     return readTrees(text).roots.flatMap((node) => {
       const value = evaluated(node);
-      const part: PlacedValue = { value, node, key: undefined, text: wholeFile("", text) };
+      const part: LocatedValue = { value, node, key: undefined, text: wholeFile("", text) };
       const items = fieldsOf(part).get("items");
       const objects = items !== undefined && isList(items.value) ? itemsOf(items) : isMap(value) ? [part] : [];
       return objects.map((object) => ({ part: object, text, template }));
@@ -46,7 +46,7 @@ export function helmObjects(rendered: string): readonly HelmObject[] {
   });
 }
 
-function evaluated(node: PlacedValue["node"]): Value {
+function evaluated(node: LocatedValue["node"]): Value {
   try {
     return evaluate(node).value;
   } catch (error) {
@@ -97,7 +97,7 @@ function kindInTemplate({ part, template }: HelmObject): string {
 /** A field in all renderings. */
 interface Field {
   readonly value: Value;
-  readonly withLine: PlacedValue | undefined;
+  readonly withLine: LocatedValue | undefined;
   readonly withValues: readonly Value[];
 }
 
@@ -111,7 +111,7 @@ function sourcesOf(
   const isSecret = stringAt(part.value, "kind") === "Secret";
   const isEncoded = (at: string): boolean => isSecret && at.startsWith("/data/");
 
-  function ownLine({ key, node }: PlacedValue): TemplateLine | undefined {
+  function ownLine({ key, node }: LocatedValue): TemplateLine | undefined {
     const text = lineTwin?.text ?? "";
     const from = key?.end ?? node.start;
     const feed = text.indexOf("\n", from);
@@ -134,7 +134,7 @@ function sourcesOf(
     at: string,
     name: string,
     own: TemplateLine | undefined,
-    near: PlacedValue | undefined,
+    near: LocatedValue | undefined,
   ): Source | undefined {
     const found = markIn(field, at);
     if (found !== undefined) {
@@ -159,7 +159,7 @@ function sourcesOf(
     return undefined;
   }
 
-  function visit(field: Field, at: string, name: string, above: TemplateLine | undefined, near: PlacedValue | undefined): void {
+  function visit(field: Field, at: string, name: string, above: TemplateLine | undefined, near: LocatedValue | undefined): void {
     const { value, withLine, withValues } = field;
     const own = withLine && ownLine(withLine);
     const line = own ?? above;

@@ -8,18 +8,18 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { bundledVersion } from "../../../shared/schema/bundled.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
-import { lastMade } from "../../common/lruCache.ts";
+import { createLatestResultCache } from "../../common/lruCache.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { findProgramOutside } from "../../files/findProgram.ts";
-import type { Deployer } from "../../files/gitOps.ts";
+import type { DeployerObject } from "../../files/gitOps.ts";
 import type { ReadOptions } from "../kustomize/layers.ts";
-import { documentsIn, fieldsOf, itemsOf, type PlacedValue, wholeFile } from "../locatedValues.ts";
+import { documentsIn, fieldsOf, itemsOf, type LocatedValue, wholeFile } from "../locatedValues.ts";
 import { pointer, Refused, type RenderedObject, type Rendering } from "../model.ts";
-import { type AloneOptions, inPrivateFolder, lastError, runAlone, whatHappened } from "../runIsolated.ts";
+import { type IsolationOptions, inPrivateFolder, lastError, runIsolated, whatHappened } from "../runIsolated.ts";
 import { type ChartFile, type ChartInputs, readChart, valuesName, type WrittenValues } from "./chart.ts";
 import { type HelmObject, helmObjects, withChartSources } from "./chartSources.ts";
 import { createTemplateLines } from "./templateLines.ts";
-import { createValueMarks, type WrittenValue } from "./valueSentinels.ts";
+import { createValueSentinels, type WrittenValue } from "./valueSentinels.ts";
 
 /** What `helm upgrade --install` is told. */
 export interface Release extends ChartInputs {
@@ -28,10 +28,10 @@ export interface Release extends ChartInputs {
   readonly name: string;
   readonly namespace: string;
   /** The Flux or Argo CD object that makes it, where Helm isn't told by hand. */
-  readonly by?: Deployer;
+  readonly by?: DeployerObject;
 }
 
-export interface ChartOptions extends Pick<ReadOptions, "top" | "open">, AloneOptions {
+export interface ChartOptions extends Pick<ReadOptions, "top" | "open">, IsolationOptions {
   /** Until the workspace is trusted nothing is run. */
   readonly trusted: boolean;
 }
@@ -45,7 +45,7 @@ export interface ChartRenderer {
 const turns = createSemaphore(3);
 
 export function createChartRenderer(): ChartRenderer {
-  const kept = lastMade<readonly RenderedObject[]>();
+  const kept = createLatestResultCache<readonly RenderedObject[]>();
   return {
     async render(release, options) {
       try {
@@ -112,7 +112,7 @@ async function build(release: Release, { copies, texts }: Inputs, options: Chart
   const written = all
     .filter(({ name }) => /(?:^|\/)values\d*\.yaml$/.test(name))
     .map((file): WrittenFile => ({ ...file, documents: valuesIn(file) }));
-  const values = createValueMarks();
+  const values = createValueSentinels();
   const withValues = [new Set<string>(), comparedIn(templates)].map((kept) =>
     withoutDisliked(
       (disliked: ReadonlySet<YamlNode>) => {
@@ -160,7 +160,7 @@ interface ChartText {
 }
 
 interface WrittenFile extends ChartText {
-  readonly documents: readonly PlacedValue[];
+  readonly documents: readonly LocatedValue[];
 }
 
 /** Of whole objects among the values: they are found by it. */
@@ -186,7 +186,7 @@ async function withoutDisliked<T>(
   return [];
 }
 
-function valuesIn({ text, file, within }: ChartText): readonly PlacedValue[] {
+function valuesIn({ text, file, within }: ChartText): readonly LocatedValue[] {
   if (within !== undefined) return [within.part];
   try {
     return documentsIn(text, wholeFile(file, text));
@@ -221,7 +221,7 @@ function steadyPart(value: Value, other: Value): Value {
  * The value that a line of a template names, if it names just one. `files`: the last of which wins; a chart within the chart sees only what stands
  * under its name.
  */
-function valueNamed(text: string, template: string, files: readonly WrittenFile[]): PlacedValue | undefined {
+function valueNamed(text: string, template: string, files: readonly WrittenFile[]): LocatedValue | undefined {
   const found = [...text.matchAll(/\.Values((?:\.\w+)+)/g)];
   if (found.length !== 1) return undefined;
   const whole = [...chartsAbove(template), ...(found[0]?.[1] ?? "").split(".").slice(1)];
@@ -229,16 +229,16 @@ function valueNamed(text: string, template: string, files: readonly WrittenFile[
     const above = chartsAbove(name);
     if (above.some((one, index) => one !== whole[index])) continue;
     const [root] = documents;
-    const part = whole.slice(above.length).reduce<PlacedValue | undefined>((at, key) => at && fieldsOf(at).get(key), root);
+    const part = whole.slice(above.length).reduce<LocatedValue | undefined>((at, key) => at && fieldsOf(at).get(key), root);
     if (part !== undefined) return part;
   }
   return undefined;
 }
 
 /** The fields with values that have a name of their own, in the last file that sets them. */
-function onlyValues(files: readonly WrittenFile[]): (name: string) => PlacedValue | undefined {
-  const byName = new Map<string, { readonly at: string; readonly part: PlacedValue } | undefined>();
-  const visit = (part: PlacedValue, above: string): void => {
+function onlyValues(files: readonly WrittenFile[]): (name: string) => LocatedValue | undefined {
+  const byName = new Map<string, { readonly at: string; readonly part: LocatedValue } | undefined>();
+  const visit = (part: LocatedValue, above: string): void => {
     for (const item of itemsOf(part)) visit(item, `${above}/`);
     for (const [name, field] of fieldsOf(part)) {
       const at = pointer(above, name);
@@ -278,7 +278,7 @@ async function runHelm(
   ];
   return turns.run(async () => {
     const made = await inPrivateFolder(files, async (folder): Promise<Printed> => {
-      const { output, said, exitCode, failure } = await runAlone(program, args, folder, maxMs);
+      const { output, said, exitCode, failure } = await runIsolated(program, args, folder, maxMs);
       if (exitCode === 0 && failure === undefined) return { text: output.toString("utf8") };
       return { problem: whatHelmSays(failure, said, maxMs), said, isMissing: failure !== undefined };
     });

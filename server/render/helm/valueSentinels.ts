@@ -5,11 +5,11 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { fieldsOf, itemsOf, type PlacedValue } from "../locatedValues.ts";
+import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
 
 /** A value, and the map or list that holds it. */
 export interface WrittenValue {
-  readonly part: PlacedValue;
+  readonly part: LocatedValue;
   readonly name: string;
   readonly holder: WrittenValue | undefined;
 }
@@ -19,9 +19,9 @@ export interface FoundValue extends WrittenValue {
   readonly around: { readonly before: string; readonly after: string } | undefined;
 }
 
-export interface ValueMarks {
+export interface ValueSentinels {
   /** The text of a file with values, with marks for all but these. */
-  marked(documents: readonly PlacedValue[], isKept: (one: WrittenValue) => boolean): string;
+  marked(documents: readonly LocatedValue[], isKept: (one: WrittenValue) => boolean): string;
   /** The values whose marks are in a text. */
   named(text: string): readonly WrittenValue[];
   /** What was written for a rendered value, by what was rendered from marks. */
@@ -32,7 +32,7 @@ export interface ValueMarks {
 const [firstNumber, lastNumber] = [710_000, 999_999];
 const inText = /ownval(\d+)z|(?<!\d)(\d{6})(?!\d)/g;
 
-export function createValueMarks(): ValueMarks {
+export function createValueSentinels(): ValueSentinels {
   const texts: WrittenValue[] = [];
   const numbers: WrittenValue[] = [];
 
@@ -50,7 +50,7 @@ export function createValueMarks(): ValueMarks {
 
   return {
     marked(documents, isKept) {
-      const walk = (part: PlacedValue, name: string, holder: WrittenValue | undefined): Value => {
+      const walk = (part: LocatedValue, name: string, holder: WrittenValue | undefined): Value => {
         const { value } = part;
         const own = { part, name, holder };
         if (isList(value)) return itemsOf(part).map((item) => walk(item, "", own));

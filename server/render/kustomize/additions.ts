@@ -3,19 +3,19 @@
  * Counterpart in Go: `Generator` of Flux's pkg/kustomize, `Build` of Argo CD's util/kustomize.
  */
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { fieldsAt, fieldsOf, itemsOf, listOf, mapOf, type PlacedValue, textIn } from "../locatedValues.ts";
+import { fieldsAt, fieldsOf, itemsOf, type LocatedValue, listOf, mapOf, textIn } from "../locatedValues.ts";
 
-type Fields = ReadonlyMap<string, PlacedValue>;
+type Fields = ReadonlyMap<string, LocatedValue>;
 
 /** The object that applies a folder. */
 export interface Applying {
   readonly tool: "flux" | "argo";
   /** The `spec` of a Flux Kustomization, or the source of an Argo CD Application. */
-  readonly settings: PlacedValue;
+  readonly settings: LocatedValue;
   /** The `spec` of either. */
-  readonly spec: PlacedValue;
+  readonly spec: LocatedValue;
   /** Of each source of variables, in their order, what it sets: undefined where that is secret, or the source is not there. */
-  readonly variables: readonly (ReadonlyMap<string, PlacedValue | undefined> | undefined)[];
+  readonly variables: readonly (ReadonlyMap<string, LocatedValue | undefined> | undefined)[];
 }
 
 /** The fields of a kustomization as they are built. */
@@ -38,11 +38,11 @@ function withFlux(own: Fields, said: Fields): Fields {
 }
 
 function withArgo(own: Fields, said: Fields): Fields {
-  const isSet = ([, { value }]: readonly [string, PlacedValue]): boolean => value !== "" && value !== null;
+  const isSet = ([, { value }]: readonly [string, LocatedValue]): boolean => value !== "" && value !== null;
   const labels = said.get("commonLabels");
   const withoutSelector = said.get("labelWithoutSelector")?.value === true;
   const templates = said.get("labelIncludeTemplates");
-  const apart = (pairs: PlacedValue): PlacedValue =>
+  const apart = (pairs: LocatedValue): LocatedValue =>
     mapOf(new Map([["pairs", pairs], ...(templates === undefined ? [] : [["includeTemplates", templates] as const])]), pairs);
   return new Map([
     ...own,
@@ -56,7 +56,7 @@ function withArgo(own: Fields, said: Fields): Fields {
   ]);
 }
 
-type Entries = readonly (readonly [string, PlacedValue])[];
+type Entries = readonly (readonly [string, LocatedValue])[];
 
 function renamed(said: Fields, name: string, as = name): Entries {
   const part = said.get(name);
@@ -67,7 +67,7 @@ function appended(own: Fields, said: Fields, name: string): Entries {
   return listed(own, name, itemsIn(said, name));
 }
 
-function listed(own: Fields, name: string, more: readonly PlacedValue[]): Entries {
+function listed(own: Fields, name: string, more: readonly LocatedValue[]): Entries {
   const [first] = more;
   return first === undefined ? [] : [[name, listOf([...itemsIn(own, name), ...more], own.get(name) ?? first)]];
 }
@@ -81,10 +81,10 @@ function joined(own: Fields, said: Fields, name: string): Entries {
 function merged(
   own: Fields,
   name: string,
-  more: readonly PlacedValue[],
-  over: (entry: PlacedValue, other: PlacedValue) => PlacedValue,
+  more: readonly LocatedValue[],
+  over: (entry: LocatedValue, other: LocatedValue) => LocatedValue,
 ): Entries {
-  const nameOf = (entry: PlacedValue): Value | undefined => (isMap(entry.value) ? entry.value.get("name") : undefined);
+  const nameOf = (entry: LocatedValue): Value | undefined => (isMap(entry.value) ? entry.value.get("name") : undefined);
   const [before, others] = [itemsIn(own, name), new Map(more.map((entry) => [nameOf(entry), entry]))];
   const changed = before.map((entry) => {
     const other = others.get(nameOf(entry));
@@ -96,7 +96,7 @@ function merged(
 }
 
 /** An image has a tag or a digest: a new one replaces whichever was there. */
-function overImage(entry: PlacedValue, other: PlacedValue): PlacedValue {
+function overImage(entry: LocatedValue, other: LocatedValue): LocatedValue {
   const [before, said] = [fieldsOf(entry), fieldsOf(other)];
   const isSet = (name: string): boolean => (said.get(name)?.value ?? "") !== "";
   const versions = ["newTag", "digest"];
@@ -106,18 +106,18 @@ function overImage(entry: PlacedValue, other: PlacedValue): PlacedValue {
 }
 
 /** An image as Argo CD names it: `name=other:tag`, `name:tag`, `name@digest`. */
-function imageIn(part: PlacedValue): PlacedValue {
+function imageIn(part: LocatedValue): LocatedValue {
   const text = String(part.value);
   const at = text.indexOf("=") + 1;
   const version = /[:@][^/]*$/.exec(text.slice(at));
   const end = version === null ? text.length : at + version.index;
-  const fields: [string, PlacedValue][] = [["name", textIn(part, 0, at === 0 ? end : at - 1)]];
+  const fields: [string, LocatedValue][] = [["name", textIn(part, 0, at === 0 ? end : at - 1)]];
   if (at > 0) fields.push(["newName", textIn(part, at, end)]);
   if (version !== null) fields.push([version[0].startsWith("@") ? "digest" : "newTag", textIn(part, end + 1, text.length)]);
   return mapOf(new Map(fields), part);
 }
 
-function itemsIn(fields: Fields, name: string): readonly PlacedValue[] {
+function itemsIn(fields: Fields, name: string): readonly LocatedValue[] {
   const part = fields.get(name);
   return part === undefined ? [] : itemsOf(part);
 }

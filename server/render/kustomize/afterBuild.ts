@@ -7,7 +7,7 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fi
 import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { bundledKind } from "../../../shared/schema/bundled.ts";
 import { optsOutOfVariables } from "../../files/gitOps.ts";
-import { fieldsAt, type PlacedValue, textIn } from "../locatedValues.ts";
+import { fieldsAt, type LocatedValue, textIn } from "../locatedValues.ts";
 import { pointer, type RenderedObject, type Source } from "../model.ts";
 import type { Applying } from "./additions.ts";
 import { type Growing, setAt } from "./inProcess.ts";
@@ -38,7 +38,7 @@ function lacksNamespace(object: Value): boolean {
 
 interface Variables {
   /** Undefined where it is secret. */
-  readonly known: ReadonlyMap<string, PlacedValue | undefined>;
+  readonly known: ReadonlyMap<string, LocatedValue | undefined>;
   /** There may be others. */
   readonly isOpen: boolean;
   /** How many characters may still be filled in: a long value may be named often. */
@@ -49,7 +49,7 @@ const maxFilledIn = 32 * 1024 * 1024;
 
 /** Undefined where none are filled in. */
 function variablesOf({ spec, variables }: Applying): Variables | undefined {
-  const known = new Map<string, PlacedValue | undefined>();
+  const known = new Map<string, LocatedValue | undefined>();
   let isOpen = false;
   for (const from of variables) {
     // It may set what others before it set too.
@@ -94,7 +94,7 @@ function filled(text: string, variables: Variables): { readonly value: Value; re
   let result = fillInnermost(text);
   // A default may have variables of its own.
   for (let depth = 0; depth < maxDefaults && isCertain && result.includes("${"); depth++) result = fillInnermost(result);
-  const value = isCertain && !result.includes("${") ? readAnew(text, result) : undefined;
+  const value = isCertain && !result.includes("${") ? reread(text, result) : undefined;
   if (value === undefined) return undefined;
   const name = onlyVariable.exec(text)?.[1] ?? "";
   const part = known.get(name);
@@ -110,7 +110,7 @@ const onlyVariable = /^\$\{([A-Za-z_]\w*)(?::?[=-].*)?\}$/s;
 const variable = /\$\{([A-Za-z_]\w*)(?::?[=-]([^${}]*))?\}/g;
 
 /** Variables are filled in in a YAML text, which is read once more: a plain `3` becomes a number. Undefined where it becomes a map or a list. */
-function readAnew(before: string, after: string): Value | undefined {
+function reread(before: string, after: string): Value | undefined {
   const isPlain = /^[\w$/.]/.test(before) && !/[\n]|: | #|[:\s]$/.test(before);
   // A block may hold any text. In quotes a value must not bring quotes of its own.
   if (!isPlain) return before.includes("\n") || after.split("'").length === before.split("'").length ? after : undefined;

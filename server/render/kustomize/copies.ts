@@ -5,10 +5,10 @@
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { documentsIn, fieldsOf, itemsOf, type PlacedValue, textInside } from "../locatedValues.ts";
+import { documentsIn, fieldsOf, itemsOf, type LocatedValue, textInside } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import { fileSource, isInline, isLayer, type Layer, type NamedFile } from "./layers.ts";
-import type { Marks } from "./sentinels.ts";
+import type { Sentinels } from "./sentinels.ts";
 
 const maxCopies = 12;
 
@@ -21,17 +21,17 @@ export interface Copy {
 }
 
 /**
- * `isLeftOut`: files that the copy lacks. `marks`: for a copy whose values tell where they come from; `origins`: for one whose objects get
+ * `isLeftOut`: files that the copy lacks. `sentinels`: for a copy whose values tell where they come from; `origins`: for one whose objects get
  * annotations that tell it.
  */
-export function copyOf(root: Layer, isLeftOut: (documents: readonly PlacedValue[]) => boolean, marks?: Marks | "origins"): Copy {
-  return writtenCopy(root, isLeftOut, marks === "origins" ? undefined : marks, marks === "origins");
+export function copyOf(root: Layer, isLeftOut: (documents: readonly LocatedValue[]) => boolean, sentinels?: Sentinels | "origins"): Copy {
+  return writtenCopy(root, isLeftOut, sentinels === "origins" ? undefined : sentinels, sentinels === "origins");
 }
 
 function writtenCopy(
   root: Layer,
-  isLeftOut: (documents: readonly PlacedValue[]) => boolean,
-  marks: Marks | undefined,
+  isLeftOut: (documents: readonly LocatedValue[]) => boolean,
+  sentinels: Sentinels | undefined,
   tellsOrigins: boolean,
 ): Copy {
   const files = new Map<string, string | Buffer>();
@@ -40,7 +40,7 @@ function writtenCopy(
   let copies = 0;
 
   /** Each may double an object. */
-  function countCopies(patches: readonly PlacedValue[]): void {
+  function countCopies(patches: readonly LocatedValue[]): void {
     copies += patches.flatMap(itemsOf).filter(({ value }) => stringAt(value, "op") === "copy").length;
     if (copies > maxCopies) throw new Refused("tooLarge", `Not checked: its patches copy more than ${maxCopies} times`, root.file);
   }
@@ -56,14 +56,14 @@ function writtenCopy(
   }
 
   function writtenAnew(layer: Layer): Value {
-    const put = (file: NamedFile, kind: string, marked: ((marks: Marks) => string) | undefined): string => {
+    const put = (file: NamedFile, kind: string, marked: ((sentinels: Sentinels) => string) | undefined): string => {
       const name = `${kind}${file.id}.yaml`;
       const at = `${nameOf(layer)}/${name}`;
       origins.set(at, file);
-      if (!files.has(at)) files.set(at, marks === undefined || marked === undefined ? file.content : marked(marks));
+      if (!files.has(at)) files.set(at, sentinels === undefined || marked === undefined ? file.content : marked(sentinels));
       return `./${name}`;
     };
-    const input = (name: Value, kind: string, marked?: (marks: Marks, file: NamedFile) => string): Value => {
+    const input = (name: Value, kind: string, marked?: (sentinels: Sentinels, file: NamedFile) => string): Value => {
       const file = typeof name === "string" ? layer.inputs.get(name) : undefined;
       return file === undefined ? name : put(file, kind, marked && ((by) => marked(by, file)));
     };
@@ -71,29 +71,29 @@ function writtenCopy(
       countCopies((typeof name === "string" && layer.inputs.get(name)?.documents) || []);
       return input(name, "patch", (by, { documents }) => by.documents(documents, "patches"));
     };
-    const patchText = (part: PlacedValue): Value => {
+    const patchText = (part: LocatedValue): Value => {
       const { text, place } = textInside(part);
       const documents = documentsIn(text, place);
       countCopies(documents);
-      return marks === undefined ? part.value : marks.documents(documents, "patches");
+      return sentinels === undefined ? part.value : sentinels.documents(documents, "patches");
     };
-    const marked = (part: PlacedValue): Value => marks?.value(part) ?? part.value;
-    const markedFields = (part: PlacedValue): Value => changed(part, marked);
-    const patch = (entry: PlacedValue): Value =>
+    const marked = (part: LocatedValue): Value => sentinels?.value(part) ?? part.value;
+    const markedFields = (part: LocatedValue): Value => changed(part, marked);
+    const patch = (entry: LocatedValue): Value =>
       changed(entry, (part, name) => (name === "path" ? patchFile(part.value) : name === "patch" ? patchText(part) : part.value));
-    const options = (part: PlacedValue): Value =>
+    const options = (part: LocatedValue): Value =>
       changed(part, (below, name) => (name === "labels" || name === "annotations" ? markedFields(below) : below.value));
 
-    const literal = (part: PlacedValue): Value => {
+    const literal = (part: LocatedValue): Value => {
       const [key = ""] = String(part.value).split("=", 1);
-      return marks === undefined ? part.value : `${key}=${marks.literal(part)}`;
+      return sentinels === undefined ? part.value : `${key}=${sentinels.literal(part)}`;
     };
-    const content = (part: PlacedValue): Value => {
+    const content = (part: LocatedValue): Value => {
       const { key, path } = fileSource(String(part.value));
       return `${key}=${String(input(path, "content", (by, file) => by.content(file)))}`;
     };
-    const variables = (part: PlacedValue): Value => input(part.value, "variables", (by, file) => by.variables(file));
-    const generator = (entry: PlacedValue): Value => {
+    const variables = (part: LocatedValue): Value => input(part.value, "variables", (by, file) => by.variables(file));
+    const generator = (entry: LocatedValue): Value => {
       const written = changed(entry, (part, name) => {
         if (name === "literals") return itemsOf(part).map(literal);
         if (name === "files") return itemsOf(part).map(content);
@@ -101,19 +101,19 @@ function writtenCopy(
         if (name === "env") return variables(part);
         return name === "options" ? options(part) : part.value;
       });
-      if (marks === undefined || !isMap(written)) return written;
+      if (sentinels === undefined || !isMap(written)) return written;
       const literals = written.get("literals");
-      return new Map([...written, ["literals", [...(Array.isArray(literals) ? (literals as Value[]) : []), `${marks.key(entry)}=`]]]);
+      return new Map([...written, ["literals", [...(Array.isArray(literals) ? (literals as Value[]) : []), `${sentinels.key(entry)}=`]]]);
     };
-    const image = (entry: PlacedValue): Value =>
+    const image = (entry: LocatedValue): Value =>
       changed(entry, (part, name) => (name === "newTag" || name === "digest" || name === "tagSuffix" ? marked(part) : part.value));
-    const count = (entry: PlacedValue): Value => changed(entry, (part, name) => (name === "count" ? marked(part) : part.value));
-    const inTransformer = (part: PlacedValue, name: string): Value => {
+    const count = (entry: LocatedValue): Value => changed(entry, (part, name) => (name === "count" ? marked(part) : part.value));
+    const inTransformer = (part: LocatedValue, name: string): Value => {
       if (name === "labels" || name === "annotations") return markedFields(part);
       return name === "imageTag" ? image(part) : name === "replica" ? count(part) : part.value;
     };
     /** Written anew like the kustomization: kustomize must not find in it what we did not. */
-    const transformer = ({ value }: PlacedValue): Value => {
+    const transformer = ({ value }: LocatedValue): Value => {
       const { id, documents = [] } = layer.inputs.get(String(value)) ?? {};
       const name = `transformer${id}.yaml`;
       files.set(`${nameOf(layer)}/${name}`, documents.map((one) => `${printJson(changed(one, inTransformer))}\n`).join("---\n"));
@@ -128,7 +128,7 @@ function writtenCopy(
       ["components", layer.components.map((one) => `../${nameOf(one)}`)],
     ]);
     for (const [name, part] of layer.fields) {
-      const entries = (write: (entry: PlacedValue) => Value): Value => itemsOf(part).map(write);
+      const entries = (write: (entry: LocatedValue) => Value): Value => itemsOf(part).map(write);
       if (part.value === null) continue;
       switch (name) {
         case "resources":
@@ -229,7 +229,7 @@ function isSameAmongOthers({ text, documents }: NamedFile): boolean {
 }
 
 /** A map with other values. */
-function changed(part: PlacedValue, change: (field: PlacedValue, name: string) => Value): Value {
+function changed(part: LocatedValue, change: (field: LocatedValue, name: string) => Value): Value {
   if (!isMap(part.value)) return part.value;
   return new Map([...fieldsOf(part)].map(([name, field]) => [name, change(field, name)]));
 }

@@ -7,7 +7,7 @@ import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { bundledKind } from "../../../shared/schema/bundled.ts";
 import { targetOf } from "../../../shared/yaml/node.ts";
-import { fieldsOf, itemsOf, type PlacedValue } from "../locatedValues.ts";
+import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
 import { pointer, Refused, type RenderedObject, type Source } from "../model.ts";
 import { isLayer, type Layer } from "./layers.ts";
 import { imageName } from "./sentinels.ts";
@@ -37,7 +37,7 @@ export interface Growing {
 const beyondUs = new Error("kustomize is needed");
 
 /** The objects, or undefined where kustomize is needed. */
-export function renderPlainly(root: Layer): readonly RenderedObject[] | undefined {
+export function renderInProcess(root: Layer): readonly RenderedObject[] | undefined {
   return tried(() => grow(root, [], false));
 }
 
@@ -50,7 +50,7 @@ export function definitionsIn(root: Layer, layers: readonly Layer[]): readonly R
 }
 
 /** Whether a file holds definitions of kinds and nothing else. */
-export function holdsDefinitions(documents: readonly PlacedValue[]): boolean {
+export function holdsDefinitions(documents: readonly LocatedValue[]): boolean {
   return documents.length > 0 && documents.every(({ value }) => isDefinition(value));
 }
 
@@ -77,7 +77,7 @@ function namesDefinitions({ fields, inputs }: Layer): boolean {
   );
 }
 
-function listAt(fields: ReadonlyMap<string, PlacedValue>, name: string): readonly Value[] {
+function listAt(fields: ReadonlyMap<string, LocatedValue>, name: string): readonly Value[] {
   const value = fields.get(name)?.value;
   return isList(value) ? value : [];
 }
@@ -136,7 +136,7 @@ function isEmpty(value: Value): boolean {
   return value === null || value === "" || (isList(value) && value.length === 0) || (isMap(value) && value.size === 0);
 }
 
-function objectOf(part: PlacedValue): Growing {
+function objectOf(part: LocatedValue): Growing {
   const { value } = part;
   const [kind, name] = [stringAt(value, "kind") ?? "", stringAt(value, "metadata", "name") ?? ""];
   // Lists are taken apart.
@@ -150,7 +150,7 @@ function objectOf(part: PlacedValue): Growing {
   return { value, sources };
 }
 
-function addSources(part: PlacedValue, at: string, sources: Map<string, Source>): void {
+function addSources(part: LocatedValue, at: string, sources: Map<string, Source>): void {
   const node = targetOf(part.node);
   // kustomize reads some texts in its own way: `yes` is no boolean, a date is a time, and a folded text gets more line breaks.
   if (node.kind === "scalar" && node.style === "plain" && /^(?:y|n|yes|no|on|off|[\d-]+-\d+.*|0\d.*)$/i.test(node.text)) throw beyondUs;
@@ -166,7 +166,7 @@ function addSources(part: PlacedValue, at: string, sources: Map<string, Source>)
 /** Kinds that name the namespaces of others, which kustomize changes with those. */
 const namesNamespaces = /^(?:(?:Cluster)?RoleBinding|\w+WebhookConfiguration|APIService|CustomResourceDefinition|PersistentVolume)$/;
 
-function setNamespace(object: Growing, part: PlacedValue): void {
+function setNamespace(object: Growing, part: LocatedValue): void {
   const [apiVersion, kind] = [stringAt(object.value, "apiVersion") ?? "", stringAt(object.value, "kind") ?? ""];
   const namespace = part.value;
   if (apiVersion === "v1" && kind === "Namespace") setAt(object, ["metadata", "name"], namespace, sourceOfPart(part, namespace));
@@ -184,7 +184,7 @@ function refersElsewhere(value: Value, namespace: Value, name = ""): boolean {
   return [...value].some(([key, below]) => refersElsewhere(below, namespace, key));
 }
 
-function setLabels(objects: readonly Growing[], entry: PlacedValue, onlyDefinitions: boolean): void {
+function setLabels(objects: readonly Growing[], entry: LocatedValue, onlyDefinitions: boolean): void {
   const fields = fieldsOf(entry);
   const isPlain = [...fields].every(([name, { value }]) => name === "pairs" || isEmpty(value) || value === false);
   if (!isPlain && !(onlyDefinitions && !fields.has("fields"))) throw beyondUs;
@@ -194,7 +194,7 @@ function setLabels(objects: readonly Growing[], entry: PlacedValue, onlyDefiniti
     for (const object of objects) setAt(object, ["metadata", "labels", name], label.value, sourceOfPart(label, label.value));
 }
 
-function setImage(object: Growing, entry: PlacedValue): void {
+function setImage(object: Growing, entry: LocatedValue): void {
   if (isDefinition(object.value)) return;
   const fields = fieldsOf(entry);
   const text = (name: string): string => {

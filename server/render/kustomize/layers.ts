@@ -18,8 +18,8 @@ import {
   fieldsOf,
   inPlaceOf,
   itemsOf,
+  type LocatedValue,
   mapOf,
-  type PlacedValue,
   placeOf,
   wholeFile,
   withValues,
@@ -33,7 +33,7 @@ export interface Layer {
   /** Its place among all layers: a number that names it in copies. */
   readonly id: number;
   /** With what Flux or Argo CD add. */
-  readonly fields: ReadonlyMap<string, PlacedValue>;
+  readonly fields: ReadonlyMap<string, LocatedValue>;
   readonly isComponent: boolean;
   /** What it lists, in its order. */
   readonly resources: readonly (Layer | NamedFile)[];
@@ -48,7 +48,7 @@ export interface NamedFile {
   readonly content: Buffer;
   readonly text: string;
   /** Of files that are YAML to kustomize. */
-  readonly documents: readonly PlacedValue[];
+  readonly documents: readonly LocatedValue[];
 }
 
 export interface ReadOptions {
@@ -59,7 +59,7 @@ export interface ReadOptions {
   /** The Flux or Argo CD object that applies the folder. */
   readonly by?: GitOpsObject;
   /** The same as it is applied itself, where something changes it first. */
-  readonly byAsApplied?: PlacedValue;
+  readonly byAsApplied?: LocatedValue;
   /** The file of a ConfigMap or Secret from which the object takes variables. */
   readonly valuesFile?: (kind: string, name: string) => string | undefined;
 }
@@ -81,7 +81,7 @@ interface Named {
   readonly path: string;
   /** `yaml`: a patch or the like. `raw`: what a generator reads. */
   readonly role: "resource" | "component" | "yaml" | "raw";
-  readonly part: PlacedValue;
+  readonly part: LocatedValue;
 }
 
 /** A kustomization whose folders are not read yet. */
@@ -104,7 +104,7 @@ export async function readLayers(
   const reader = await createReader(options);
   const applying = await reader.applying();
   const read = new Map<string, ReadLayer>();
-  for (let next = new Map<string, PlacedValue | undefined>([[folder, undefined]]); next.size > 0; ) {
+  for (let next = new Map<string, LocatedValue | undefined>([[folder, undefined]]); next.size > 0; ) {
     const found = await Promise.all(
       [...next].map(async ([at, by]) => [at, await reader.layer(at, by, at === folder ? applying : undefined)] as const),
     );
@@ -150,9 +150,9 @@ interface Reader {
   /** The kustomization in a folder, and the folders that it names. */
   layer(
     folder: string,
-    by: PlacedValue | undefined,
+    by: LocatedValue | undefined,
     applying: Applying | undefined,
-  ): Promise<{ readonly layer: ReadLayer; readonly folders: readonly (readonly [folder: string, by: PlacedValue])[] }>;
+  ): Promise<{ readonly layer: ReadLayer; readonly folders: readonly (readonly [folder: string, by: LocatedValue])[] }>;
 }
 
 async function createReader({ top, open = new Map<string, string>(), by: applier, byAsApplied, valuesFile }: ReadOptions): Promise<Reader> {
@@ -164,7 +164,7 @@ async function createReader({ top, open = new Map<string, string>(), by: applier
   const turns = createSemaphore(8);
   let [ids, bytes, values] = [0, 0, 0];
 
-  async function read(file: string, isYaml: boolean, by: PlacedValue | undefined): Promise<NamedFile> {
+  async function read(file: string, isYaml: boolean, by: LocatedValue | undefined): Promise<NamedFile> {
     const name = path.basename(file);
     const unsaved = open.get(file);
     // What was not saved yet has no real path.
@@ -188,7 +188,7 @@ async function createReader({ top, open = new Map<string, string>(), by: applier
     return { file, id: ids++, content, text, documents };
   }
 
-  function readOnce(file: string, isYaml: boolean, by: PlacedValue | undefined): Promise<NamedFile> {
+  function readOnce(file: string, isYaml: boolean, by: LocatedValue | undefined): Promise<NamedFile> {
     const id = `${isYaml} ${file}`;
     const found = known.get(id) ?? turns.run(() => read(file, isYaml, by));
     known.set(id, found);
@@ -210,7 +210,7 @@ async function createReader({ top, open = new Map<string, string>(), by: applier
     return [one.path, await readOnce(file, one.role !== "raw", one.part)];
   }
 
-  async function refusePlugin(part: PlacedValue, folder: string): Promise<void> {
+  async function refusePlugin(part: LocatedValue, folder: string): Promise<void> {
     const one: Named = { path: String(part.value), role: "yaml", part };
     const isOneFile = typeof part.value === "string" && !isInline(part.value) && (await isFile(locate(one, folder)));
     const [, file] = isOneFile ? await input(one, folder) : [];
@@ -221,7 +221,7 @@ async function createReader({ top, open = new Map<string, string>(), by: applier
   /** The fields of the kustomization in a folder, and its file. */
   async function kustomizationIn(
     folder: string,
-    by: PlacedValue | undefined,
+    by: LocatedValue | undefined,
     applying: Applying | undefined,
   ): Promise<Pick<Layer, "file" | "id" | "fields">> {
     const there = await Promise.all(kustomizationNames.map((name) => isFile(path.join(folder, name))));
@@ -269,7 +269,7 @@ async function createReader({ top, open = new Map<string, string>(), by: applier
       const template = written && (madeBy === own ? written : fieldsAt(written, "spec").get("template"));
       const said = template && fieldsOf(template).get("spec");
       const spec = said && (madeBy === own ? said : withValues(said, valueAt(own, "spec") ?? null));
-      const documentsOf = async (file: string): Promise<readonly PlacedValue[]> => (await readOnce(file, true, undefined)).documents;
+      const documentsOf = async (file: string): Promise<readonly LocatedValue[]> => (await readOnce(file, true, undefined)).documents;
       const settings = spec && (applier.tool === "flux" ? spec : await argoSource(spec, applier, documentsOf));
       if (spec === undefined || settings === undefined) return undefined;
       const sources = listAt(spec.value, "postBuild", "substituteFrom");
@@ -283,7 +283,7 @@ async function createReader({ top, open = new Map<string, string>(), by: applier
       const transformers = fields.get("transformers");
       for (const entry of transformers === undefined ? [] : itemsOf(transformers)) await refusePlugin(entry, folder);
       const named = namedIn(fields);
-      const folders: (readonly [string, PlacedValue])[] = [];
+      const folders: (readonly [string, LocatedValue])[] = [];
       const components = named.flatMap((one) => {
         if (one.role !== "component") return [];
         const at = locate(one, folder);
@@ -322,10 +322,10 @@ export function isSameObject(one: Value, other: Value): boolean {
 
 /** The source of an Argo CD Application that names the folder, with what files there say instead: the image updater writes them. */
 export async function argoSource(
-  spec: PlacedValue,
+  spec: LocatedValue,
   { settings, folder, name }: GitOpsObject,
-  documentsOf: (file: string) => Promise<readonly PlacedValue[]>,
-): Promise<PlacedValue | undefined> {
+  documentsOf: (file: string) => Promise<readonly LocatedValue[]>,
+): Promise<LocatedValue | undefined> {
   const sources = ["source", "sources"].flatMap((key) => {
     const part = fieldsOf(spec).get(key);
     return part === undefined ? [] : isList(part.value) ? itemsOf(part) : [part];
@@ -342,7 +342,7 @@ export async function argoSource(
 }
 
 /** As a JSON merge patch does it. */
-function merged(part: PlacedValue | undefined, patch: PlacedValue): PlacedValue {
+function merged(part: LocatedValue | undefined, patch: LocatedValue): LocatedValue {
   if (part === undefined || !isMap(patch.value)) return patch;
   const fields = new Map(fieldsOf(part));
   for (const [name, field] of fieldsOf(patch)) {
@@ -396,12 +396,12 @@ async function looseFilesIn(top: string, { tool, settings }: Applying, open: Rea
 
 const noKustomization = "has no kustomization.yaml";
 
-function elsewhere(name: string, part: PlacedValue): Refused {
+function elsewhere(name: string, part: LocatedValue): Refused {
   const { file, value } = placeOf(part);
   return new Refused("remote", `Not checked: ${name} is elsewhere, and nothing is fetched. Copy it into the repository`, file, value);
 }
 
-function refuse(code: Refusal["code"], message: string, by: PlacedValue | undefined, file?: string): never {
+function refuse(code: Refusal["code"], message: string, by: LocatedValue | undefined, file?: string): never {
   const place = by && placeOf(by);
   throw new Refused(code, `Not checked: ${message}`, place?.file ?? file ?? "", place?.value);
 }
@@ -492,7 +492,7 @@ function plain(name: string): [string, undefined] {
   return [name, undefined];
 }
 
-function refuseUnknown(fields: ReadonlyMap<string, PlacedValue>): void {
+function refuseUnknown(fields: ReadonlyMap<string, LocatedValue>): void {
   for (const [name, part] of fields) {
     const refused = refusedKeys.get(name);
     if (refused !== undefined && !isEmpty(part.value)) refuse(...refused, part);
@@ -512,22 +512,22 @@ function isEmpty(value: Value): boolean {
   return value === null || (isList(value) && value.length === 0);
 }
 
-function namedIn(fields: ReadonlyMap<string, PlacedValue>): readonly Named[] {
-  const entries = (...names: readonly string[]): readonly PlacedValue[] =>
+function namedIn(fields: ReadonlyMap<string, LocatedValue>): readonly Named[] {
+  const entries = (...names: readonly string[]): readonly LocatedValue[] =>
     names.flatMap((name) => {
       const part = fields.get(name);
       return part === undefined ? [] : itemsOf(part);
     });
   const named = (
     role: Named["role"],
-    parts: readonly (PlacedValue | undefined)[],
+    parts: readonly (LocatedValue | undefined)[],
     pathIn = (text: string): string => text,
   ): readonly Named[] =>
     parts.flatMap((part) => (typeof part?.value === "string" && part.value !== "" ? { path: pathIn(part.value), role, part } : []));
-  const below = (name: string, parts: readonly PlacedValue[]): readonly (PlacedValue | undefined)[] =>
+  const below = (name: string, parts: readonly LocatedValue[]): readonly (LocatedValue | undefined)[] =>
     parts.map((part) => fieldsOf(part).get(name));
   const generators = entries("configMapGenerator", "secretGenerator");
-  const lists = (name: string): readonly PlacedValue[] =>
+  const lists = (name: string): readonly LocatedValue[] =>
     below(name, generators).flatMap((part) => (part === undefined ? [] : itemsOf(part)));
   const openapi = fields.get("openapi");
   return [

@@ -3,7 +3,7 @@
  * Invariant: each object that is left becomes the same as with the rest. Where that can't be told, nothing is left, or not that object.
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { documentsIn, fieldsOf, itemsOf, listOf, type PlacedValue, placeOf, textInside } from "../locatedValues.ts";
+import { documentsIn, fieldsOf, itemsOf, type LocatedValue, listOf, placeOf, textInside } from "../locatedValues.ts";
 import type { Refusal } from "../model.ts";
 import { isInline, isLayer, type Layer } from "./layers.ts";
 
@@ -29,7 +29,7 @@ export function localPart(root: Layer, layers: readonly Layer[]): LocalPart | un
   let isMixed = false;
 
   /** Whether a patch is for objects that are here; those that name a target do no harm without one. */
-  function isWanted(layer: Layer, name: string, entry: PlacedValue): boolean {
+  function isWanted(layer: Layer, name: string, entry: LocatedValue): boolean {
     if (name === "replicas") return hasName(valueAt(entry.value, "name"));
     if (name.endsWith("Generator")) return isNothing(valueAt(entry.value, "behavior")) || hasName(valueAt(entry.value, "name"));
     if (isMap(valueAt(entry.value, "target"))) return true;
@@ -69,7 +69,7 @@ export function localPart(root: Layer, layers: readonly Layer[]): LocalPart | un
 
 const selective: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
 
-export function refusalOf(part: PlacedValue, reason: string): Refusal {
+export function refusalOf(part: LocatedValue, reason: string): Refusal {
   const { file, value } = placeOf(part);
   return { code: "remote", message: `Not checked: ${reason}`, file, range: value };
 }
@@ -78,7 +78,7 @@ function isNothing(value: Value | undefined): boolean {
   return value === undefined || value === null || value === "" || (isList(value) && value.length === 0);
 }
 
-function patchesIn({ inputs }: Layer, entry: PlacedValue): readonly PlacedValue[] {
+function patchesIn({ inputs }: Layer, entry: LocatedValue): readonly LocatedValue[] {
   const inline = isMap(entry.value) ? fieldsOf(entry).get("patch") : isInline(entry.value) ? entry : undefined;
   if (inline !== undefined) {
     const { text, place } = textInside(inline);

@@ -4,7 +4,7 @@
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { fieldsOf, itemsOf, type PlacedValue, placeOf } from "../locatedValues.ts";
+import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
 import { pointer, type RenderedObject, type Source } from "../model.ts";
 import { isLayer, type Layer, type NamedFile } from "./layers.ts";
 
@@ -30,15 +30,15 @@ export function withOrigins(
 const unknown = { value: { start: 0, end: 0 }, key: undefined, isText: false, around: undefined };
 
 /** The one that the object was made of: its name may have got a prefix and a suffix. */
-function documentOf(object: Value, documents: readonly PlacedValue[]): PlacedValue | undefined {
+function documentOf(object: Value, documents: readonly LocatedValue[]): LocatedValue | undefined {
   const name = stringAt(object, "metadata", "name") ?? "";
-  const nameOf = ({ value }: PlacedValue): string => stringAt(value, "metadata", "name") ?? "";
+  const nameOf = ({ value }: LocatedValue): string => stringAt(value, "metadata", "name") ?? "";
   return documents
     .filter((one) => stringAt(one.value, "kind") === stringAt(object, "kind") && name.includes(nameOf(one)))
     .toSorted((a, b) => nameOf(b).length - nameOf(a).length)[0];
 }
 
-function addEqual(value: Value, part: PlacedValue, at: string, sources: Map<string, Source>): void {
+function addEqual(value: Value, part: LocatedValue, at: string, sources: Map<string, Source>): void {
   const isWhole = isMap(value) || isList(value);
   if (!isWhole && !equalValues(value, part.value)) return;
   sources.set(at, { ...placeOf(part), isText: false, around: undefined });

@@ -6,22 +6,22 @@
 import { createHash } from "node:crypto";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { lastMade } from "../../common/lruCache.ts";
-import { fieldsOf, itemsOf, type PlacedValue, placeOf } from "../locatedValues.ts";
+import { createLatestResultCache } from "../../common/lruCache.ts";
+import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
 import { type Refusal, Refused, type RenderedObject, type Rendering } from "../model.ts";
-import type { AloneOptions } from "../runIsolated.ts";
+import type { IsolationOptions } from "../runIsolated.ts";
 import type { Applying } from "./additions.ts";
 import { afterBuild } from "./afterBuild.ts";
 import { type Copy, comparedIn, copyOf } from "./copies.ts";
-import { definitionsIn, holdsDefinitions, renderPlainly } from "./inProcess.ts";
+import { definitionsIn, holdsDefinitions, renderInProcess } from "./inProcess.ts";
 import { isLayer, type Layer, type ReadOptions, readLayers } from "./layers.ts";
 import { type LocalPart, localPart } from "./localPart.ts";
 import { withOrigins } from "./origins.ts";
 import { createKustomize, type Kustomize } from "./runKustomize.ts";
-import { createMarks } from "./sentinels.ts";
+import { createSentinels } from "./sentinels.ts";
 import { type NamespaceSetting, withSources } from "./sources.ts";
 
-export interface RenderOptions extends ReadOptions, AloneOptions {
+export interface RenderOptions extends ReadOptions, IsolationOptions {
   /** Until the workspace is trusted nothing is run. */
   readonly trusted: boolean;
 }
@@ -32,7 +32,7 @@ export interface Renderer {
 }
 
 export function createRenderer(): Renderer {
-  const kept = lastMade<readonly RenderedObject[]>();
+  const kept = createLatestResultCache<readonly RenderedObject[]>();
   return {
     async render(folder, options) {
       try {
@@ -44,7 +44,7 @@ export function createRenderer(): Renderer {
           ...(options.by && { outside: outsideOf(files, [options.by.file, ...layers.flatMap(filesOf)]) }),
           ...(leftOut && { leftOut: [leftOut.refusal, ...more] }),
         });
-        const plainly = renderPlainly(root);
+        const plainly = renderInProcess(root);
         const local = leftOut === undefined || plainly !== undefined ? undefined : localPart(root, layers);
         if (leftOut !== undefined && (plainly ?? []).length === 0 && local === undefined) throw leftOut;
         if (plainly !== undefined) return asApplied(plainly);
@@ -71,7 +71,7 @@ export function createRenderer(): Renderer {
 
 /** Whether something can be said of what is here without what lies elsewhere. */
 export function standsAlone(root: Layer): boolean {
-  return (renderPlainly(root) ?? []).length > 0 || localPart(root, [...layersFrom(root)]) !== undefined;
+  return (renderInProcess(root) ?? []).length > 0 || localPart(root, [...layersFrom(root)]) !== undefined;
 }
 
 /** Why an object may not be what is applied, where another that lies elsewhere decides. */
@@ -86,9 +86,9 @@ async function build(root: Layer, layers: readonly Layer[], kustomize: Kustomize
   const definitions = definitionsIn(root, layers);
   const isLeftOut = definitions === undefined ? (): boolean => false : holdsDefinitions;
   const compared = comparedIn(layers);
-  const markedWith = (keys: boolean): { marks: ReturnType<typeof createMarks>; built: ReturnType<Kustomize["build"]> } => {
-    const marks = createMarks({ keys, ...compared });
-    return { marks, built: kustomize.build(copyOf(root, isLeftOut, marks)) };
+  const markedWith = (keys: boolean): { sentinels: ReturnType<typeof createSentinels>; built: ReturnType<Kustomize["build"]> } => {
+    const sentinels = createSentinels({ keys, ...compared });
+    return { sentinels, built: kustomize.build(copyOf(root, isLeftOut, sentinels)) };
   };
   const first = markedWith(true);
   const [plain, marked] = await Promise.all([kustomize.build(copyOf(root, isLeftOut)), first.built]);
@@ -98,12 +98,12 @@ async function build(root: Layer, layers: readonly Layer[], kustomize: Kustomize
     throw new Refused(plain.isMissing ? "kubectl" : "failed", `Not checked: ${problem}`, root.file);
   }
   // Something may not like a key that it does not know.
-  const { marks, built } = "objects" in marked ? first : markedWith(false);
+  const { sentinels, built } = "objects" in marked ? first : markedWith(false);
   const twins = await built;
   const all = plain.objects;
   const objects =
     "objects" in twins
-      ? withSources(all, twins.objects, marks, namespacesIn(layers))
+      ? withSources(all, twins.objects, sentinels, namespacesIn(layers))
       : await withOriginsBy(kustomize, copyOf(root, isLeftOut, "origins"), all, root);
   return [...(definitions ?? []), ...objects];
 }
@@ -120,7 +120,7 @@ function digestOf(layers: readonly Layer[], files: ReadonlyMap<string, string>, 
   // What is no text.
   for (const { inputs } of layers)
     for (const { file, content } of inputs.values()) hash.update(`${file}\0${content.length}\0`).update(content);
-  const add = (part: PlacedValue): void => {
+  const add = (part: LocatedValue): void => {
     const { file, value } = placeOf(part);
     hash.update(`${file}\0${value.start}\0${isMap(part.value) || isList(part.value) ? "" : printJson(part.value)}\0`);
     for (const [name, field] of fieldsOf(part)) {

@@ -3,7 +3,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { findProgramOutside } from "../../files/findProgram.ts";
-import { type AloneOptions, inPrivateFolder, lastError, runAlone, whatHappened } from "../runIsolated.ts";
+import { type IsolationOptions, inPrivateFolder, lastError, runIsolated, whatHappened } from "../runIsolated.ts";
 import type { Copy } from "./copies.ts";
 
 /** The objects as kustomize prints them, or why there are none. */
@@ -21,7 +21,7 @@ const programs: readonly (readonly [program: string, command: string])[] = [
   ["kustomize", "build"],
 ];
 
-export function createKustomize({ roots, env = process.env, maxMs }: AloneOptions): Kustomize {
+export function createKustomize({ roots, env = process.env, maxMs }: IsolationOptions): Kustomize {
   return {
     build: (copy) =>
       turns.run(async () => {
@@ -35,7 +35,7 @@ export function createKustomize({ roots, env = process.env, maxMs }: AloneOption
     for (const [name, command] of programs) {
       const program = findProgramOutside(name, roots, env);
       if (program === undefined) continue;
-      const { output, said, exitCode, failure } = await runAlone(program, [command, layer], folder, maxMs);
+      const { output, said, exitCode, failure } = await runIsolated(program, [command, layer], folder, maxMs);
       if (exitCode === 0 && failure === undefined) return { objects: documentsAsKubectl(output.toString("utf8")).documents };
       // A program that does not know kustomizations says so at once; one that does may be right about this one.
       last = { problem: `${name} ${whatHappened(failure, maxMs) ?? lastError(said)}`, isMissing: failure !== undefined };

@@ -5,7 +5,7 @@
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { fieldsOf, itemsOf, type Place, type PlacedValue, placeOf, placeOfEnd } from "../locatedValues.ts";
+import { fieldsOf, itemsOf, type LocatedValue, type Place, placeOf, placeOfEnd } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import type { NamedFile } from "./layers.ts";
 
@@ -14,12 +14,12 @@ export interface Marked extends Place {
   /** What is written there. */
   readonly written: Value;
   /** Absent where it is no YAML value, but a text that is taken as it stands. */
-  readonly part?: PlacedValue;
+  readonly part?: LocatedValue;
   /** It is from a strategic merge patch. */
   readonly isMerged?: true;
 }
 
-export interface MarkOptions {
+export interface SentinelOptions {
   /** Whether maps get a mark as a key. */
   readonly keys: boolean;
   /** Fields that something else in the kustomization compares with. */
@@ -28,15 +28,15 @@ export interface MarkOptions {
   readonly delimiters: readonly string[];
 }
 
-export interface Marks {
+export interface Sentinels {
   /** The text of objects or patches, with marks. */
-  documents(documents: readonly PlacedValue[], what: "objects" | "patches"): string;
+  documents(documents: readonly LocatedValue[], what: "objects" | "patches"): string;
   /** A mark for a value in a kustomization. */
-  value(part: PlacedValue): Value;
+  value(part: LocatedValue): Value;
   /** A mark for what holds other values, to be used as a key. */
-  key(part: PlacedValue): string;
+  key(part: LocatedValue): string;
   /** A mark for the text of a generator's `literals`, behind its key. */
-  literal(part: PlacedValue): string;
+  literal(part: LocatedValue): string;
   /** A mark for the whole content of a file. */
   content(file: NamedFile): string;
   /** The lines of a file with variables, each value a mark. */
@@ -79,14 +79,14 @@ interface Where {
   readonly isMerged: boolean;
 }
 
-export function createMarks({ keys, kept, delimiters }: MarkOptions): Marks {
+export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Sentinels {
   const marked: Marked[] = [];
 
   function add(one: Marked): number {
     if (marked.length >= maxMarks) throw new Refused("tooLarge", "Not checked: this kustomization is too large", one.file);
     return marked.push(one) - 1;
   }
-  function addPart(part: PlacedValue, isMerged = false): number {
+  function addPart(part: LocatedValue, isMerged = false): number {
     return add({ ...placeOf(part), written: part.value, part, ...(isMerged && { isMerged }) });
   }
   const textOf = (id: number): string => `${before}${id}${after}`;
@@ -98,7 +98,7 @@ export function createMarks({ keys, kept, delimiters }: MarkOptions): Marks {
     return inItem && itemKeys.has(name);
   }
 
-  function scalar(part: PlacedValue, name = "", isMerged = false): Value {
+  function scalar(part: LocatedValue, name = "", isMerged = false): Value {
     const { value } = part;
     const id = addPart(part, isMerged);
     if (typeof value === "number" || typeof value === "bigint") return firstNumber + id;
@@ -109,7 +109,7 @@ export function createMarks({ keys, kept, delimiters }: MarkOptions): Marks {
     return delimiter === undefined ? textOf(id) : value.split(delimiter).fill(textOf(id)).join(delimiter);
   }
 
-  function walk(part: PlacedValue, where: Where): Value {
+  function walk(part: LocatedValue, where: Where): Value {
     const { value } = part;
     const { name, isMerged } = where;
     if (isList(value)) return itemsOf(part).map((item) => walk(item, { name: "", parent: name, inItem: true, isMerged }));
@@ -122,7 +122,7 @@ export function createMarks({ keys, kept, delimiters }: MarkOptions): Marks {
   }
 
   /** One operation of a JSON patch. Tests compare with what is marked now, so they are left out. */
-  function operation(part: PlacedValue): readonly Value[] {
+  function operation(part: LocatedValue): readonly Value[] {
     const fields = fieldsOf(part);
     const value = fields.get("value");
     if (fields.get("op")?.value === "test") return [];

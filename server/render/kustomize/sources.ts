@@ -5,13 +5,13 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
-import { fieldsOf, inPlaceOf, listOf, mapOf, type PlacedValue, placeOf, type TextPlace, wholeFile } from "../locatedValues.ts";
+import { fieldsOf, inPlaceOf, type LocatedValue, listOf, mapOf, placeOf, type TextPlace, wholeFile } from "../locatedValues.ts";
 import { pointer, type RenderedObject, type Rendering, type Source } from "../model.ts";
-import type { Marked, Marks } from "./sentinels.ts";
+import type { Marked, Sentinels } from "./sentinels.ts";
 
 /** The `namespace` of a kustomization, which can have no mark: objects are found by it. */
 export interface NamespaceSetting {
-  readonly part: PlacedValue;
+  readonly part: LocatedValue;
   /** Whether it is set on the objects of a file. */
   reaches(file: string): boolean;
 }
@@ -19,7 +19,7 @@ export interface NamespaceSetting {
 export function withSources(
   plain: readonly Value[],
   marked: readonly Value[],
-  marks: Marks,
+  sentinels: Sentinels,
   /** The outermost first. */
   namespaces: readonly NamespaceSetting[],
 ): readonly RenderedObject[] {
@@ -27,7 +27,7 @@ export function withSources(
   const withoutHash = new Map(marked.map((object) => [identityOf(object, true), object]));
   return plain.map((value) => {
     const twin = byName.get(identityOf(value, false)) ?? withoutHash.get(identityOf(value, true));
-    return { value, sources: twin === undefined ? new Map() : sourcesOf(value, twin, marks, namespaces) };
+    return { value, sources: twin === undefined ? new Map() : sourcesOf(value, twin, sentinels, namespaces) };
   });
 }
 
@@ -38,10 +38,10 @@ function identityOf(object: Value, withoutHash: boolean): string {
   return [...parts, withoutHash ? name.replace(/-[a-z0-9]{10}$/, "") : name].join(" ");
 }
 
-function sourcesOf(object: Value, twin: Value, marks: Marks, namespaces: readonly NamespaceSetting[]): ReadonlyMap<string, Source> {
+function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces: readonly NamespaceSetting[]): ReadonlyMap<string, Source> {
   const sources = new Map<string, Source>();
   const marksIn = (value: Value | undefined): readonly Marked[] =>
-    isMap(value) ? [...value.keys()].flatMap((name) => marks.ofKey(name) ?? []) : [];
+    isMap(value) ? [...value.keys()].flatMap((name) => sentinels.ofKey(name) ?? []) : [];
   // A generated object is marked in its data only.
   const generated = marksIn(valueAt(twin, "data"));
   const isSecret = stringAt(object, "kind") === "Secret";
@@ -92,7 +92,7 @@ function sourcesOf(object: Value, twin: Value, marks: Marks, namespaces: readonl
 
   function scalar(value: Value, other: Value | undefined, at: string, name: string, around: readonly Marked[]): Source | undefined {
     const isEncoded = isSecret && at.startsWith("/data/") && typeof other === "string";
-    const found = marks.in(isEncoded ? Buffer.from(other, "base64").toString("utf8") : (other ?? null));
+    const found = sentinels.in(isEncoded ? Buffer.from(other, "base64").toString("utf8") : (other ?? null));
     const [mark] = found;
     if ((name === "namespace" && mark?.written !== value) || (isNamespace && at === "/metadata/name")) {
       const set = namespaces.find(({ part, reaches }) => part.value === value && origin !== undefined && reaches(origin.file));
@@ -117,12 +117,12 @@ function sourcesOf(object: Value, twin: Value, marks: Marks, namespaces: readonl
 }
 
 /** A rendered object as a part, with the places of all that it is made of. */
-export function partOfRendered({ value, sources }: RenderedObject, files: Rendering["files"]): PlacedValue {
+export function partOfRendered({ value, sources }: RenderedObject, files: Rendering["files"]): LocatedValue {
   const places = new Map([...files].map(([file, text]) => [file, wholeFile(file, text)]));
-  const partAt = (below: Value, at: string, around: PlacedValue): PlacedValue => {
+  const partAt = (below: Value, at: string, around: LocatedValue): LocatedValue => {
     const source = sources.get(at);
     const place = source && places.get(source.file);
-    const here: PlacedValue =
+    const here: LocatedValue =
       source === undefined || place === undefined
         ? { ...around, value: below, text: inPlaceOf(around) }
         : partOfSource(below, source, place, files.get(source.file) ?? "");
@@ -137,9 +137,9 @@ export function partOfRendered({ value, sources }: RenderedObject, files: Render
   return partAt(value, "", { value, node: scalarNode({ start: 0, end: 0 }), key: undefined, text: wholeFile("", "") });
 }
 
-function partOfSource(value: Value, { value: range, key, isText, around }: Source, text: TextPlace, content: string): PlacedValue {
+function partOfSource(value: Value, { value: range, key, isText, around }: Source, text: TextPlace, content: string): LocatedValue {
   const style = styles.get(content[range.start] ?? "") ?? "plain";
-  const part: PlacedValue = { value, node: scalarNode(range, style, value), key: key && scalarNode(key), text };
+  const part: LocatedValue = { value, node: scalarNode(range, style, value), key: key && scalarNode(key), text };
   return !isText && around?.before === "" && around.after === "" ? part : { ...part, text: inPlaceOf(part) };
 }
 
@@ -169,7 +169,7 @@ function sourceOf(mark: Marked, rendered: Value): Source {
 }
 
 /** The place of a part of a kustomization or manifest, for the value that became of it. */
-export function sourceOfPart(part: PlacedValue, rendered: Value): Source {
+export function sourceOfPart(part: LocatedValue, rendered: Value): Source {
   return sourceOf({ ...placeOf(part), written: part.value, part }, rendered);
 }
 

@@ -1,5 +1,5 @@
 /** Makes changed copies of an object, with one change each: another value of a field, a field removed, or a field added. */
-import { sameAmount } from "../../../shared/apply/quantity.ts";
+import { isSameQuantity } from "../../../shared/apply/quantity.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { elementType, fieldType, resolve } from "../../../shared/schema/resolve.ts";
 import type { ClusterObject } from "../connect.ts";
@@ -84,7 +84,7 @@ function others(pool: Pool, field: string, value: unknown): readonly unknown[] {
 
 /** Whether two values are equal, or quantities of the same amount, which a server accepts even in an immutable field. */
 export function isSame(a: unknown, b: unknown): boolean {
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b || sameAmount(String(a), String(b));
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b || isSameQuantity(String(a), String(b));
   const [left, right] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
   return left.size === right.size && [...left].every(([key, value]) => right.has(key) && isSame(value, right.get(key)));
 }

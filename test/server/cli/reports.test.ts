@@ -3,7 +3,7 @@ import { jsonReport } from "../../../server/cli/jsonReport.ts";
 import type { CheckedFile } from "../../../server/cli/model.ts";
 import { notes } from "../../../server/cli/notes.ts";
 import { textReport } from "../../../server/cli/textReport.ts";
-import type { ObjectReport, PlacedFinding } from "../../../server/model/session.ts";
+import type { LocatedFinding, ObjectReport } from "../../../server/model/session.ts";
 import { lineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { Applier, LiveAnswer } from "../../../shared/ownership/snapshot.ts";
 
@@ -33,7 +33,7 @@ const live: LiveAnswer = {
   readAt: 0,
 };
 
-const conflict: PlacedFinding = {
+const conflict: LocatedFinding = {
   code: "apply-conflict",
   severity: "error",
   path: [
@@ -53,7 +53,7 @@ const conflict: PlacedFinding = {
   document: 0,
   item: 0,
 };
-const hint: PlacedFinding = { ...conflict, code: "some-hint", severity: "hint" };
+const hint: LocatedFinding = { ...conflict, code: "some-hint", severity: "hint" };
 
 function open(...notJudged: readonly string[]): ObjectReport {
   return { ...report(undecided, live), verdict: "undecided", notJudged };

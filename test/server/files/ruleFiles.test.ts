@@ -4,9 +4,13 @@ import { expect, test } from "vitest";
 import { createFiles } from "../../../server/files/files.ts";
 import { folderWith } from "../../support/folder.ts";
 
-function filesOf(tree: Readonly<Record<string, string>>, tops: readonly string[] = ["."]) {
+function filesOf(tree: Readonly<Record<string, string>>, repositoryRoots: readonly string[] = ["."]) {
   const folder = folderWith(tree);
-  const files = createFiles({ roots: [folder.root], liveGlobs: [], tops: tops.map((top) => path.join(folder.root, top)) });
+  const files = createFiles({
+    roots: [folder.root],
+    liveGlobs: [],
+    repositoryRoots: repositoryRoots.map((top) => path.join(folder.root, top)),
+  });
   const lookFor = (name: string) => files.refresh([path.join(folder.root, name)]);
   const said = async (name: string) => {
     await lookFor(name);

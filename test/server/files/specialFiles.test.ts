@@ -65,7 +65,7 @@ test("a disk that hangs holds no answer, and the answer comes once it works", as
     trusted: true,
     files: { ...files, refresh: async (around) => answered.then(() => files.refresh(around)) },
     now: Date.now,
-    quietMs: 0,
+    debounceMs: 0,
   });
   session.open({ uri: "a.yaml", path: path.join(root, "a.yaml"), text: manifest, version: 1 });
   expect((await session.hoverAt("a.yaml", manifest.indexOf("data")))?.markdown).toContain("the disk has not answered yet");

@@ -155,7 +155,7 @@ test("until the workspace is trusted nothing is read or asked, and the status sa
 });
 
 test("a closed or invisible document asks nothing; coming into view it does", async () => {
-  const { server, editor } = await start({ quietMs: 50 });
+  const { server, editor } = await start({ debounceMs: 50 });
   server.answer(objectPath(), { body: liveObject() });
   await editor.connection.sendNotification(visibleNotification, { uris: [] });
   await editor.connection.sendNotification("textDocument/didOpen", {
@@ -188,8 +188,8 @@ test("on demand everything is read again", async () => {
 });
 
 test("typing asks once, after it has paused", async () => {
-  const quietMs = 1_000;
-  const { server, editor } = await start({ quietMs });
+  const debounceMs = 1_000;
+  const { server, editor } = await start({ debounceMs });
   for (const name of ["web", "w", "we", "webb"]) server.answer(objectPath(name), { body: liveObject(name) });
   // No pause between the keys, however busy the machine is.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
@@ -199,7 +199,7 @@ test("typing asks once, after it has paused", async () => {
     await editor.change(uri, manifest.replace("name: web\n  namespace", `name: ${name}\n  namespace`));
     await codesOf(editor);
   }
-  vi.advanceTimersByTime(quietMs);
+  vi.advanceTimersByTime(debounceMs);
   vi.useRealTimers();
   await editor.until(
     () => codesOf(editor),

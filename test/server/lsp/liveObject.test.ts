@@ -12,7 +12,7 @@ import {
   type LiveObjectsParams,
   liveObjectRequest,
   liveObjectsNotification,
-  moveRequest,
+  migrationRequest,
 } from "../../../shared/messages.ts";
 import { folderWith } from "../../support/folder.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -52,7 +52,7 @@ test("it is shown at the field of the position, and followed", async () => {
 
 test("what the move to server-side apply makes of it", async () => {
   const { editor, uri } = await start();
-  const ask = (): Promise<ComparedStates> => editor.connection.sendRequest(moveRequest, { uri, position: { line: 6, character: 3 } });
+  const ask = (): Promise<ComparedStates> => editor.connection.sendRequest(migrationRequest, { uri, position: { line: 6, character: 3 } });
   expect(await ask()).toEqual({ problem: "Deployment web: nothing to move, it was not applied client-side" });
 });
 

@@ -5,9 +5,9 @@ import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";
 import {
   connectedNotification,
-  type MoveFilesAnswer,
-  type MoveFilesParams,
-  moveFilesRequest,
+  type MigrateFilesAnswer,
+  type MigrateFilesParams,
+  migrateFilesRequest,
   type TargetCluster,
   targetRequest,
 } from "../../../shared/messages.ts";
@@ -49,9 +49,9 @@ test("nothing is read before the user connects; then the diffs, and on demand th
   const settings = { cluster: { kubeconfig: server.kubeconfig() } };
   const editor = await startWire({ settings, folderUri: uriOf(""), connected: [] });
   toClose.push(() => editor.stop());
-  const ask = (writesCommands: boolean): Promise<MoveFilesAnswer> => {
+  const ask = (writesCommands: boolean): Promise<MigrateFilesAnswer> => {
     const uris = ["api", "token", "values", "web", "missing"].map((name) => uriOf(`deploy/${name}.yaml`));
-    return editor.connection.sendRequest(moveFilesRequest, { uris, folder: uriOf(""), writesCommands } satisfies MoveFilesParams);
+    return editor.connection.sendRequest(migrateFilesRequest, { uris, folder: uriOf(""), writesCommands } satisfies MigrateFilesParams);
   };
   expect(await ask(true)).toEqual({ problem: expect.stringMatching(/^You are not connected to test/), next: "connect" });
   expect(server.requests).toEqual([]);

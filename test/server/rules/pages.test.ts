@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { ruleFiles, strayPages } from "../../../scripts/ruleDocs.ts";
+import { projectConfigs, strayPages } from "../../../scripts/ruleDocs.ts";
 import { check } from "../../../server/rules/check.ts";
 import { rules } from "../../../server/rules/rules.ts";
 import { checkDiagnostics, titleOf } from "../../support/check.ts";
@@ -33,6 +33,6 @@ test("the example of each rule gives these findings and messages, and its fixes 
 });
 
 test("every rule has its page, and no page is out of date: npm run generate", () => {
-  for (const { path: page, text } of ruleFiles) expect(existsSync(page) && readFileSync(page, "utf8"), page).toBe(text());
+  for (const { path: page, text } of projectConfigs) expect(existsSync(page) && readFileSync(page, "utf8"), page).toBe(text());
   expect(strayPages()).toEqual([]);
 });

@@ -84,7 +84,7 @@ test.each(table)("$title", async ({ text, status, skipped, codes = [] }) => {
 });
 
 test("a long document is looked at when typing pauses", async () => {
-  const { session, open } = startSession({}, { quietMs: 150 });
+  const { session, open } = startSession({}, { debounceMs: 150 });
   open("c.yaml", configMap("data: {}\n"));
   await session.diagnosticsOf("c.yaml");
   session.change("c.yaml", `${keys(20_000, 60)}  key-0: again\n`, 2);

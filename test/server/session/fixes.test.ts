@@ -48,7 +48,7 @@ test("all that is safe is fixed in each document, and nothing moves in the other
 });
 
 test("what was typed just before a save is fixed with it", async () => {
-  const { session, open: show } = startSession({}, { settings: { apply: { manager: "ci" } }, keepsFresh: true, quietMs: 60_000 });
+  const { session, open: show } = startSession({}, { settings: { apply: { manager: "ci" } }, keepsFresh: true, debounceMs: 60_000 });
   open.push(session);
   const text = configMap("one", "  a: ours\n");
   show("a.yaml", text);

@@ -15,7 +15,7 @@ async function commandFor(saved: Readonly<Record<string, string>>, opened = text
     return known && { ...known, resource: name, verbs: ["get"] };
   };
   const { cluster } = liveCluster(({ name }) => (name === "web" ? live : undefined), kind, now);
-  const { session, open, root } = startSession(saved, { settings: { apply: { manager: "ci" } }, cluster, quietMs: 0, now: () => now });
+  const { session, open, root } = startSession(saved, { settings: { apply: { manager: "ci" } }, cluster, debounceMs: 0, now: () => now });
   try {
     open("web.yaml", opened);
     session.setVisible(["web.yaml"]);

@@ -167,7 +167,7 @@ async function work(steps: readonly Step[]): Promise<void> {
     apply: { manager },
   });
 
-  const options = { cluster, keepsFresh: true, quietMs: 0, now: () => now };
+  const options = { cluster, keepsFresh: true, debounceMs: 0, now: () => now };
   const fixture = startSession({}, { ...options, settings: settings() });
   const { session } = fixture;
   const texts = new Map<string, string>();

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sameAmount, storedAmount } from "../../../shared/apply/quantity.ts";
+import { isSameQuantity, storedQuantity } from "../../../shared/apply/quantity.ts";
 
 test.each([
   ["1000m", "1"],
@@ -9,7 +9,7 @@ test.each([
   ["1E3", "1000"],
   ["1.5Gi", "1536Mi"],
   ["+1", "1"],
-])("%s is %s", (a, b) => expect(sameAmount(a, b)).toBe(true));
+])("%s is %s", (a, b) => expect(isSameQuantity(a, b)).toBe(true));
 
 test.each([
   ["1_000", "1_000"],
@@ -20,7 +20,7 @@ test.each([
   ["-1", "1"],
   ["1m", "1M"],
   ["1e99", "1"],
-])("%s is not %s, or no quantity", (a, b) => expect(sameAmount(a, b)).toBe(false));
+])("%s is not %s, or no quantity", (a, b) => expect(isSameQuantity(a, b)).toBe(false));
 
 // As Go's resource.Quantity writes what it has read.
 test.each([
@@ -41,8 +41,8 @@ test.each([
   ["-2048Ki", "-2Mi"],
   ["1023Ki", "1023Ki"],
   ["+1197m", "+1197m"],
-])("%s is stored as %s", (text, stored) => expect(storedAmount(text)).toBe(stored));
+])("%s is stored as %s", (text, stored) => expect(storedQuantity(text)).toBe(stored));
 
 test.each(["", "1_000", "abc", "10Ei", "-10Ei", "0.0000000001", "21000000P"])("how %s is stored, nobody says", (text) =>
-  expect(storedAmount(text)).toBeUndefined(),
+  expect(storedQuantity(text)).toBeUndefined(),
 );

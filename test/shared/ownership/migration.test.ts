@@ -4,7 +4,7 @@ import { migrationOf } from "../../../shared/ownership/migration.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 /** What the move does to the fixture's object, with owners of what conflicts. */
-function moveOf(source: string): unknown {
+function previewMigration(source: string): unknown {
   const [snapshot] = readFixture(source).snapshots;
   const move = snapshot && migrationOf(snapshot);
   if (move === undefined || "problem" in move) return move;
@@ -59,7 +59,7 @@ ${annotated("ConfigMap", '"data":{"a":"1","gone":"x"}')}data:
     ],
     ["of others nobody knows", "Terraform", { problem: "nobody knows what Terraform does with older records" }],
   ])("%s", (_, manager, expected) => {
-    expect(moveOf(`//- manifest manager=${manager}\nmetadata: {name: web}\ndata:\n  a: "2"\n${live}`)).toEqual(expected);
+    expect(previewMigration(`//- manifest manager=${manager}\nmetadata: {name: web}\ndata:\n  a: "2"\n${live}`)).toEqual(expected);
   });
 });
 
@@ -84,16 +84,19 @@ spec:
     metadata: {labels: {a: b}}
     spec: {containers: [{name: web, image: "a:1"}]}
 `;
-  expect(moveOf(manifest + live("replicas: 5   # @kubectl-client-side-apply=Update"))).toMatchObject({
+  expect(previewMigration(manifest + live("replicas: 5   # @kubectl-client-side-apply=Update"))).toMatchObject({
     removed: [".spec.replicas"],
     changed: [],
   });
-  expect(moveOf(manifest + live("replicas: 5   # @kube-controller-manager=Update/scale"))).toMatchObject({ removed: [], changed: [] });
+  expect(previewMigration(manifest + live("replicas: 5   # @kube-controller-manager=Update/scale"))).toMatchObject({
+    removed: [],
+    changed: [],
+  });
 });
 
 test("Helm 4 takes the record of Helm 3, with its marks, before it applies", () => {
   expect(
-    moveOf(`//- manifest manager=helm with=helm3
+    previewMigration(`//- manifest manager=helm with=helm3
 metadata: {name: web}
 data: {a: "1"}
 //- live
@@ -124,7 +127,7 @@ metadata:
   labels: {kubernetes.io/metadata.name: web} ${set}
 `;
   const manifest = "//- manifest manager=ci\nkind: Namespace\nmetadata: {name: web}\n";
-  expect(moveOf(`${manifest}//- live\n${live}`)).toMatchObject({ removed: [], changed: [] });
+  expect(previewMigration(`${manifest}//- live\n${live}`)).toMatchObject({ removed: [], changed: [] });
 });
 
 test("what can't be removed makes every later apply fail", () => {
@@ -132,7 +135,7 @@ test("what can't be removed makes every later apply fail", () => {
   const spec = "accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}";
   const live = annotated("PersistentVolumeClaim", '"spec":{"volumeName":"a"}');
   const manifest = `//- manifest manager=kubectl\nkind: PersistentVolumeClaim\nmetadata: {name: web}\nspec: {${spec}}\n`;
-  expect(moveOf(`${manifest}//- live\n${live}spec: {${spec}, volumeMode: Filesystem, volumeName: a} ${set}\n`)).toEqual({
+  expect(previewMigration(`${manifest}//- live\n${live}spec: {${spec}, volumeMode: Filesystem, volumeName: a} ${set}\n`)).toEqual({
     problem: "every later apply will fail: volumeName can't change",
     isRefused: true,
   });
@@ -141,14 +144,16 @@ test("what can't be removed makes every later apply fail", () => {
 describe("nothing to tell", () => {
   const manifest = (manager: string): string => `//- manifest manager=${manager}\nmetadata: {name: web}\ndata: {a: "1"}\n`;
   test("of what was never applied client-side", () =>
-    expect(moveOf(`${manifest("ci")}//- live\ndata:\n  a: "1"  # @ci\n  b: "1" # @kubectl-edit=Update\n`)).toBeUndefined());
+    expect(previewMigration(`${manifest("ci")}//- live\ndata:\n  a: "1"  # @ci\n  b: "1" # @kubectl-edit=Update\n`)).toBeUndefined());
   test("of an object that is named twice", () =>
-    expect(moveOf(`${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}//- before\ndata: {}\n`)).toEqual({
+    expect(previewMigration(`${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}//- before\ndata: {}\n`)).toEqual({
       problem: "the manifests name it more than once",
     }));
   test("of a kind without a schema", () =>
     expect(
-      moveOf(`${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}`.replaceAll("metadata:", "apiVersion: a/v1\nmetadata:")),
+      previewMigration(
+        `${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}`.replaceAll("metadata:", "apiVersion: a/v1\nmetadata:"),
+      ),
     ).toEqual({
       problem: "no schema is known for a/v1 ConfigMap",
     }));
@@ -157,7 +162,7 @@ describe("nothing to tell", () => {
 test("what kubectl applied is taken for its own where nobody says who applies", () => {
   const set = "# @kubectl-client-side-apply=Update";
   const live = `//- live\n${annotated("ConfigMap", '"data":{"a":"1","b":"1"}')}data:\n  a: "1" ${set}\n  b: "1" ${set}\n`;
-  expect(moveOf(`//- manifest manager=auto\nmetadata: {name: web}\ndata: {a: "1"}\n${live}`)).toMatchObject({
+  expect(previewMigration(`//- manifest manager=auto\nmetadata: {name: web}\ndata: {a: "1"}\n${live}`)).toMatchObject({
     removed: [".data.b"],
     records: ["kubectl Apply", "kubectl-last-applied Apply"],
   });
