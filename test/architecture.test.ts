@@ -10,7 +10,7 @@ const foundation = [
 
 /** The server's layers, lowest first: each may import those before it. */
 const layers = [
-  ...["render", "deployers", "catalog", "model", "documents", "live"],
+  ...["sources", "render", "deployers", "catalog", "model", "documents", "live"],
   ...["analysis", "units", "plan", "queries", "service", "migrate"],
 ].map((name) => `server/${name}/`);
 

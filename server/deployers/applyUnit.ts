@@ -1,0 +1,39 @@
+/** An apply unit is what one apply sends, by which tool and to where. It is plain data: finding one renders nothing of it. */
+import type { Range } from "../../shared/manifest/model.ts";
+import type { GitOpsObject } from "../files/gitOps.ts";
+import type { ChartRelease } from "../files/projectConfig.ts";
+
+export interface ApplyUnit {
+  /** Identifies the unit in its repository. It holds no absolute path, so shards and fingerprints agree between checkouts. */
+  readonly id: string;
+  /** The name shown to users: "overlays/prod", or the name of a release or an Application. */
+  readonly name: string;
+  readonly tool: "kubectl" | "helm" | "flux" | "argo" | "helmfile";
+  readonly source: UnitSource;
+  /** Where the unit is declared: its deployer object, kustomization or Chart.yaml. Findings without a better location stand here. */
+  readonly declaredAt: SourceLocation;
+  /** The Flux or Argo CD object that applies the unit, as it is built. */
+  readonly deployer?: GitOpsObject;
+}
+
+export type UnitSource =
+  /** Manifests that are applied as they are written. */
+  | { readonly kind: "files"; readonly files: readonly string[] }
+  /** A folder with a kustomization, or one for which the deployer generates it. */
+  | { readonly kind: "kustomization"; readonly folder: string }
+  | { readonly kind: "chart"; readonly release: ChartRelease }
+  /** Something is deployed that cannot be rendered here. */
+  | ({ readonly kind: "unavailable" } & NotChecked);
+
+/** Why something was not checked, and what the user can do about it. */
+export interface NotChecked {
+  readonly reason: string;
+  readonly nextStep?: string;
+}
+
+export interface SourceLocation {
+  /** An absolute path; for a text that is not on disk, its name or URI. */
+  readonly file: string;
+  /** Offsets in the file's text. */
+  readonly range: Range;
+}

@@ -1,0 +1,19 @@
+/** Charts and bases that are not in the repository. Fetching is a step of its own: renderers only look into the cache. */
+
+export type RemoteSource =
+  /** `repository`: an http(s):// or oci:// address, or the name of one of the user's Helm repositories. `version` may be a range. */
+  | { readonly kind: "chart"; readonly repository: string; readonly chart: string; readonly version?: string }
+  | { readonly kind: "git"; readonly url: string; readonly ref?: string }
+  | { readonly kind: "file"; readonly url: string };
+
+export type SourceLookup =
+  /** `path`: the unpacked chart, the checkout or the file, read-only. `resolved`: the version or commit. */
+  | { readonly state: "cached"; readonly path: string; readonly resolved: string; readonly fetchedAt: number }
+  /** Not fetched yet, refused, or the fetch failed. */
+  | { readonly state: "missing"; readonly reason: string; readonly nextStep: string };
+
+/** What renderers and deployers get of the cache. */
+export interface SourceResolver {
+  /** Answers from the cache. Where the user has allowed the source's host, it waits for the fetch first. */
+  resolve(source: RemoteSource, signal?: AbortSignal): Promise<SourceLookup>;
+}
