@@ -82,7 +82,7 @@ const bounds: Readonly<Record<string, (bound: string) => string>> = {
   frozen: (before) => `, and never changes from ${before}`,
   unbound: (before) => `, and stays ${before} until the claim has a volume`,
   schedule: () => ", which is no schedule (minute hour day month weekday)",
-  memoize: () => ", which may be there only once",
+  once: () => ", which may be there only once",
   operator: (operator) => `, but the operator ${operator} takes no values`,
   limit: (limit) => `, which is more than its limit of ${limit}`,
   pattern: (pattern) => `, which does not match ${pattern}`,

@@ -164,8 +164,8 @@ test("a watch that floods us is left, and taken up ever more seldom", async () =
 });
 
 /** Does it again and again until stopped, or the test ends. */
-function drip(memoize: () => unknown): () => void {
-  const timer = setInterval(memoize, 20);
+function drip(step: () => unknown): () => void {
+  const timer = setInterval(step, 20);
   const stop = (): void => clearInterval(timer);
   toClose.push(stop);
   return stop;
