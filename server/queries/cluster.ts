@@ -1,0 +1,46 @@
+/** Queries about the cluster's side of an object: its live state, its Helm release, dry runs and predicted writes. */
+
+import { listObjects } from "../analysis/fileObjects.ts";
+import { decidingRelease } from "../live/releases.ts";
+import type { Session } from "../model/session.ts";
+import { noObjectHere, type QueryContext } from "./context.ts";
+import { liveDocumentOf, previewMigration } from "./liveDocuments.ts";
+import { failed } from "./verifications.ts";
+import { explainGivenWrite } from "./writes.ts";
+
+export type ClusterQueries = Pick<
+  Session,
+  "liveObjectOf" | "migrationAt" | "helmReleasesFor" | "readReleaseAt" | "explainWriteAt" | "verifyPlanAt" | "verifyAt" | "targetOf"
+>;
+
+export function createClusterQueries(context: QueryContext): ClusterQueries {
+  const { open, analysis, builds, sources, releases, verifications, clusters, ofFile, placeAt, ofObjectAt } = context;
+
+  return {
+    liveObjectOf: (uri, which) =>
+      ofFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) => {
+        const place = typeof which === "number" ? placeAt(file, which) : undefined;
+        const whole = builds.of(file)?.file ?? file;
+        const object = place?.object ?? listObjects(analysis, whole).find(({ summary }) => summary.id === which);
+        if (object === undefined) return { problem: noObjectHere };
+        return liveDocumentOf(analysis, sources, object, place && place.offset - object.part.start);
+      }),
+    migrationAt: (uri, offset) =>
+      ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),
+    helmReleasesFor: (uri) => ofFile(uri, [], (file) => releases.all(file.target)),
+    readReleaseAt: (uri, offset) =>
+      ofObjectAt<string | undefined>(uri, offset, noObjectHere, (object) => {
+        const snapshot = analysis.snapshot(object);
+        const release = snapshot && decidingRelease(snapshot);
+        return release === undefined ? "Helm 3 doesn't apply this object" : releases.read(object.file.target, release);
+      }),
+    explainWriteAt: (uri, offset, write) =>
+      ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => explainGivenWrite(analysis, sources, object, write)),
+    verifyPlanAt: (uri, offset) => ofObjectAt(uri, offset, { problem: noObjectHere }, verifications.plan),
+    verifyAt: (uri, offset, agreed) => ofObjectAt(uri, offset, failed(noObjectHere), (object) => verifications.run(object, agreed)),
+    async targetOf(uri) {
+      const file = open.get(uri);
+      return file === undefined ? { problem: "The document is not open" } : clusters.targetOf(file.target);
+    },
+  };
+}

@@ -1,0 +1,62 @@
+/** The findings shown in an open file. */
+import { readPathRules } from "../../shared/manifest/pathRules.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { findingsOf } from "../analysis/fileObjects.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import type { Session } from "../model/session.ts";
+import { findingsFrom, partsFrom } from "../units/sourceLocations.ts";
+import type { QueryContext } from "./context.ts";
+
+/** A file with more objects is no small part of its overlay. */
+const maxAhead = 10;
+
+export type DiagnosticQueries = Pick<Session, "diagnosticsOf" | "ruleWarningsOf" | "rulesProblemsOf">;
+
+export function createDiagnosticQueries(context: QueryContext): DiagnosticQueries {
+  const { open, analysis, builds, sources, changeEvents, ready, calmMs, isVisible, upToDate } = context;
+  const { live, pruning } = sources;
+
+  const answered = new WeakSet<OpenFile>();
+
+  /**
+   * A file that was just opened, as soon as its own objects are known: the rest of a long overlay takes much longer. Undefined where the rest has a say,
+   * in who applies them or in what a new one needs.
+   */
+  async function aheadOfBuild(uri: string): Promise<OpenFile | undefined> {
+    await ready();
+    const file = open.get(uri);
+    const build = file && builds.of(file);
+    if (file === undefined || build === undefined || calmMs === 0 || answered.has(file) || !isVisible(file)) return undefined;
+    answered.add(file);
+    const parts = partsFrom(build, file);
+    if (parts.length > maxAhead || parts.length === build.file.parts.length) return undefined;
+    const own = parts.flatMap((part) => analysis.objects(build.file, part));
+    const unread = own.filter((object) => analysis.snapshot(object)?.live.state === "pending");
+    const reading = Promise.all(unread.map(({ summary }) => live.ask(build.file.target, summary.key, true)));
+    if (unread.length > 0) await Promise.race([reading, analysis.bringUpToDate(file)]);
+    const isKnown = (snapshot: Snapshot | undefined): boolean => snapshot?.live.state === "live" && snapshot.applier.decided;
+    if (open.get(uri) !== file || builds.of(file) !== build || !own.map(analysis.snapshot).every(isKnown)) return undefined;
+    // The editor asks again once all is known.
+    changeEvents.note(uri);
+    return file;
+  }
+
+  return {
+    async diagnosticsOf(uri) {
+      const file = (await aheadOfBuild(uri)) ?? (await upToDate(uri, false));
+      if (file === undefined) return [];
+      const build = builds.of(file);
+      const own = build === undefined ? findingsOf(analysis, file) : findingsFrom(analysis, build, file);
+      return [
+        ...own,
+        ...pruning.findingsIn(file, build?.file ?? file),
+        ...builds.setIn(file).flatMap((one) => findingsFrom(analysis, one, file)),
+      ];
+    },
+    ruleWarningsOf: (uri) => open.get(uri)?.ruleWarnings ?? [],
+    async rulesProblemsOf(uri) {
+      const file = open.get(uri);
+      return file?.role.kind === "rules" ? readPathRules(file.text).problems : [];
+    },
+  };
+}

@@ -1,0 +1,128 @@
+/** The hover at an offset of an open file. */
+import { decodeLive, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import { fixesOf } from "../analysis/fileFixes.ts";
+import { moved } from "../analysis/locations.ts";
+import type { SnapshotSources } from "../analysis/snapshots.ts";
+import { isCompared, isLiveObject } from "../documents/documentCache.ts";
+import type { LocatedObject, YamlDocument } from "../documents/openFile.ts";
+import { isReadWithGaps, offsetRead, rangeInEditor } from "../documents/unfinished.ts";
+import { type Hover, hover, hoverLive } from "../features/hover.ts";
+import { escaped } from "../features/markdown.ts";
+import type { LocatedFix, LocatedHover, Session, VerifyReport } from "../model/session.ts";
+import { hoverFrom, replacedAt } from "../units/sourceHover.ts";
+import { isBuilt, type QueryContext } from "./context.ts";
+import { builtFixes } from "./fixes.ts";
+import { notChecked, roleReason } from "./skipping.ts";
+
+/** The longest that a hover waits for a live object. */
+const hoverWaitMs = 250;
+/** How many differences between a dry run and the prediction a hover lists. */
+const maxDetails = 5;
+
+export type HoverQueries = Pick<Session, "hoverAt">;
+
+export function createHoverQueries(context: QueryContext): HoverQueries {
+  const { open, analysis, builds, sources, verifications, ready, buildAt, placeAt } = context;
+  const { live, documentCache, pruning } = sources;
+
+  return {
+    async hoverAt(uri, offset) {
+      await ready();
+      const file = open.get(uri);
+      const build = file && buildAt(file, offset);
+      const pruned = file && pruning.hoverAt(file, build?.file ?? file, offset);
+      if (pruned !== undefined) return pruned;
+      const replaced = build && replacedAt(analysis, documentCache, build, file, offset);
+      if (replaced !== undefined) return replaced;
+      const place = file && placeAt(file, offset);
+      if (file === undefined || place === undefined) return undefined;
+      // A line of a kustomization that sets no field is about none of its objects.
+      if (file.role.kind === "kustomization" && isBuilt(place) && place.range.start === place.range.end) return undefined;
+      const { version } = file;
+      const { object } = place;
+      const { role, target } = object.file;
+      if (isCompared(object.summary, role) && live.answer(target, object.summary.key).state === "pending") {
+        await Promise.race([live.ask(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
+      }
+      if (open.get(uri) !== file || file.version !== version) return undefined;
+      const found = hoverOf(analysis, sources, object, place.offset, builds.problemOf(file));
+      if (build !== undefined && found !== undefined && isBuilt(place))
+        return hoverFrom(found, place, build, linked(builtFixes(context, build, file, place.range, false)));
+      return found && withReport(found, verifications.reportOf(object));
+    },
+  };
+}
+
+/** `problem`: why nobody knows what the object is applied as. */
+function hoverOf(
+  analysis: Analysis,
+  sources: SnapshotSources,
+  object: LocatedObject,
+  offset: number,
+  problem?: string,
+): LocatedHover | undefined {
+  const { file, part, item, summary } = object;
+  const within = offsetRead(part.lastValidParse, offset - part.start);
+  if (isCompared(summary, file.role)) {
+    const snapshot = analysis.snapshot(object);
+    if (snapshot === undefined) return undefined;
+    const told = analysis.of(file)[file.parts.indexOf(part)]?.findings.filter((found) => found.item === item) ?? [];
+    const found = hover(
+      isReadWithGaps(part) ? withoutPrediction(snapshot) : snapshot,
+      within,
+      told.map(({ finding }) => finding),
+      { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key) },
+    );
+    const placed = locateHover(part, found);
+    const [first] = found?.findings ?? [];
+    if (placed?.range === undefined || first === undefined) return placed;
+    // Its squiggle may stand under another word than the one that is hovered.
+    const { start } = moved(rangeInEditor(part.lastValidParse, first.range), part.start);
+    const fixes = fixesOf(analysis, file, { start, end: start }, undefined);
+    return { ...placed, fixes: linked(fixes), linksAt: start };
+  }
+  const document = sources.documentCache.document(part);
+  const own = document.objects[item];
+  if (own === undefined) return undefined;
+  if (isLiveObject(summary, file.role)) {
+    const common = {
+      document,
+      object: own,
+      kind: sources.kinds.info(file.target, own.apiVersion, own.kind),
+      now: sources.clock(),
+      names: file.names,
+    };
+    return locateHover(part, hoverLive(common, decodeLive(own.value), within));
+  }
+  const reason = problem ?? roleReason(file.role) ?? summary.nameless;
+  return reason === undefined
+    ? undefined
+    : { markdown: notChecked(escaped(reason)), range: undefined, actions: [], fixes: [], linksAt: offset };
+}
+
+/** Those that a hover offers too. */
+function linked(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
+  return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title, link }]));
+}
+
+/** On the object as a whole, first the answer of the cluster once it was asked. */
+function withReport(found: LocatedHover, report: VerifyReport | undefined): LocatedHover {
+  if (report === undefined || !found.actions.includes("verify")) return found;
+  const more = report.details.length - maxDetails;
+  const details = [...report.details.slice(0, maxDetails), ...(more > 0 ? [`and ${more} more`] : [])];
+  const lines = [escaped(report.summary), ...details.map((detail) => `- ${escaped(detail)}`)];
+  const actions = report.outcome === "failed" ? found.actions : found.actions.filter((action) => action !== "verify");
+  return { ...found, markdown: `${lines.join("\n")}\n\n${found.markdown}`, actions };
+}
+
+/** Of a document that cannot be read as a whole nobody knows what an apply would do. */
+function withoutPrediction(snapshot: Snapshot): Snapshot {
+  return { ...snapshot, applier: { decided: false, ask: false, candidates: [], evidence: "does not parse" } };
+}
+
+function locateHover(part: YamlDocument, found: Hover | undefined): LocatedHover | undefined {
+  if (found === undefined) return undefined;
+  const range = moved(rangeInEditor(part.lastValidParse, found.range), part.start);
+  return { markdown: found.markdown, actions: found.actions, range, fixes: [], linksAt: range.start };
+}
