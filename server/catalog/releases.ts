@@ -1,6 +1,7 @@
 /** What the files of a chart are applied as part of: a release. */
 import path from "node:path";
 import { listAt, stringAt } from "../../shared/fieldpath/value.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { releaseBy } from "../files/chartReleases.ts";
 import type { Files } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
@@ -9,6 +10,7 @@ import { type ChartOptions, createChartRenderer, type Release } from "../render/
 import { isSetIn, Refused, type Rendering } from "../render/model.ts";
 import { readAppliedRelease } from "./releaseValues.ts";
 import { type PartOf, type Renderings, reasonOf } from "./renderings.ts";
+import { createReleaseUnit } from "./units.ts";
 
 export interface ReleaseRenderings extends Renderings {
   /** The release as the files say it now. */
@@ -18,27 +20,39 @@ export interface ReleaseRenderings extends Renderings {
 /** All files that a release is made of are a part of it. */
 export function createReleaseRenderings(release: Release, options: ChartOptions): ReleaseRenderings {
   const renderer = createChartRenderer();
+  const { by: _by, ...named } = release;
+  const unit = createReleaseUnit(named, [options.top]);
   return {
     isPart: () => true,
     rendered: () => renderer.render(release, options),
     async of(texts) {
       const open = new Map([...(options.open ?? []), ...texts]);
       const rendering = await renderer.render(release, { ...options, open });
-      return new Map([...texts.keys()].flatMap((file) => (rendering.files.has(file) ? [[file, partOf(release, rendering)]] : [])));
+      return new Map([...texts.keys()].flatMap((file) => (rendering.files.has(file) ? [[file, partOf(unit, release, rendering)]] : [])));
     },
   };
 }
 
-function partOf(release: Release, rendering: Rendering): PartOf {
+function partOf(unit: ApplyUnit, release: Release, rendering: Rendering): PartOf {
   if (rendering.refusal !== undefined) return { problem: reasonOf(rendering.refusal), folders: [] };
-  return { name: release.name, path: path.join(release.chart, "Chart.yaml"), by: release.by, release, rendering, alsoIn: [], folders: [] };
+  return {
+    unit,
+    name: release.name,
+    path: path.join(release.chart, "Chart.yaml"),
+    by: release.by,
+    release,
+    rendering,
+    alsoIn: [],
+    folders: [],
+  };
 }
 
 /** With the charts whose releases `.field-ownership.yaml` names, or Flux or Argo CD make. */
 export function withReleases(
   files: Pick<Files, "releaseOf" | "releasesIn" | "hasHelmReleases" | "rulesOf" | "reach" | "roleOf" | "valuesFile">,
   others: Renderings,
-): Renderings {
+  env: NodeJS.ProcessEnv = process.env,
+): Renderings & { renderRelease(release: ChartRelease, texts: ReadonlyMap<string, string>): Promise<PartOf> } {
   const renderer = createChartRenderer();
 
   /** Renders releases with these texts, each once. */
@@ -51,8 +65,8 @@ export function withReleases(
         const { chart, name, values, flags = [], by, ...rest } = (applied && releaseBy(applied.by)) ?? said;
         const namespace = rest.namespace ?? files.rulesOf(path.join(chart, "Chart.yaml"))?.namespace ?? "default";
         const release: Release = { chart, name, values, namespace, flags, ...(by && { by }), ...(applied && { written: applied.values }) };
-        const options = { top: roots.find((root) => isWithin(chart, root)) ?? chart, open: texts, trusted, roots };
-        return partOf(release, await renderer.render(release, options));
+        const options = { top: roots.find((root) => isWithin(chart, root)) ?? chart, open: texts, trusted, roots, env };
+        return partOf(createReleaseUnit(said, roots), release, await renderer.render(release, options));
       } catch (error) {
         if (error instanceof Refused) return { problem: reasonOf(error.refusal), folders: [] };
         throw error;
@@ -83,6 +97,7 @@ export function withReleases(
 
   return {
     ...others,
+    renderRelease: (release, texts) => rendererWith(texts)(release),
     isPart: (file, role) => others.isPart(file, role) || files.releaseOf(file) !== undefined,
     async of(texts) {
       const render = rendererWith(texts);

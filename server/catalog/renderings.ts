@@ -5,6 +5,7 @@
 import path from "node:path";
 import { listAt, stringAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { AppliedFolder } from "../files/appliedFolders.ts";
 import type { FileRole, Files } from "../files/files.ts";
 import { isWithin, nameWithin } from "../files/findFiles.ts";
@@ -14,6 +15,7 @@ import { type ReadOptions, readLayers } from "../render/kustomize/layers.ts";
 import { createRenderer, standsAlone } from "../render/kustomize/renderer.ts";
 import { partOfRendered } from "../render/kustomize/sources.ts";
 import { type Refusal, Refused, type Rendering, type Source } from "../render/model.ts";
+import { createDeployedUnit, createKustomizationUnit } from "./units.ts";
 
 export interface Renderings {
   /** Whether a file may be a part of something that is rendered. */
@@ -40,6 +42,7 @@ interface NoWhole {
 const maxCandidates = 10;
 
 export interface RenderedUnit {
+  readonly unit: ApplyUnit;
   /** "overlays/prod"; the name of the Flux or Argo CD object, where that is not that of another too. */
   readonly name: string;
   /** Path of its kustomization, which need not be there where Flux or Argo CD apply the folder. */
@@ -64,7 +67,10 @@ export interface RenderedUnit {
 export function createRenderings(
   files: Pick<Files, "appliedFoldersOf" | "rulesOf" | "roleOf" | "reach" | "valuesFile" | "gitOpsIn">,
   { only, chosen: given }: { readonly only?: string | undefined; readonly chosen?: string | undefined } = {},
-): Renderings {
+): Renderings & {
+  findUnitsUsing(file: string): readonly ApplyUnit[];
+  renderFolder(folder: AppliedFolder, texts: ReadonlyMap<string, string>): Promise<RenderedUnit>;
+} {
   const renderer = createRenderer();
 
   /** Where Flux or Argo CD apply a file nobody else does. */
@@ -142,7 +148,21 @@ export function createRenderings(
 
   const nameOf = (place: string): string => nameWithin(place, files.reach().repositoryRoots) || ".";
 
+  const unitOf = ({ folder, by }: AppliedFolder): ApplyUnit => {
+    const roots = files.reach().repositoryRoots;
+    return by === undefined ? createKustomizationUnit(folder, roots) : createDeployedUnit(by, { kind: "kustomization", folder }, roots);
+  };
+
   return {
+    findUnitsUsing(file) {
+      const all = files.appliedFoldersOf(file);
+      const one = meant(file, all);
+      return (one === undefined ? possible(all) : [one]).map(unitOf);
+    },
+    async renderFolder(applied, texts) {
+      const { rendering, by } = await rendererWith(texts)(applied);
+      return wholeOf(unitOf(applied), applied.folder, by, rendering);
+    },
     isPart: (_, role) => role === "overlayInput" || role === "kustomization",
     async of(texts) {
       const found = new Map<string, PartOf>();
@@ -160,7 +180,13 @@ export function createRenderings(
             return one.by === undefined || isShared ? nameOf(choiceOf(one)) : one.by.name;
           };
           const others = possible(all).flatMap((one) => (one === whole ? [] : shortName(one)));
-          return { ...wholeOf(whole.folder, by, rendering), name: shortName(whole), alsoIn: others, folders, chosen: choiceOf(whole) };
+          return {
+            ...wholeOf(unitOf(whole), whole.folder, by, rendering),
+            name: shortName(whole),
+            alsoIn: others,
+            folders,
+            chosen: choiceOf(whole),
+          };
         };
         const whole = meant(file, all);
         if (whole !== undefined) found.set(file, await partOf(whole));
@@ -176,7 +202,7 @@ export function createRenderings(
       if (by === undefined || other !== undefined || listAt(value, "spec", "sources").length > 1) return undefined;
       const { rendering, by: applied } = await sharedRenderer(texts)({ folder: by.folder, by });
       const isWhole = rendering.refusal === undefined && rendering.leftOut === undefined && rendering.isUnsure !== true;
-      return isWhole ? wholeOf(by.folder, applied, rendering) : undefined;
+      return isWhole ? wholeOf(unitOf({ folder: by.folder, by }), by.folder, applied, rendering) : undefined;
     },
     async setIn(texts) {
       const found = new Map<string, readonly RenderedUnit[]>();
@@ -188,7 +214,7 @@ export function createRenderings(
           const isSet = ([at, source]: readonly [string, Source]): boolean =>
             source.file === file && !at.startsWith("/metadata") && at !== "";
           const objects = rendering.objects.filter(({ sources }) => [...sources].some(isSet));
-          if (objects.length > 0) wholes.push(wholeOf(by.folder, applied, { ...rendering, objects }));
+          if (objects.length > 0) wholes.push(wholeOf(unitOf({ folder: by.folder, by }), by.folder, applied, { ...rendering, objects }));
         }
         if (wholes.length > 0) found.set(file, wholes);
       }
@@ -200,8 +226,8 @@ export function createRenderings(
 /** What a folder makes, and by what it is applied. */
 type Rendered = Pick<RenderedUnit, "by" | "rendering">;
 
-function wholeOf(folder: string, by: RenderedUnit["by"], rendering: Rendering): RenderedUnit {
-  return { name: by?.name ?? folder, path: path.join(folder, "kustomization.yaml"), by, rendering, alsoIn: [], folders: [] };
+function wholeOf(unit: ApplyUnit, folder: string, by: RenderedUnit["by"], rendering: Rendering): RenderedUnit {
+  return { unit, name: unit.name, path: path.join(folder, "kustomization.yaml"), by, rendering, alsoIn: [], folders: [] };
 }
 
 const choose = 'say which one you mean with "overlay" in .field-ownership.yaml';
