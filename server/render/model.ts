@@ -22,6 +22,12 @@ export interface Rendering {
   readonly refusal?: Refusal;
   /** Why some objects are missing, without which the others are the same: each at its place. */
   readonly leftOut?: readonly Refusal[];
+  /** Why the tool rejects the whole unit before it applies anything, such as values that violate the chart's schema. */
+  readonly errors?: readonly Pick<Refusal, "message" | "file" | "range">[];
+  /** Assumptions that the user should know of, such as the version that a range resolved to. */
+  readonly notes?: readonly string[];
+  /** The texts in a chart's `crds/` folders, which Helm installs once and never upgrades. */
+  readonly crds?: readonly string[];
 }
 
 export interface RenderedObject {
@@ -31,6 +37,18 @@ export interface RenderedObject {
    * things, or nobody can tell.
    */
   readonly sources: ReadonlyMap<string, Source>;
+  /** The parts that the real apply may render differently. */
+  readonly unknownInputs?: readonly UnknownInput[];
+}
+
+/** An input of a template that is only available at apply time. */
+export interface UnknownInput {
+  /** Completes "depends on …". */
+  readonly name: string;
+  /** The JSON pointers of the fields that depend on it, with everything below them. */
+  readonly fields: readonly string[];
+  /** The keys that it may add to the object; `*` stands for any. */
+  readonly addedKeys: readonly string[];
 }
 
 export interface Source {
@@ -54,6 +72,16 @@ export interface Source {
   readonly around: { readonly before: string; readonly after: string } | undefined;
   /** The line of a chart's template, or with a variable, that writes the value, where it is set elsewhere. */
   readonly writtenBy?: Pick<Source, "file" | "value" | "key">;
+  /** The chart value that sets the field, where a values file can override it without replacing a list. */
+  readonly chartValue?: {
+    /** Its keys in the release's values, a subchart's name included. */
+    readonly path: readonly string[];
+    readonly around: Source["around"];
+    /** The release's own values do not set it. */
+    readonly isDefault: boolean;
+  };
+  /** The field is written in a packed or fetched chart, and this is the line that declares that chart: no fix may edit it. */
+  readonly isDeclaration?: true;
 }
 
 /** Where a field of the object is written. */
