@@ -48,7 +48,7 @@ const mayImport: Record<string, readonly string[]> = {
   ],
   ...Object.fromEntries(layers.map((layer, index) => [layer, [...foundation, ...layers.slice(0, index)]])),
   "server/lsp/": [...foundation, ...layers, "server/cluster/", "vscode-languageserver", "vscode-languageserver-textdocument"],
-  "server/cli/": [...foundation, ...layers, "server/cluster/"],
+  "server/cli/": [...foundation, ...layers, "server/cluster/", "commander"],
   "client/": ["shared/messages.ts", "shared/settings.ts", "shared/manifest/couldBeManifest.ts", "vscode", "vscode-languageclient", "node:"],
 };
 

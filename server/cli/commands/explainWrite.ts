@@ -1,20 +1,78 @@
 /** `explain-write`: what a request that somebody may send would do to a live object, and to who sets what in it. */
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import type { WriteRequest } from "../../../shared/ownership/predictWrite.ts";
+import { managerOfUserAgent, type WriteRequest } from "../../../shared/ownership/predictWrite.ts";
 import { kindsOfCrd } from "../../../shared/schema/fromCrd.ts";
 import { bundledKindCalled, isCalled, type NamedKind } from "../../../shared/schema/kindNames.ts";
 import type { Cluster, KindName } from "../../cluster/ports.ts";
 import { bodyIn } from "../../queries/writes.ts";
-import type { WriteOptions } from "../arguments.ts";
+import type { CheckOptions, ClusterOptions } from "../arguments.ts";
+import type { CliCommand } from "../command.ts";
+import { clusterFlags, createOutputFlags, managerFlags } from "../flagGroups.ts";
+import { combineFlags, type ParsedFlags, UsageError } from "../flags.ts";
 import { givenDefinitions, readInputs } from "../inputs.ts";
 import { type Environment, exitCodes } from "../model.ts";
 import { openSession, savedFiles } from "../openSession.ts";
 import { printLine } from "../printable.ts";
 import { writeReport } from "../writeReport.ts";
 
+/** What `explain-write` was asked for: a request that somebody may send. */
+interface WriteOptions extends ClusterOptions, Pick<CheckOptions, "output">, Omit<WriteRequest, "body" | "manager"> {
+  /** "deployment/web"; undefined: the body names it. */
+  readonly object: string | undefined;
+  /** The text of the body, or the name of the file that holds it. */
+  readonly body: { readonly text: string } | { readonly file: string };
+  /** Undefined: that of the kubectl command that does it. */
+  readonly manager: string | undefined;
+}
+
+const shared = combineFlags(managerFlags, clusterFlags, createOutputFlags("text", "json"));
+
+export const explainWriteCommand: CliCommand<WriteOptions> = {
+  name: "explain-write",
+  summary: "Show what a patch or an update will do, and whose fields it takes",
+  usage: "TYPE/NAME (-p PATCH | --patch-file FILE | --replace-file FILE) [flags]",
+  examples: {
+    "Preview a kubectl patch": `deployment/web -p '{"spec":{"replicas":5}}'`,
+    "Preview a controller's update": "--replace-file web.yaml --field-manager my-operator",
+  },
+  notes: "Exit codes: 0 the write will succeed, 1 it will fail, 2 bad usage or input, 3 cluster unreachable.",
+  flags: [
+    { name: "patch", short: "p", value: "PATCH", description: "the patch" },
+    { name: "patch-file", value: "FILE", description: "a file with the patch" },
+    { name: "replace-file", value: "FILE", description: "a file with the whole object (PUT)" },
+    { name: "type", value: "TYPE", description: "the patch type: strategic, merge, json, apply (default: strategic)" },
+    { name: "subresource", value: "NAME", description: "status or scale" },
+    { name: "user-agent", value: "TEXT", description: "the User-Agent of a client that sends no field manager" },
+    ...shared.flags,
+  ],
+  read: readOptions,
+  run: explainWrite,
+};
+
+function readOptions(given: ParsedFlags): WriteOptions {
+  const { fieldManager, forceConflicts, ...options } = shared.read(given);
+  const bodies = ["patch", "patch-file", "replace-file"].map((name) => given.string(name));
+  if (bodies.filter((body) => body !== undefined).length !== 1)
+    throw new UsageError("say what is written by one of --patch-file FILE, -p PATCH and --replace-file FILE");
+  if (given.positionals.length > 2) throw new UsageError("one object at a time: say TYPE/NAME");
+  const [patch, patchFile, replaceFile] = bodies;
+  const file = patchFile ?? replaceFile;
+  const type = given.choice("type", ["strategic", "merge", "json", "apply"]) ?? "strategic";
+  const userAgent = given.string("user-agent");
+  return {
+    ...options,
+    object: given.positionals.length === 0 ? undefined : given.positionals.join("/"),
+    how: replaceFile === undefined ? type : "replace",
+    subresource: given.choice("subresource", ["status", "scale"]) ?? "",
+    body: file === undefined ? { text: patch ?? "" } : { file },
+    manager: fieldManager ?? (userAgent === undefined ? undefined : managerOfUserAgent(userAgent)),
+    force: forceConflicts,
+  };
+}
+
 /** Explains, prints and returns the exit code. */
-export async function explainWrite(options: WriteOptions, environment: Environment): Promise<number> {
+async function explainWrite(options: WriteOptions, environment: Environment): Promise<number> {
   const fail = (problem: string, code: number): number => {
     printLine(environment.stderr, `error: ${problem}`);
     return code;

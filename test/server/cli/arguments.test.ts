@@ -1,5 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { readArguments } from "../../../server/cli/arguments.ts";
+import { commands } from "../../../server/cli/commands/index.ts";
+import { type Invocation, parseCommandLine } from "../../../server/cli/program.ts";
+
+const parse = (args: readonly string[]): Invocation => parseCommandLine(args, commands);
+const names = commands.map(({ name }) => name).join(", ");
 
 const defaults = {
   inputs: ["a.yaml"],
@@ -21,7 +25,7 @@ const defaults = {
   color: "auto",
 };
 
-describe("readArguments", () => {
+describe("parseCommandLine", () => {
   test.each<[string, object]>([
     ["check -f a.yaml", {}],
     ["check --filename=a.yaml", {}],
@@ -56,25 +60,34 @@ describe("readArguments", () => {
       },
     ],
   ])("%s", (line, options) => {
-    expect(readArguments(line.split(" "))).toEqual({ kind: "check", options: { ...defaults, ...options } });
+    expect(parse(line.split(" "))).toEqual({
+      kind: "run",
+      command: expect.objectContaining({ name: "check" }),
+      options: { ...defaults, ...options },
+    });
   });
 
   test("migrate has the flags of check, and one for the way back", () => {
     const options = { ...defaults, fieldManager: "ci", undo: "undo.sh" };
-    expect(readArguments("migrate -f a.yaml --field-manager=ci --undo undo.sh".split(" "))).toEqual({ kind: "migrate", options });
+    expect(parse("migrate -f a.yaml --field-manager=ci --undo undo.sh".split(" "))).toEqual({
+      kind: "run",
+      command: expect.objectContaining({ name: "migrate" }),
+      options,
+    });
   });
 
   test.each([
     ["check -f a.yaml --fieldmanager=x", "unknown flag: --fieldmanager (did you mean --field-manager?)"],
+    ["check a.yaml --server-side --apply-with helm3", "--server-side=true contradicts --apply-with helm3: use one of them"],
     ["check -f a.yaml --zzz", "unknown flag: --zzz"],
     ["check -f a.yaml -x", "unknown flag: -x"],
     ["check -f a.yaml --__proto__", "unknown flag: --__proto__"],
-    ["blame --any -f a.yaml", 'unknown command "blame": try "check", "migrate" or "explain-write"'],
+    ["bogus --any -f a.yaml", `unknown command "bogus": try ${names}`],
     ["check -f a.yaml -k prod", "say -f or -k: each is an apply of its own"],
     ["check -k prod --helm shop", "say -k or --helm: each is an apply of its own"],
     ["check -f a.yaml --values b.yaml", "--values is for a chart: say --helm CHART"],
     ["check", "nothing to check: say -f FILE, -f FOLDER, -k FOLDER, --helm CHART or -f - for stdin"],
-    ["-f a.yaml", 'no command given: try "check", "migrate" or "explain-write"'],
+    ["-f a.yaml", `no command given: try ${names}`],
     ["check -f", "flag needs an argument: -f"],
     ["check -f a.yaml --undo=undo.sh", '--undo is a flag of "migrate"'],
     ["migrate -f a.yaml --verify", '--verify is a flag of "check"'],
@@ -83,7 +96,7 @@ describe("readArguments", () => {
     ["check -f a.yaml --color=red", 'invalid value "red" for --color: auto, always, never'],
     ["check -f a.yaml --force-conflicts=maybe", 'invalid value "maybe" for --force-conflicts: true or false'],
   ])("%s is wrong: %s", (line, message) => {
-    expect(readArguments(line.split(" "))).toEqual({ kind: "wrong", message });
+    expect(parse(line.split(" "))).toMatchObject({ kind: "usageError", message });
   });
 
   test.each([
@@ -93,6 +106,25 @@ describe("readArguments", () => {
     ["help", "help"],
     ["--version", "version"],
   ])("%j asks for %s", (line, kind) => {
-    expect(readArguments(line === "" ? [] : line.split(" "))).toEqual({ kind });
+    expect(parse(line === "" ? [] : line.split(" "))).toMatchObject({ kind });
   });
+});
+
+test.each([
+  ["check a.yaml --server-side", { applyWith: "server-side" }],
+  ["check a.yaml --server-side=false", { applyWith: "client-side" }],
+  ["check --helm web --server-side=false", { applyWith: "helm3" }],
+  ["-n check check -Rf a.yaml -- --odd.yaml", { namespace: "check", recursive: true, inputs: ["--odd.yaml", "a.yaml"] }],
+])("kubectl's spelling: %s", (line, options) => {
+  expect(parse(line.split(" "))).toMatchObject({ options });
+});
+
+test.each(commands)("the help of $name lists its flags, and its examples parse", ({ name, flags, examples }) => {
+  const help = parse([name, "--help"]);
+  expect(parse(["help", name])).toEqual(help);
+  for (const flag of flags) expect(help).toMatchObject({ text: expect.stringContaining(`--${flag.name}`) });
+  for (const example of Object.values(examples)) {
+    const [args = ""] = example.split(/ [<>|] /);
+    expect(parse([name, ...args.split(" ")])).toMatchObject({ kind: "run" });
+  }
 });

@@ -119,7 +119,7 @@ describe("exit codes", () => {
     ["check -f gone.yaml", /^error: cannot read gone\.yaml: no such file or folder\n$/],
     [`${examples} -f gone.yaml`, /^error: cannot read gone\.yaml/],
     ["check -f examples/shop --live gone", /^error: cannot read gone: no such file or folder\n$/],
-    ["check --nope", /^error: unknown flag: --nope\nSee "kubectl-ownership --help"\.\n$/],
+    ["check --nope", /^error: unknown flag: --nope\nSee "kubectl-ownership check --help"\.\n$/],
   ])("%s is wrong usage", async (line, says) => {
     const { code, stderr } = await cli(line);
     expect(stderr).toMatch(says);
@@ -160,7 +160,7 @@ describe("exit codes", () => {
 
   test("help and version go to stdout", async () => {
     expect(await cli("--version")).toEqual({ code: 0, stdout: "kubectl-ownership 1.2.3\n", stderr: "" });
-    expect(await cli("--help")).toMatchObject({ code: 0, stdout: expect.stringContaining("--force-conflicts"), stderr: "" });
+    expect(await cli("check --help")).toMatchObject({ code: 0, stdout: expect.stringContaining("--force-conflicts"), stderr: "" });
   });
 });
 

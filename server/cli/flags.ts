@@ -1,0 +1,66 @@
+/** How a command declares its flags and reads their values. */
+
+export interface Flag {
+  /** The long name without dashes. */
+  readonly name: string;
+  readonly short?: string;
+  /** The value's placeholder in the help text. A flag without one is a boolean. */
+  readonly value?: string;
+  /** The value may be omitted, so it is only accepted as `--name=VALUE`. An omitted value reads as "". */
+  readonly isValueOptional?: boolean;
+  readonly description: string;
+}
+
+/** Flags that several commands share, and the options that they stand for. */
+export interface FlagGroup<Options> {
+  readonly flags: readonly Flag[];
+  /** Throws a `UsageError` for values that contradict each other. */
+  read(given: ParsedFlags): Options;
+}
+
+/** A wrong command line: printed with a pointer to the help, exit code 2. */
+export class UsageError extends Error {}
+
+/** The flags and positional arguments of one command line. As in kubectl, a flag that is not a list keeps its last value. */
+export class ParsedFlags {
+  readonly positionals: readonly string[];
+  readonly #values: ReadonlyMap<string, readonly string[]>;
+
+  constructor(positionals: readonly string[], values: ReadonlyMap<string, readonly string[]>) {
+    this.positionals = positionals;
+    this.#values = values;
+  }
+
+  list(name: string): readonly string[] {
+    return this.#values.get(name) ?? [];
+  }
+
+  string(name: string): string | undefined {
+    return this.list(name).at(-1);
+  }
+
+  boolean(name: string): boolean {
+    return this.string(name) === "true";
+  }
+
+  choice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
+    const value = this.string(name);
+    return value === undefined ? undefined : requireChoice(`--${name}`, value, choices);
+  }
+}
+
+export function requireChoice<Choice extends string>(flag: string, value: string, choices: readonly Choice[]): Choice {
+  const choice = choices.find((candidate) => candidate === value);
+  if (choice !== undefined) return choice;
+  throw new UsageError(`invalid value "${value}" for ${flag}: ${choices.join(choices.length === 2 ? " or " : ", ")}`);
+}
+
+type CombinedOptions<Groups> = Groups extends readonly [FlagGroup<infer First>, ...infer Rest] ? First & CombinedOptions<Rest> : unknown;
+
+/** One group with the flags and options of all the given ones. */
+export function combineFlags<Groups extends readonly FlagGroup<object>[]>(...groups: Groups): FlagGroup<CombinedOptions<Groups>> {
+  return {
+    flags: groups.flatMap(({ flags }) => flags),
+    read: (given) => Object.assign({}, ...groups.map((group) => group.read(given))),
+  };
+}

@@ -1,0 +1,37 @@
+/** Translates the spellings that kubectl accepts and commander does not: `-o=json`, `--flag=false`, and flags before the command. */
+import { parseArgs } from "node:util";
+import { type Flag, requireChoice, UsageError } from "./flags.ts";
+
+type Token = NonNullable<ReturnType<typeof parseArgs>["tokens"]>[number];
+
+/** The arguments that are neither flags nor their values. The first one names the command. */
+export function findPositionals(args: readonly string[], flags: readonly Flag[]): readonly string[] {
+  return tokenize(args, flags).flatMap((token) => (token.kind === "positional" ? [token.value] : []));
+}
+
+/** Every known flag as `--name=value`. Unknown flags are passed on for commander to report. */
+export function normalizeFlags(args: readonly string[], flags: readonly Flag[]): readonly string[] {
+  return tokenize(args, flags).flatMap((token) => {
+    if (token.kind !== "option") return [];
+    const flag = flags.find(({ name }) => name === token.name);
+    return flag === undefined ? token.rawName : `--${flag.name}=${readValue(token, flag)}`;
+  });
+}
+
+function readValue({ rawName, value, inlineValue }: Extract<Token, { kind: "option" }>, flag: Flag): string {
+  if (flag.value === undefined) return requireChoice(rawName, value ?? "true", ["true", "false"]);
+  if (flag.isValueOptional && value === undefined) return "";
+  const text = inlineValue && !rawName.startsWith("--") ? value.replace(/^=/, "") : value;
+  if (text === undefined || text === "") throw new UsageError(`flag needs an argument: ${rawName}`);
+  return text;
+}
+
+function tokenize(args: readonly string[], flags: readonly Flag[]): readonly Token[] {
+  const options = Object.fromEntries(
+    flags.map(({ name, short, value, isValueOptional }) => [
+      name,
+      { type: value === undefined || isValueOptional ? "boolean" : "string", ...(short !== undefined && { short }) } as const,
+    ]),
+  );
+  return parseArgs({ args: [...args], options, allowPositionals: true, strict: false, tokens: true }).tokens;
+}

@@ -1,0 +1,85 @@
+/** Builds the commander program from the list of commands, and parses a command line with it. */
+import { Command, CommanderError, Option } from "commander";
+import type { CliCommand } from "./command.ts";
+import { type Flag, ParsedFlags, UsageError } from "./flags.ts";
+import { findPositionals, normalizeFlags } from "./kubectlSyntax.ts";
+
+export type Invocation =
+  | { readonly kind: "run"; readonly command: CliCommand; readonly options: unknown }
+  | { readonly kind: "help"; readonly text: string }
+  | { readonly kind: "version" }
+  | { readonly kind: "usageError"; readonly message: string; readonly helpCommand: string };
+
+const programName = "kubectl-ownership";
+const globalFlags: readonly Flag[] = [
+  { name: "help", short: "h", description: "show this help" },
+  { name: "version", description: "show the version" },
+];
+
+/** Parses the arguments after the program's name. */
+export function parseCommandLine(args: readonly string[], commands: readonly CliCommand[]): Invocation {
+  const allFlags = [...commands.flatMap(({ flags }) => flags), ...globalFlags];
+  const [name, topic] = findPositionals(args, allFlags);
+  const command = commands.find((candidate) => candidate.name === (name === "help" ? topic : name));
+  try {
+    const available = commands.map((candidate) => candidate.name).join(", ");
+    if (command === undefined && name !== undefined && name !== "help") throw new UsageError(`unknown command "${name}": try ${available}`);
+    const given = parseFlags(args, command === undefined ? allFlags : [...command.flags, ...globalFlags], commands);
+    if (given.boolean("version")) return { kind: "version" };
+    if (given.boolean("help") || name === "help" || args.length === 0)
+      return { kind: "help", text: command === undefined ? formatOverview(commands) : formatHelp(command) };
+    if (command === undefined) throw new UsageError(`no command given: try ${available}`);
+    return { kind: "run", command, options: command.read(given) };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return { kind: "usageError", message: error.message, helpCommand: [programName, command?.name ?? [], "--help"].flat().join(" ") };
+  }
+}
+
+function parseFlags(args: readonly string[], flags: readonly Flag[], commands: readonly CliCommand[]): ParsedFlags {
+  const values = new Map<string, string[]>(flags.map(({ name }) => [name, []]));
+  const parser = new Command().helpOption(false).exitOverride();
+  parser.configureOutput({ outputError: () => undefined });
+  for (const [name, list] of values) parser.option(`--${name} <value>`).on(`option:${name}`, (value: string) => list.push(value));
+  try {
+    parser.parse(normalizeFlags(args, flags), { from: "user" });
+  } catch (error) {
+    throw error instanceof CommanderError ? new UsageError(describeParseError(error, commands)) : error;
+  }
+  return new ParsedFlags(findPositionals(args, flags).slice(1), values);
+}
+
+/** Rewords commander's error as kubectl's, and names the command that an unknown flag belongs to. */
+function describeParseError({ message }: CommanderError, commands: readonly CliCommand[]): string {
+  const flag = message.slice(message.indexOf("'") + 1, message.lastIndexOf("'"));
+  const owner = commands.find(({ flags }) => flags.some(({ name, short }) => flag === `--${name}` || flag === `-${short}`));
+  if (owner !== undefined) return `${flag} is a flag of "${owner.name}"`;
+  return `unknown flag: ${flag}${message.slice(message.lastIndexOf("'") + 1).replace("\n(Did", " (did")}`;
+}
+
+function formatOverview(commands: readonly CliCommand[]): string {
+  const program = describeCommand(programName, globalFlags)
+    .usage("COMMAND [flags]")
+    .description("Shows who owns each field of a manifest and what an apply will do. Never writes to the cluster.")
+    .helpCommand(false);
+  for (const { name, summary } of commands) program.command(name).description(summary);
+  return `${program.helpInformation()}\nRun "kubectl ownership COMMAND --help" for a command's examples and flags.\n`;
+}
+
+function formatHelp({ name, summary, usage, examples, notes, flags }: CliCommand): string {
+  const lines = Object.entries(examples).map(([purpose, args]) => `  # ${purpose}\n  kubectl ownership ${name} ${args}\n`);
+  const help = describeCommand(`${programName} ${name}`, flags).usage(usage).description(summary).helpInformation();
+  return [help, `Examples:\n${lines.join("\n")}`, ...(notes === undefined ? [] : [`${notes}\n`])].join("\n");
+}
+
+function describeCommand(name: string, flags: readonly Flag[]): Command {
+  const command = new Command(name).helpOption(false);
+  const terms = new Map(flags.map((flag) => [new Option(`--${flag.name}`, flag.description), formatFlag(flag)]));
+  for (const option of terms.keys()) command.addOption(option);
+  return command.configureHelp({ helpWidth: 120, optionTerm: (option) => terms.get(option) ?? option.flags });
+}
+
+function formatFlag({ name, short, value, isValueOptional }: Flag): string {
+  const placeholder = value === undefined ? "" : isValueOptional ? `[=${value}]` : ` ${value}`;
+  return `${short === undefined ? "   " : `-${short},`} --${name}${placeholder}`;
+}
