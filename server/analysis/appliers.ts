@@ -2,8 +2,11 @@
  * Who applies the objects of the open files. Each object's own record is asked first, without the others: the folder's vote counts those
  * answers, and only who is undecided goes by the vote. So nothing goes round in a circle.
  */
-import { applierOfNew, chooseApplier, createFolderVotes, inferApplier, type Vote } from "../../shared/ownership/applier.ts";
+
+import { chooseApplier } from "../../shared/ownership/applier.ts";
 import { asAnnotated, deployerName } from "../../shared/ownership/deployers.ts";
+import { createFolderVotes, type Vote } from "../../shared/ownership/folderVotes.ts";
+import { applierOfNew, inferApplier } from "../../shared/ownership/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { areSame, type Derived, type Graph } from "../common/graph.ts";
@@ -85,10 +88,12 @@ export function createAppliers(graph: Graph, { live, kinds, documentCache }: App
     const isLive = answer.state === "live" || answer.state === "ownersUnknown";
     // Without a live object nobody looks at the text.
     const saved = isLive ? documentCache.valuesIn(file.savedParts, id) : [null];
+    const kind = kinds.info(file.target, key.apiVersion, key.kind);
     return inferApplier({
       objects: saved.length > 0 ? saved : documentCache.valuesIn(file.parts, id),
       live: isLive ? answer.live : undefined,
-      kind: kinds.info(file.target, key.apiVersion, key.kind),
+      kind,
+      isNamespaceAssumed: kind.namespaced && (key.namespace ?? file.target.namespace) === undefined,
       vote,
     });
   }

@@ -2,6 +2,7 @@
  * The snapshot of an object: everything that is known of it now, frozen. It is made from facts: all that is known besides the text, the
  * schema and the settings, small enough to be kept for every object, so that nothing is made anew as long as they are the same.
  */
+
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
 import { isSuspended } from "../../shared/ownership/deployers.ts";
@@ -14,6 +15,7 @@ import type { History } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { optsOutOfVariables } from "../files/gitOps.ts";
 import type { Definitions } from "../live/crds.ts";
+import { isReadOnlyView } from "../live/dumps.ts";
 import type { Kinds } from "../live/kinds.ts";
 import type { WithObject } from "../live/liveAnswers.ts";
 import type { Known, LiveStore } from "../live/liveStore.ts";
@@ -63,6 +65,7 @@ export interface Facts
  */
 export function whoApplies({ live, appliers }: SnapshotSources, object: LocatedObject): Who | undefined {
   const { file, summary } = object;
+  if (isReadOnlyView(live, file, summary)) return undefined;
   if (isCompared(summary, file.role)) {
     const answer = live.answer(file.target, summary.key);
     const deployer = appliers.deployerOf(file, answer);

@@ -2,7 +2,7 @@
  * Documents parsed, with the values of Secrets hidden. Only the last few stay parsed: a file of 2,500 documents would fill the memory.
  * What must be known of all of them is kept as a summary.
  */
-import { isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
@@ -153,15 +153,7 @@ function readAs(file: OpenFile, lastValidParseOf: (part: YamlDocument) => LastVa
 
 /** Whether an object is compared with the live object of its name, in a file of this role. */
 export function isCompared(object: ObjectSummary, role: FileRole): boolean {
-  return role.kind === "manifest" && object.nameless === undefined && !isLiveObject(object, role);
-}
-
-/**
- * An object as a cluster gave it: it shows owners and is compared with nothing. A uid alone is not enough, since people also
- * turn exports into manifests: it must stand in a file of saved objects, or have a status.
- */
-export function isLiveObject(object: ObjectSummary, role: FileRole): boolean {
-  return object.hasUid && (object.hasStatus || role.kind === "savedLive");
+  return role.kind === "manifest" && object.nameless === undefined;
 }
 
 /** Values files, package.json and all the other YAML and JSON of a workspace are not worth parsing. */
@@ -195,7 +187,7 @@ function summaryOfObject(object: ManifestObject): ObjectSummary {
     nameless: namelessReason(open, name, generateName) ?? hookReason(value),
     brings: bringsOf(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
-    hasStatus: isMap(valueAt(value, "status")),
+    isDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),
   };
 }
 

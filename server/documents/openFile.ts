@@ -62,7 +62,8 @@ export interface ObjectSummary {
   readonly brings: readonly string[];
   /** What only a cluster writes. */
   readonly hasUid: boolean;
-  readonly hasStatus: boolean;
+  /** It has a status and managedFields, as `kubectl get --show-managed-fields` prints them. */
+  readonly isDump: boolean;
 }
 
 /** One object in its document in its file. */

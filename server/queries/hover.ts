@@ -1,14 +1,16 @@
 /** The hover at an offset of an open file. */
+
 import { decodeLive, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { fixesOf } from "../analysis/fileFixes.ts";
 import { moved } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
-import { isCompared, isLiveObject } from "../documents/documentCache.ts";
+import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject, YamlDocument } from "../documents/openFile.ts";
 import { isReadWithGaps, offsetRead, rangeInEditor } from "../documents/unfinished.ts";
 import { type Hover, hover, hoverLive } from "../features/hover.ts";
 import { escaped } from "../features/markdown.ts";
+import { showsOwnManagedFields } from "../live/dumps.ts";
 import type { LocatedFix, LocatedHover, Session, VerifyReport } from "../model/session.ts";
 import { hoverFrom, replacedAt } from "../units/sourceHover.ts";
 import { isBuilt, type QueryContext } from "./context.ts";
@@ -64,7 +66,8 @@ function hoverOf(
 ): LocatedHover | undefined {
   const { file, part, item, summary } = object;
   const within = offsetRead(part.lastValidParse, offset - part.start);
-  if (isCompared(summary, file.role)) {
+  const isView = showsOwnManagedFields(sources.live, file, summary);
+  if (!isView && isCompared(summary, file.role)) {
     const snapshot = analysis.snapshot(object);
     if (snapshot === undefined) return undefined;
     const told = analysis.of(file)[file.parts.indexOf(part)]?.findings.filter((found) => found.item === item) ?? [];
@@ -85,7 +88,7 @@ function hoverOf(
   const document = sources.documentCache.document(part);
   const own = document.objects[item];
   if (own === undefined) return undefined;
-  if (isLiveObject(summary, file.role)) {
+  if (isView) {
     const common = {
       document,
       object: own,

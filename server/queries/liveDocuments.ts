@@ -2,16 +2,18 @@
  * The live object of a manifest, or of a saved object that is open itself, as a document to read, and what the move to server-side apply makes of it;
  * or why there is none.
  */
+
 import { pathAt } from "../../shared/manifest/locate.ts";
 import type { ComparedStates, LiveObjectAnswer, NoLiveObject } from "../../shared/messages.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { sourceName } from "../../shared/ownership/words.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
-import { isCompared, isLiveObject } from "../documents/documentCache.ts";
+import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
 import { type KnownLiveObject, liveDocument } from "../features/liveObject.ts";
 import { moveDocuments } from "../features/migration.ts";
+import { showsOwnManagedFields } from "../live/dumps.ts";
 import { savedAnswer, type WithObject } from "../live/liveAnswers.ts";
 import { notChecked, roleReason } from "./skipping.ts";
 
@@ -32,7 +34,7 @@ export async function liveDocumentOf(
     return shown === undefined ? { problem: `${title} is too large to be shown: read it with kubectl get` } : { id, title, ...shown };
   };
 
-  if (object !== undefined && isLiveObject(summary, file.role)) {
+  if (object !== undefined && showsOwnManagedFields(sources.live, file, summary)) {
     const kind = sources.kinds.info(file.target, object.apiVersion, object.kind);
     const name = (file.path ?? file.uri).replace(/^.*[\\/]/s, "");
     return answer({ object, kind, names: file.names, live: savedAnswer(object.value, name, Number.NaN) });

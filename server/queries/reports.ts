@@ -15,7 +15,6 @@ export type ReportQueries = Pick<Session, "objectsOf" | "skippedOf" | "snapshots
 
 export function createReportQueries(context: QueryContext): ReportQueries {
   const { analysis, builds, sources, files, ofFile } = context;
-  const { documentCache } = sources;
 
   return {
     objectsOf: (uri) =>
@@ -29,7 +28,7 @@ export function createReportQueries(context: QueryContext): ReportQueries {
       ofFile(uri, [], (file) => {
         const build = builds.of(file);
         const of = build?.file ?? file;
-        const skipped = of.parts.flatMap((part) => skippedIn(documentCache, of, part, builds.problemOf(file)));
+        const skipped = of.parts.flatMap((part) => skippedIn(sources, of, part, builds.problemOf(file)));
         return build === undefined ? skipped : [...locateIn(build, file, skipped), ...leftOutIn(build, file)];
       }),
     snapshotsOf: (uri) => ofFile(uri, [], (file) => snapshotsIn(analysis, file)),

@@ -1,19 +1,22 @@
 /** Why a document, or an object in it, is not checked: one sentence each. */
+
 import { type LineIndex, lineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { readPathRules } from "../../shared/manifest/pathRules.ts";
 import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
 import { moved } from "../analysis/locations.ts";
-import { type DocumentCache, isLiveObject } from "../documents/documentCache.ts";
+import type { SnapshotSources } from "../analysis/snapshots.ts";
+import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { FileRole } from "../files/files.ts";
+import { isReadOnlyView } from "../live/dumps.ts";
 import type { SkippedDocument } from "../model/session.ts";
 
 export const notChecked = (reason: string): string => `Not checked: ${reason}`;
 
 /** `problem`: why nobody knows what is built of the file. */
 export function skippedIn(
-  documentCache: DocumentCache,
+  { documentCache, live }: Pick<SnapshotSources, "documentCache" | "live">,
   file: OpenFile,
   part: YamlDocument,
   problem: string | undefined,
@@ -33,10 +36,10 @@ export function skippedIn(
     return [{ range: whole, reason: documentReason(documentCache, file, part), broken, isApplied: !broken && kind !== "other" }];
   }
   return objects.flatMap((object, item) => {
-    const live = isLiveObject(object, file.role) || file.role.kind === "savedLive";
-    const reason = live ? "this is a live object" : object.nameless;
+    const isView = isReadOnlyView(live, file, object) || file.role.kind === "savedLive";
+    const reason = isView ? "this is a live object" : object.nameless;
     // A hook, or what gets its name from the server, is new each time.
-    const isApplied = !live && Object.values(object.key).some((name = "") => isPlaceholderName(name));
+    const isApplied = !isView && Object.values(object.key).some((name = "") => isPlaceholderName(name));
     return reason === undefined ? [] : [{ range: moved(ranges[item] ?? whole, part.start), reason, broken: false, isApplied }];
   });
 }

@@ -12,7 +12,7 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
   const { analysis, builds, sources, verifications, clusters, files, ofFile, placeAt } = context;
   const { documentCache, pruning } = sources;
 
-  const statusItems = createStatusItems({ analysis, builds, pruning, documentCache, clusters, files });
+  const statusItems = createStatusItems({ analysis, builds, pruning, documentCache, live: sources.live, clusters, files });
 
   async function overlayChoices(file: OpenFile): Promise<Pick<LocatedMenu, "overlays">> {
     const [paths, now] = [builds.foldersOf(file), builds.of(file)?.chosen];

@@ -1,4 +1,5 @@
 /** The status item of a file: one answer for all its objects, and what its menu offers. */
+
 import type { AppliedBy, ApplierChoice, ComparedWith, Status, StatusIcon } from "../../shared/messages.ts";
 import { mayApply, wayOf } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
@@ -8,12 +9,14 @@ import type { Analysis } from "../analysis/analysis.ts";
 import { findingsIn } from "../analysis/locations.ts";
 import type { Pruning } from "../analysis/pruning.ts";
 import type { ClusterTarget } from "../cluster/ports.ts";
-import { type DocumentCache, isCompared, isLiveObject } from "../documents/documentCache.ts";
+import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { applyText, type ObjectState, type ObjectStatus, objectStates } from "../features/objectStatus.ts";
 import type { Files } from "../files/files.ts";
 import type { FileRules } from "../files/projectConfig.ts";
 import type { Clusters } from "../live/clusters.ts";
+import { isReadOnlyView } from "../live/dumps.ts";
+import type { LiveStore } from "../live/liveStore.ts";
 import { decidingRelease } from "../live/releases.ts";
 import type { LocatedMenu } from "../model/session.ts";
 import type { Builds } from "../units/builds.ts";
@@ -31,6 +34,7 @@ export interface StatusItemsOptions {
   readonly builds: Pick<Builds, "problemOf" | "foldersOf">;
   readonly pruning: Pick<Pruning, "deletedOf">;
   readonly documentCache: DocumentCache;
+  readonly live: LiveStore;
   readonly clusters: Pick<Clusters, "contextsFor">;
   readonly files: Pick<Files, "rulesOf">;
 }
@@ -38,7 +42,8 @@ export interface StatusItemsOptions {
 /** Nobody reads more in one menu; all of them are in the Problems panel. */
 const maxErrors = 20;
 
-export function createStatusItems({ analysis, builds, pruning, documentCache, clusters, files }: StatusItemsOptions): StatusItems {
+export function createStatusItems(options: StatusItemsOptions): StatusItems {
+  const { analysis, pruning, clusters, files } = options;
   const statusesOf = (file: OpenFile): readonly ObjectStatus[] =>
     analysis.of(file).flatMap(({ statuses }) => statuses.filter((status) => status !== undefined));
 
@@ -47,7 +52,7 @@ export function createStatusItems({ analysis, builds, pruning, documentCache, cl
     const deleted = pruning.deletedOf(file);
     const whole = { state: "deletes", sentence: undefined, place: own[0]?.place, appliedBy: undefined, canMove: false } as const;
     const all = deleted === undefined ? own : [...own, { ...whole, ...deleted }];
-    return all.length > 0 ? combined(all, file.ruleWarnings) : passedOver(documentCache, file, builds);
+    return all.length > 0 ? combined(all, file.ruleWarnings) : passedOver(options, file);
   }
 
   /** The object whose applier is asked for, else the one at the cursor, else the first. */
@@ -223,15 +228,15 @@ function mostFrequent(all: readonly ObjectStatus[]): string | undefined {
 }
 
 /** Why nothing in the file is compared, where it looks like Kubernetes objects at all. */
-function passedOver(documentCache: DocumentCache, file: OpenFile, builds: StatusItemsOptions["builds"]): Status | undefined {
+function passedOver({ documentCache, live, builds }: StatusItemsOptions, file: OpenFile): Status | undefined {
   const problem = builds.problemOf(file);
   const isOpen = problem !== undefined && builds.foldersOf(file).length > 1;
   for (const part of file.parts) {
     const { kind, objects } = documentCache.summary(part);
     if (kind === "other" || kind === "empty") continue;
-    if (kind === "objects" && objects.some((object) => isLiveObject(object, file.role)))
+    if (kind === "objects" && objects.some((object) => isReadOnlyView(live, file, object)))
       return { icon: "information", text: "live object", tooltip: "A live object: hovers show who set its fields" };
-    const [skipped] = skippedIn(documentCache, file, part, problem);
+    const [skipped] = skippedIn({ documentCache, live }, file, part, problem);
     if (isOpen && skipped !== undefined)
       return { icon: "question", text: "choose an overlay", tooltip: oneLine(notChecked(skipped.reason)) };
     if (skipped === undefined || !part.text.includes("apiVersion")) continue;

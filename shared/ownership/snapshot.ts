@@ -187,8 +187,12 @@ export type Applier =
       readonly isExempt?: true;
       /** The kubectl command that created the object, if nobody has applied it since: "kubectl create". */
       readonly createdBy?: string;
+      /** The appliers that come into question. What holds for all of them is reported. */
+      readonly possible?: readonly Applier[];
       readonly evidence: string;
     };
+
+export type DecidedApplier = Extract<Applier, { readonly decided: true }>;
 
 /** What the server answered to the dry run of an apply. */
 export type DryRunOutcome =

@@ -10,7 +10,7 @@ import { check } from "../../server/rules/check.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
-import { inferApplier } from "../../shared/ownership/applier.ts";
+import { inferApplier } from "../../shared/ownership/inferApplier.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -55,6 +55,7 @@ describe.each(readdirSync(root))("%s", (folder) => {
     objects: mine.map(({ object }) => object.value),
     live: "live" in answer ? answer.live : undefined,
     kind,
+    isNamespaceAssumed: kind.namespaced && mine[0]?.object.namespace === undefined,
     vote: undefined,
   });
 

@@ -19,11 +19,13 @@
  * Behind a mark stand the parts of the message that the test is about: owners, paths, values. Whole sentences stand in the examples of test/data, which
  * are written anew by `vitest -u`, so that whoever rewords one edits few tests. `$0` is the cursor. In YAML, where apiVersion, kind (of the live object), metadata.name and metadata.namespace are absent they are filled in.
  */
+
 import type { Value } from "../../shared/fieldpath/value.ts";
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import { readTrees } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { inferApplier } from "../../shared/ownership/applier.ts";
+import { inferApplier } from "../../shared/ownership/inferApplier.ts";
 import { ownershipChangesAfter } from "../../shared/ownership/ownershipChanges.ts";
 import {
   type Applier,
@@ -232,7 +234,9 @@ function applierOf(
   kind: Snapshot["kind"],
 ): Applier {
   const manager = options.get("manager") ?? "ci";
-  if (manager === "auto") return inferApplier({ objects: [object], live: "live" in live ? live.live : undefined, kind, vote: undefined });
+  const isNamespaceAssumed = kind.namespaced && stringAt(object, "metadata", "namespace") === undefined;
+  if (manager === "auto")
+    return inferApplier({ objects: [object], live: "live" in live ? live.live : undefined, kind, isNamespaceAssumed, vote: undefined });
   const way = options.get("with");
   if (way === "client-side" || way === "helm3" || way === "replace") return applier(manager, { with: way, force: null });
   return applier(manager, { force: options.get("force") === "on" });

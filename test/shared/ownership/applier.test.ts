@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type ConfiguredApplier, chooseApplier, createFolderVotes } from "../../../shared/ownership/applier.ts";
+import { type ConfiguredApplier, chooseApplier } from "../../../shared/ownership/applier.ts";
+import { createFolderVotes } from "../../../shared/ownership/folderVotes.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
 import { applier } from "../../support/snapshots.ts";
 

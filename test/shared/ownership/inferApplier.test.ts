@@ -73,10 +73,16 @@ describe("nobody", () => {
     ["a backup tool", all("@gkebackup=Update")],
     ["nobody on record", all("").replaceAll("#", "")],
   ])("%s: to be asked for", (_, live) => expect(inferred(live)).toMatchObject({ decided: false, ask: true }));
-
-  test("another object of the same name: not even asked for", () =>
-    expect(inferred("data:\n  other: x   # @ci")).toMatchObject({ decided: false, ask: false }));
 });
+
+test("the only applier of an object applies a file that has nothing in common with it", () =>
+  expect(inferred("data:\n  other: x   # @ci")).toMatchObject({ decided: true, manager: "ci" }));
+
+test("of two appliers that fit equally badly, both are possible", () =>
+  expect(inferred("data:\n  p: x   # @ci\n  q: x   # @ops")).toMatchObject({
+    ask: true,
+    possible: [{ manager: "ci" }, { manager: "ops" }],
+  }));
 
 describe("annotations", () => {
   test.each<[string, string, string, Partial<Applier>]>([
@@ -113,7 +119,7 @@ data:
   a: one   # @kubectl-client-side-apply=Update
   b: two   # @kubectl-client-side-apply=Update`;
   expect(inferred(live, "a: one")).toMatchObject({ decided: true, with: "client-side" });
-  expect(inferred(live, "c: one")).toMatchObject({ decided: false });
+  expect(inferred(live, "c: one")).toMatchObject({ decided: true, with: "client-side" });
 });
 
 test.each([
@@ -132,8 +138,8 @@ test.each([
     { with: "client-side" },
   ],
   [
-    "but not with another selector",
-    "spec: { selector: { app: other }, ports: [{ port: 81, name: http, targetPort: 8080 }] }",
+    "in an assumed namespace, a Service with nothing in common may be another one",
+    "spec: { selector: { app: other }, ports: [{ port: 81, name: grpc, targetPort: 9090 }] }",
     { ask: false },
   ],
 ])("%s", (_, spec, expected) => {

@@ -1,0 +1,228 @@
+/** Measures how much of a manifest each managedFields entry, and the last-applied annotation, covers. */
+import { lastAppliedPath } from "../apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../apply/model.ts";
+import { equalValues } from "../fieldpath/compare.ts";
+import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
+import {
+  childAt,
+  difference,
+  emptySet,
+  type FieldSet,
+  has,
+  hasMember,
+  intersection,
+  isEmpty,
+  leaves,
+  pathsOf,
+  recursiveDifference,
+  setBelow,
+  size,
+  union,
+} from "../fieldpath/set.ts";
+import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
+import { isHelmTrackingLabel, isMark, isTrackingLabel } from "./deployers.ts";
+import { isBackupTool, kubectlClientSide, mayApply, writesWholeObjects } from "./managers.ts";
+import { lastAppliedObject, recordedLeaves } from "./owners.ts";
+import { stringDataAsData } from "./secrets.ts";
+import type { KindInfo, LiveObject } from "./snapshot.ts";
+
+/** What inference looks at. */
+export interface ApplierQuestion {
+  /** What each document of the saved file that names the object says of it, in order; at least one. */
+  readonly objects: readonly Value[];
+  /** `schemaSource` "deduced": lists of unknown kind are compared loosely. */
+  readonly kind: Pick<KindInfo, "type" | "resetFields" | "schemaSource">;
+  /** Neither the file nor the user named the namespace, so the live object may belong to another application. */
+  readonly isNamespaceAssumed?: boolean;
+}
+
+/**
+ * What the entries of a live object say about the file: the leaves that the file sets are compared with those of each entry of the main resource,
+ * and with what the last client-side apply sent. Sets are compared as sets: a long file with many managers is no reason to wait.
+ */
+export function gatherEvidence({ objects, kind }: ApplierQuestion, live: LiveObject): Evidence {
+  const entries = live.managedFields.filter((entry) => entry.subresource === "");
+  const asServerHasIt = secretNaming(objects, entries);
+  const file = asServerHasIt(recordedLeaves(objects, kind));
+  const total = size(file);
+  const loose = kind.schemaSource === "deduced";
+  const overlap = (fields: FieldSet): Overlap => {
+    const inFile = heldBy(fields, file, loose);
+    const unknown = loose ? recursiveDifference(fields, file) : difference(fields, file);
+    const [all, others] = [size(fields), size(unknown)];
+    return { inFile, ofFile: ratio(size(inFile), total), knownToFile: ratio(all - others, all - marksIn(unknown).length) };
+  };
+
+  const held = entries.map((entry): Held => {
+    const fields = leaves(entry.fields);
+    return { entry, fields, marks: marksIn(fields), ...overlap(fields) };
+  });
+  const appliers = held.filter(({ entry }) => mayApply(entry.manager));
+  const base = size(unionOf(appliers));
+  const lastApplied = lastAppliedObject(live);
+  const owner = entries.find(({ operation, fields }) => operation === "Update" && has(fields, lastAppliedPath));
+  const release = held.findLast(({ marks }) => marks.some(isTrackingLabel));
+  const candidates = appliers
+    .filter(({ entry }) => !isControlledBy(entry, live.object, objects))
+    .map((one): Candidate => ({ ...one, cover: ratio(size(one.inFile), base), helm: one.marks.some(isHelmTrackingLabel) }));
+  return {
+    total,
+    candidates,
+    seen: ratio(size(unionOf(held)), total),
+    lastApplied: lastApplied === undefined ? undefined : overlap(asServerHasIt(recordedLeaves([lastApplied], kind))),
+    lastAppliedOwner: owner && mayApply(owner.manager) ? owner.manager : kubectlClientSide,
+    creator: lastApplied === undefined ? creatorOf(held) : undefined,
+    restorer: held.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
+    holders: countHolders(appliers),
+    hasClientSideEntry: owner !== undefined,
+    helmTrackingLabels: candidates.some((candidate) => candidate.helm),
+    release: release && {
+      entry: release.entry,
+      helm: release.marks.some(isHelmTrackingLabel),
+      knownToFile: release.marks.length === size(release.fields) ? 1 : release.knownToFile,
+      latest: owner === undefined || ageOf(release.entry) >= ageOf(owner),
+    },
+  };
+}
+
+/** The leaves of the file that an entry holds; `loose`: or anything below them. */
+function heldBy(fields: FieldSet, file: FieldSet, loose: boolean): FieldSet {
+  if (!loose) return intersection(file, fields);
+  return {
+    members: file.members.filter((member) => hasMember(fields, member) || childAt(fields, member) !== undefined),
+    children: file.children.flatMap(({ element, set }) => {
+      const below = heldBy(childAt(fields, element) ?? emptySet, set, loose);
+      return isEmpty(below) ? [] : [{ element, set: below }];
+    }),
+  };
+}
+
+/** What any of them holds of the file. */
+export function unionOf(held: readonly Overlap[]): FieldSet {
+  return held.reduce((all, { inFile }) => union(all, inFile), emptySet);
+}
+
+/** Deployers mark objects in the metadata. */
+function marksIn(fields: FieldSet): readonly FieldPath[] {
+  const metadata = fieldPath("metadata");
+  return [...pathsOf(setBelow(fields, metadata) ?? emptySet, metadata)].filter(isMark);
+}
+
+export interface Evidence {
+  /** How many leaves the file sets. */
+  readonly total: number;
+  readonly candidates: readonly Candidate[];
+  /** The share of them that anybody at all holds. */
+  readonly seen: number;
+  readonly lastApplied: Overlap | undefined;
+  readonly lastAppliedOwner: string;
+  /** Who set fields of the file and may apply it, the likeliest first. */
+  readonly holders: readonly { readonly manager: string; readonly fields: number }[];
+  /** The entry of the kubectl command that created most of what the file says, if nobody has applied or replaced any of it since. */
+  readonly creator: Held | undefined;
+  /** The backup tool that wrote the object anew, if one did: earlier entries are gone then. */
+  readonly restorer: string | undefined;
+  /** An Update entry owns the last-applied annotation. After a migration to server-side apply none does. */
+  readonly hasClientSideEntry: boolean;
+  readonly helmTrackingLabels: boolean;
+  /** The entry that says which deployer applies the object now. */
+  readonly release: Release | undefined;
+}
+
+/** What an entry and the file set alike. */
+export interface Overlap {
+  /** The leaves of the file among it. */
+  readonly inFile: FieldSet;
+  /** Their share of the file. */
+  readonly ofFile: number;
+  /** The share of the entry, marks apart, that the file sets. */
+  readonly knownToFile: number;
+}
+
+interface Held extends Overlap {
+  readonly entry: ManagedFieldsEntry;
+  /** Its leaves. */
+  readonly fields: FieldSet;
+  /** Labels and annotations among them that deployers add. */
+  readonly marks: readonly FieldPath[];
+}
+
+/** An entry of somebody who may have applied the file. */
+export interface Candidate extends Held {
+  /** Of the leaves of the file that anybody holds who may apply manifests, the share that this one holds. */
+  readonly cover: number;
+  readonly helm: boolean;
+}
+
+/** An entry with a deployer's marks. To let Helm adopt an object, people write them with kubectl. */
+interface Release {
+  readonly entry: ManagedFieldsEntry;
+  readonly helm: boolean;
+  /** The share of the entry, marks apart, that the file sets; 1 where there is nothing else. */
+  readonly knownToFile: number;
+  /** Nobody applied client-side since. */
+  readonly latest: boolean;
+}
+
+/** Whether a manifest and a live object select the same pods or share a good part of their values, whatever their list items are called. */
+export function resemblesLive(manifest: Value, live: Value): boolean {
+  const [selector, liveSelector] = [manifest, live].map((object) => valueAt(object, "spec", "selector"));
+  if (isMap(selector) && selector.size > 0 && equalValues(selector, liveSelector ?? null)) return true;
+  const liveValues = new Set(listScalars(live, ""));
+  const values = listScalars(manifest, "").filter((text) => !/^\.(apiVersion|kind|metadata\.name)=/.test(text));
+  return ratio(values.filter((text) => liveValues.has(text)).length, values.length) >= 0.25;
+}
+
+/** Each scalar as `path=value`, without list keys in the path. */
+function listScalars(value: Value, path: string): readonly string[] {
+  if (isList(value)) return value.flatMap((item) => listScalars(item, path));
+  return isMap(value) ? [...value].flatMap(([key, child]) => listScalars(child, `${path}.${key}`)) : [`${path}=${String(value)}`];
+}
+
+function creatorOf(held: readonly Held[]): Held | undefined {
+  const creator = held.find(({ entry, ofFile }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && ofFile >= 0.5);
+  const isApplied = held.some(({ entry, inFile }) => entry.manager === "kubectl-replace" || (mayApply(entry.manager) && !isEmpty(inFile)));
+  return isApplied ? undefined : creator;
+}
+
+function countHolders(held: readonly Held[]): { manager: string; fields: number }[] {
+  const counts = new Map<string, number>();
+  for (const { entry, inFile } of held) counts.set(entry.manager, (counts.get(entry.manager) ?? 0) + size(inFile));
+  return [...counts]
+    .map(([manager, fields]) => ({ manager, fields }))
+    .filter(({ fields }) => fields > 0)
+    .sort((a, b) => b.fields - a.fields);
+}
+
+/** The server turns a Secret's stringData into data; whoever applies stringData server-side owns it under that name all the same. */
+function secretNaming(objects: readonly Value[], entries: readonly ManagedFieldsEntry[]): (set: FieldSet) => FieldSet {
+  const [stringData] = fieldPath("stringData") as [FieldPath[number]];
+  const secret = objects.some((object) => valueAt(object, "kind") === "Secret");
+  const owned = entries.some((entry) => childAt(entry.fields, stringData) !== undefined);
+  return secret && !owned ? stringDataAsData : (set) => set;
+}
+
+/** A controller created the object for its own: it recorded an owner reference that the file lacks. */
+function isControlledBy(entry: ManagedFieldsEntry, live: Value, objects: readonly Value[]): boolean {
+  const references = valueAt(live, "metadata", "ownerReferences");
+  if (!isList(references) || !references.some((item) => valueAt(item, "controller") === true)) return false;
+  const inFile = objects.flatMap((object) => {
+    // An export copies the references; its author is not the controller.
+    const own = valueAt(object, "metadata", "uid") === undefined ? valueAt(object, "metadata", "ownerReferences") : undefined;
+    return isList(own) ? own.map((item) => valueAt(item, "uid")) : [];
+  });
+  return references.some((item) => {
+    const uid = valueAt(item, "uid");
+    if (!isMap(item) || uid === undefined || inFile.includes(uid)) return false;
+    return has(entry.fields, [...fieldPath("metadata", "ownerReferences"), { kind: "key", keys: [{ name: "uid", value: uid }] }]);
+  });
+}
+
+/** An entry without time joined by sharing: it is the newest. */
+export function ageOf({ time }: ManagedFieldsEntry): number {
+  return time === undefined ? Number.POSITIVE_INFINITY : Date.parse(time);
+}
+
+function ratio(part: number, whole: number): number {
+  return whole === 0 ? 0 : part / whole;
+}

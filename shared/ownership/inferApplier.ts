@@ -1,0 +1,180 @@
+/**
+ * Infers the applier of a manifest from the live object's managedFields, last-applied annotation and tracking labels.
+ * As for the API server, the same kind, namespace and name is the same object, however much the file has changed.
+ */
+
+import { kubectlManager } from "../apply/lastApplied.ts";
+import { difference, type FieldSet, isEmpty, size } from "../fieldpath/set.ts";
+import {
+  type ApplierQuestion,
+  ageOf,
+  type Candidate,
+  type Evidence,
+  gatherEvidence,
+  type Overlap,
+  resemblesLive,
+  unionOf,
+} from "./applierEvidence.ts";
+import { asAnnotated, isTrackingLabel } from "./deployers.ts";
+import type { Vote } from "./folderVotes.ts";
+import { forces, kubectlClientSide, mayApply, plainName } from "./managers.ts";
+import type { Applier, ApplyWith, DecidedApplier, LiveObject } from "./snapshot.ts";
+import { counted } from "./words.ts";
+
+/** Who applies, as far as the live object's entry proves it. */
+export function inferApplier(
+  question: ApplierQuestion & { readonly live: LiveObject | undefined; readonly vote: Vote | undefined },
+): Applier {
+  const [manifest] = question.objects;
+  if (manifest === undefined) return undecided("nothing to compare");
+  if (question.live === undefined) return voted(question.vote) ?? undecided("there is no live object that could tell");
+  const facts = gatherEvidence(question, question.live);
+  const { object } = question.live;
+  const isDoubtful = question.isNamespaceAssumed === true && question.live.managedFields.length > 0 && hasLittleOverlap(facts);
+  if (isDoubtful && !question.objects.some((one) => resemblesLive(one, object))) {
+    return undecided(
+      "the file names no namespace, and the live object of this name has almost nothing in common with it: set the namespace",
+      facts,
+    );
+  }
+  return asAnnotated(inferFromOverlap(facts) ?? inferFromTools(facts, question.vote), manifest, object);
+}
+
+function hasLittleOverlap({ total, seen, candidates, creator, lastApplied }: Evidence): boolean {
+  return total > 0 && seen < 0.5 && [...candidates, creator, lastApplied].every((one) => (one?.knownToFile ?? 0) < 0.5);
+}
+
+/** The applier whose last apply looks like a version of this file. */
+function inferFromOverlap(facts: Evidence): Applier | undefined {
+  const { candidates, lastApplied, total } = facts;
+  if (total === 0) return undefined;
+  const ofFile = (set: FieldSet): string => `${size(set)} of this file's ${counted(total, "field")}`;
+  const applier = chooseApply(candidates.filter((candidate) => candidate.entry.operation === "Apply" && fits(candidate)));
+  if (applier !== undefined) {
+    const method = switchedToHelm3(applier, facts) ? "helm3" : "server-side";
+    return decided(applier.entry.manager, method, `it set ${ofFile(applier.inFile)} in the cluster`);
+  }
+  const released = byRelease(facts);
+  if (released !== undefined) return released;
+  if (lastApplied !== undefined && lastApplied.ofFile >= 0.5 && isRecognized(lastApplied)) {
+    return decided(facts.lastAppliedOwner, "client-side", `${ofFile(lastApplied.inFile)} are in kubectl's last-applied annotation`);
+  }
+  // An export has more than was sent: the server's defaults, which the Update entry owns too.
+  const updates = candidates.filter(({ entry }) => entry.operation === "Update");
+  const exported = updates.find(({ entry, cover }) => entry.manager === facts.lastAppliedOwner && cover >= 0.8);
+  if (lastApplied !== undefined && lastApplied.knownToFile >= 0.8 && exported !== undefined) {
+    return decided(facts.lastAppliedOwner, "client-side", `it set ${ofFile(exported.inFile)} in the cluster`);
+  }
+  const helm = best(updates.filter((candidate) => candidate.helm && candidate.cover >= 0.5));
+  return helm && decided(helm.entry.manager, "helm3", `it set ${ofFile(helm.inFile)} in the cluster, with Helm's marks`);
+}
+
+/** For a file that resembles no earlier apply: the only tool that ever applied the object, else the folder's applier. */
+function inferFromTools(facts: Evidence, vote: Vote | undefined): Applier {
+  const { creator, restorer, total } = facts;
+  const tools = creator === undefined ? listTools(facts) : [];
+  const [only, second] = tools;
+  if (only !== undefined && second === undefined) return only;
+  if (vote?.isClear) return byVote(vote);
+  if (total === 0) return undecided("the file says no more than the object's name", facts);
+  const reason = restorer === undefined ? "no manager set enough of its fields" : `"${restorer}" restored the object, which hides who does`;
+  const kubectl = [decided(kubectlManager, "server-side", reason), decided(kubectlClientSide, "client-side", reason)];
+  return {
+    ...undecided(reason, facts, true),
+    ...(tools.length <= maxPossible && { possible: tools.length > 0 ? tools : kubectl }),
+    ...(creator && { createdBy: plainName(creator.entry, { aliases: {} }) }),
+  };
+}
+
+/** Each possible applier costs one prediction per keystroke. */
+const maxPossible = 5;
+
+/** Every tool that applied or released the object, with the method that it used last. */
+function listTools(facts: Evidence): readonly DecidedApplier[] {
+  const methods = new Map<string, ApplyWith>();
+  for (const candidate of facts.candidates) {
+    const { manager, operation } = candidate.entry;
+    if (operation === "Apply") methods.set(manager, switchedToHelm3(candidate, facts) ? "helm3" : "server-side");
+    else if (candidate.helm && !methods.has(manager)) methods.set(manager, "helm3");
+  }
+  const isMigrated = methods.has(facts.lastAppliedOwner) || methods.has(kubectlManager) || (methods.size > 0 && !facts.hasClientSideEntry);
+  if (facts.lastApplied !== undefined && !isMigrated) methods.set(facts.lastAppliedOwner, "client-side");
+  return [...methods].map(([manager, method]) => decided(manager, method, "no other tool has applied the object"));
+}
+
+/** An Apply entry that can have come from this file: it holds most of what is held, or little else than what the file says. */
+function fits(candidate: Candidate): boolean {
+  const { cover, knownToFile } = candidate;
+  return isRecognized(candidate) && (cover >= 0.8 || (cover >= 0.5 && knownToFile >= 0.8));
+}
+
+/** What was sent was an earlier state of the file. Of a small one a field may have come, gone or changed its name: half of both is the same. */
+function isRecognized({ inFile, ofFile, knownToFile }: Overlap): boolean {
+  return size(inFile) >= 3 || knownToFile >= 0.8 || (ofFile >= 0.5 && knownToFile >= 0.5);
+}
+
+/** Of several that fit: the one that holds what no other does, else the only one a deployer marked, else the newest. */
+function chooseApply(fitting: readonly Candidate[]): Candidate | undefined {
+  const first = best(fitting);
+  if (first === undefined) return undefined;
+  const others = fitting.filter((candidate) => candidate !== first);
+  if (!isEmpty(difference(first.inFile, unionOf(others)))) return first;
+  const equal = fitting.filter((candidate) => candidate.cover === first.cover);
+  const marked = equal.filter((candidate) => candidate.marks.some(isTrackingLabel));
+  if (marked.length === 1) return marked[0];
+  return equal.reduce((newest, candidate) => (ageOf(candidate.entry) > ageOf(newest.entry) ? candidate : newest));
+}
+
+/** Others may have taken all that the file sets; whose release the object belongs to still stands in its marks. */
+function byRelease({ release }: Evidence): Applier | undefined {
+  if (release === undefined || !release.latest || release.knownToFile < 0.8) return undefined;
+  const { entry, helm } = release;
+  const { manager, operation } = entry;
+  const releasedBy = (name: string, method: ApplyWith): Applier =>
+    decided(name, method, `the object is marked as part of a release of ${name}`);
+  if (operation === "Apply" && mayApply(manager)) return releasedBy(manager, "server-side");
+  if (!helm) return undefined;
+  return mayApply(manager) ? releasedBy(manager, "helm3") : releasedBy("helm", "server-side");
+}
+
+/** Helm 3 upgraded a release of Helm 4: its Update stands beside the older Apply of the same name. */
+function switchedToHelm3(applier: Candidate, facts: Evidence): boolean {
+  return (
+    facts.helmTrackingLabels &&
+    facts.candidates.some(
+      ({ entry, inFile }) =>
+        entry.operation === "Update" && entry.manager === applier.entry.manager && !isEmpty(inFile) && ageOf(entry) > ageOf(applier.entry),
+    )
+  );
+}
+
+function best(candidates: readonly Candidate[]): Candidate | undefined {
+  return [...candidates].sort((a, b) => b.cover - a.cover)[0];
+}
+
+function decided(manager: string, method: ApplyWith, evidence: string): DecidedApplier {
+  return { decided: true, manager, with: method, force: forces(manager, method), inferred: true, evidence: `because ${evidence}` };
+}
+
+function voted(vote: Vote | undefined): Applier | undefined {
+  return vote?.isClear ? byVote(vote) : undefined;
+}
+
+function byVote(vote: Vote): Applier {
+  return decided(vote.manager, vote.with, `it applies ${vote.agreeing} of the ${counted(vote.of, "object")} in this folder`);
+}
+
+/**
+ * Who applies an object for the first time: the tool that applies most of its folder, else kubectl. Of one that is not there yet nothing can be anybody
+ * else's. `createdBy`: the command that created it, after which people run a plain `kubectl apply`.
+ */
+export function applierOfNew(vote: Vote | undefined, createdBy?: string): Applier {
+  if (vote !== undefined) return byVote(vote);
+  if (createdBy !== undefined)
+    return decided(kubectlClientSide, "client-side", `it was made with ${createdBy}, and nothing has applied it yet`);
+  return { ...decided("kubectl", "server-side", ""), evidence: "because the object is new, and nothing says otherwise" };
+}
+
+function undecided(evidence: string, facts?: Evidence, ask = false): Applier {
+  return { decided: false, ask, candidates: facts?.holders ?? [], evidence };
+}

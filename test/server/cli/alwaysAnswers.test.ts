@@ -1,0 +1,48 @@
+/** Everyday files that differ a lot from their last apply are checked all the same. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { cli } from "../../support/cli.ts";
+import { startSession } from "../../support/session.ts";
+
+const root = path.resolve(import.meta.dirname, "../../data/changedFiles");
+const read = (name: string): string => readFileSync(path.join(root, name), "utf8");
+const check = (folder: string, stdin: string) => cli("check -f - --live live.yaml --strict", { cwd: path.join(root, folder), stdin });
+
+test.each([
+  ["an edited export", "export", read("export/manifest.yaml")],
+  ["an edited export without its uid", "export", read("export/manifest.yaml").replace(/ {2}uid: .*\n/, "")],
+  ["a file that gained probes", "grown", read("grown/manifest.yaml")],
+  [
+    "a renamed container in an assumed namespace",
+    "grown",
+    read("grown/manifest.yaml").replace("name: app", "name: server").replace("  namespace: shop\n", ""),
+  ],
+])("%s reports its conflict", async (_, folder, manifest) => {
+  const { code, stdout } = await check(folder, manifest);
+  expect(stdout).toContain("apply-conflict");
+  expect(stdout).toMatch(/Apply will fail.*replicas/);
+  expect(code).toBe(1);
+});
+
+test("a small file that gained labels is still applied client-side", async () => {
+  const { code, stderr } = await check("labels", read("labels/manifest.yaml"));
+  expect(stderr).toContain("client-side");
+  expect(code).toBe(0);
+});
+
+test("the hover of an export shows the live object's owners", async () => {
+  const { session, open } = startSession({ "live/api.yaml": read("export/live.yaml") });
+  const text = read("export/manifest.yaml");
+  open("api.yaml", text);
+  expect((await session.hoverAt("api.yaml", text.indexOf("image:")))?.markdown).toMatch(/\bci\b|kubectl/);
+});
+
+test("a dump is a read-only view only while there is nothing to compare it with", async () => {
+  const dump = read("export/live.yaml");
+  const [alone, compared] = [startSession(), startSession({ "live/api.yaml": dump })];
+  for (const { open } of [alone, compared]) open("api.yaml", dump);
+  expect(await alone.session.diagnosticsOf("api.yaml")).toEqual([]);
+  expect(await alone.session.statusOf("api.yaml")).toMatchObject({ text: "live object" });
+  expect(await compared.session.diagnosticsOf("api.yaml")).toContainEqual(expect.objectContaining({ code: "server-set-field" }));
+});
