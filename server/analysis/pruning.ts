@@ -3,10 +3,12 @@
  * the cluster lists; then those that are missing are read, since each may say itself that it stays.
  * Invariants: no other answer waits for this; nothing is rendered until the cluster has told of such a list.
  */
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { keptBy } from "../../shared/ownership/deployers.ts";
+import { composeMessage } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
@@ -167,7 +169,7 @@ export function createPruning(graph: Graph, { live, documentCache, appliedBy }: 
       const deleted = left === undefined ? [] : deletedIn(left);
       return left === undefined || deleted.length === 0
         ? undefined
-        : { count: deleted.length, reason: removalOf(left.by, deleted).message };
+        : { count: deleted.length, reason: composeMessage(removalOf(left.by, deleted)) };
     },
   };
 }

@@ -13,12 +13,12 @@ import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { changeText } from "../../shared/ownership/changeText.ts";
 import { comparedWithDefault } from "../../shared/ownership/defaults.ts";
 import { isPartial, staysWithout } from "../../shared/ownership/droppedFields.ts";
-import type { Finding } from "../../shared/ownership/finding.ts";
+import { composeMessage, type Finding } from "../../shared/ownership/finding.ts";
 import { ignoredAt } from "../../shared/ownership/ignoredFields.ts";
 import { atomicAncestor, mergeKind, ownersAt } from "../../shared/ownership/owners.ts";
 import { contestedAt, predict } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { age, capitalised, listed, readText, shortPath, shortValue, sourceName, statusIgnoredText } from "../../shared/ownership/words.ts";
+import { age, capitalised, ignoredStatus, listed, readText, shortPath, shortValue, sourceName } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { existingPart, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { code, escaped } from "./markdown.ts";
@@ -164,7 +164,7 @@ function fieldLines(snapshot: Snapshot, path: FieldPath, findings: readonly Find
     return [...staleLine(snapshot), ...(shared ?? setByLines(recorded, path))];
   }
   const [first = "", ...more] = setByLines(recorded, path, isTold);
-  const isSaid = findings.some(({ message }) => message.includes("Remove the line"));
+  const isSaid = findings.some(({ removalResult }) => removalResult !== undefined);
   const ignored = ignoredAt(snapshot, path);
   const inVain = isTold && ignored?.isApplied ? [escaped(ignored.because)] : [];
   return [...staleLine(snapshot), ...effect, first, ...inVain, ...(isSaid ? [] : withoutLine(snapshot, path, current)), ...more];
@@ -192,7 +192,9 @@ function effectLine(snapshot: Snapshot, live: LiveObject, path: FieldPath): stri
   const { object, kind, applier } = snapshot;
   if (isReset(snapshot, path)) {
     return [
-      path[0]?.kind === "field" && path[0].name === "status" ? statusIgnoredText : "Apply leaves it as it is, whatever the file says",
+      path[0]?.kind === "field" && path[0].name === "status"
+        ? composeMessage(ignoredStatus)
+        : "Apply leaves it as it is, whatever the file says",
     ];
   }
   if (!applier.decided && applier.isExempt) return [escaped(`Apply won't change it: ${applier.evidence}`)];

@@ -1,6 +1,7 @@
 /** The status item of a file: one answer for all its objects, and what its menu offers. */
 
 import type { AppliedBy, ApplierChoice, ComparedWith, Status, StatusIcon } from "../../shared/messages.ts";
+import { composeMessage } from "../../shared/ownership/finding.ts";
 import { mayApply, wayOf } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -82,7 +83,10 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
       return {
         ...(status?.icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
         ...((status?.icon === "unreachable" || status?.icon === "notConnected") && { opensAt: "comparedWith" }),
-        errors: errors.map(({ message, range }) => ({ message: oneLine(message.replace(/^Apply will fail: /, "")), range })),
+        errors: errors.map((error) => ({
+          message: oneLine(composeMessage(error.verdict === "fails" ? { ...error, verdict: "note" } : error)),
+          range: error.range,
+        })),
         ...(rules && { ruleFile: rules.file }),
         ...(snapshot && { appliedBy: appliedBy(snapshot, file.text, rules) }),
         comparedWith: {

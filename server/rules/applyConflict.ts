@@ -5,6 +5,7 @@ import { hasAtOrBelow, pathsOf } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { partChanges, partsText, sameMeaning, valuesText } from "../../shared/ownership/changeText.ts";
 import { staysWithout } from "../../shared/ownership/droppedFields.ts";
+import { type Advice, adviseRemoval } from "../../shared/ownership/finding.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
 import { forcingOf, knownManager } from "../../shared/ownership/managers.ts";
 import { isApplyOf, isOwnButNotApply, isSelfConflict, recordedLeaves } from "../../shared/ownership/owners.ts";
@@ -31,10 +32,11 @@ export const applyConflict: Rule = {
 
 function describe(snapshot: Snapshot, conflict: FieldConflict): Found {
   const { path, managers, certainty } = conflict;
-  const sentences = [reasonText(snapshot, conflict), adviceOn(snapshot, conflict)].filter((sentence) => sentence !== undefined);
   return {
     path,
-    message: `${serverSideFailure(snapshot)}: ${sentences.join(". ")}`,
+    verdict: serverSideFailure(snapshot),
+    detail: reasonText(snapshot, conflict),
+    ...adviceOn(snapshot, conflict),
     managers,
     certainty,
     related: differingPlaces(conflict),
@@ -48,7 +50,7 @@ function reasonText(snapshot: Snapshot, conflict: FieldConflict): string {
   if (isFilledAnyway(snapshot, path, managers)) return `${who} fills in ${name}`;
   if (live === undefined && isZero(sent)) return `${who} set ${name} too, but ${shortValue(sent)} is stored as nothing and looks changed`;
   const parts = partChanges(live, sent);
-  const same = sameMeaning(snapshot, conflict);
+  const same = sameMeaning(snapshot, conflict)?.detail;
   if (same !== undefined) return parts === undefined ? same : `${same}, and ${who} set it`;
   if (parts === undefined) {
     const values = valuesText(live, sent);
@@ -101,24 +103,30 @@ export function differingPlaces({ path, live, sent }: FieldConflict): NonNullabl
 }
 
 /** What to do, where there is one safe way. */
-function adviceOn(snapshot: Snapshot, conflict: FieldConflict): string | undefined {
+function adviceOn(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
   const { path, managers, live } = conflict;
   const { applier } = snapshot;
   if (!applier.decided) return undefined;
-  if (managers.some((owner) => isOwnButNotApply(snapshot, owner))) return "An older record of this file covers it too";
-  if (isFilledAnyway(snapshot, path, managers)) return "Remove the line";
+  if (managers.some((owner) => isOwnButNotApply(snapshot, owner))) return { advice: "An older record of this file covers it too" };
+  if (isFilledAnyway(snapshot, path, managers)) return adviseRemoval();
+  const spelling = sameMeaning(snapshot, conflict)?.advice;
+  if (spelling !== undefined) return { advice: spelling };
   const forcing = forcingOf(applier.manager);
   const isOnRecord = snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry));
   const isNobodys = managers.every((owner) => knownManager(owner)?.kind === "nobody");
-  if (isNobodys && isOnRecord) return "Merge the old record: force would take only what changes now";
-  if (isNobodys && forcing !== undefined) return `Force this apply once (${forcing.by === "kubectl" ? "--force-conflicts" : forcing.text})`;
+  if (isNobodys && isOnRecord) return { advice: "Merge the old record: force would take only what changes now" };
+  if (isNobodys && forcing !== undefined)
+    return { advice: `Force this apply once (${forcing.by === "kubectl" ? "--force-conflicts" : forcing.text})` };
   const [owner] = managers;
   if (managers.length === 1 && owner !== undefined && appliedAllOfIt(snapshot, owner))
-    return `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}`;
+    return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
   if (!isStandingWriter(managers) || !staysWithout(snapshot, conflict)) return undefined;
-  if (!isList(live) && !isMap(live)) return `Remove the line: ${shortValue(live ?? null, 40)} stays`;
+  if (!isList(live) && !isMap(live)) return adviseRemoval(`: ${shortValue(live ?? null, 40)} stays`);
   const what = isList(live) ? "list" : "map";
-  return `Remove the ${what} from the file: the cluster keeps it. Forcing drops that until ${whoSet(snapshot, managers)} adds it back`;
+  return adviseRemoval(
+    `: the cluster keeps it. Forcing drops that until ${whoSet(snapshot, managers)} adds it back`,
+    `the ${what} from the file`,
+  );
 }
 
 /** Whether each of them fills the field in by itself, on every cluster that it runs in. */

@@ -23,7 +23,8 @@ export const beingDeleted: Rule = {
     const waits = present.length === 0 ? "" : `, waits for ${listed(present)}`;
     report({
       path: fieldPath("kind"),
-      message: `Apply won't last: this object is being deleted (asked for ${age(since, now)}${waits})`,
+      verdict: "reverted",
+      detail: `this object is being deleted (asked for ${age(since, now)}${waits})`,
     });
     for (const name of finalizersOf(object.value)) {
       const path: FieldPath = [...fieldPath("metadata", "finalizers"), { kind: "value", value: name }];
@@ -31,7 +32,8 @@ export const beingDeleted: Rule = {
       report({
         path,
         severity: "error",
-        message: `Apply will fail: this object is being deleted and takes no new finalizer (${name})`,
+        verdict: "fails",
+        detail: `this object is being deleted and takes no new finalizer (${name})`,
       });
     }
   },

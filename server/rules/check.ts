@@ -6,7 +6,7 @@ import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
-import type { Finding } from "../../shared/ownership/finding.ts";
+import { composeMessage, type Finding, type Statement } from "../../shared/ownership/finding.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Found, Rule } from "./rule.ts";
@@ -42,11 +42,11 @@ interface Wishes extends Pick<Snapshot, "levels" | "ignores"> {
 export function foundInText(
   wishes: Wishes,
   { code, severity: usual }: Rule,
-  found: Partial<Finding> & Pick<Finding, "path" | "message" | "range">,
+  found: Partial<Finding> & Statement & Pick<Finding, "path" | "range">,
 ): Finding | undefined {
   const severity = wishes.levels[code] ?? found.severity ?? usual;
   if (severity === "off" || isIgnored(wishes, code, printPath(found.path), found.range)) return undefined;
-  return { ...defaults, ...found, code, severity };
+  return { ...defaults, ...found, code, severity, message: composeMessage(found) };
 }
 
 /** What holds of a finding where its rule says nothing else. */

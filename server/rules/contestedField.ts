@@ -20,8 +20,8 @@ export const contestedField: Rule = {
     for (const { path, times, between } of live.ownershipChanges ?? []) {
       if (times < 2 || valueAtPath(object.value, path, kind.type) === undefined || touchesPlaceholder(object, path, kind.type)) continue;
       const others = whoSet(snapshot, between, 4);
-      const message = `Apply won't last: ${others} overwrite each other's ${shortPath(path)} (${times} times since the file was opened)`;
-      report({ path, message, managers: between });
+      const detail = `${others} overwrite each other's ${shortPath(path)} (${times} times since the file was opened)`;
+      report({ path, verdict: "reverted", detail, managers: between });
     }
   },
 };

@@ -27,13 +27,14 @@ export const crdListType: Rule = {
         const names = lists.map(({ name }) => name.slice(1));
         report({
           path: [...version.path, ...fieldPath("schema", "openAPIV3Schema")],
-          message: `Each apply of these objects will replace whole lists: ${lists.length} of them have no x-kubernetes-list-type (${listed(names, 5)})`,
+          verdict: "note",
+          detail: `Each apply of these objects will replace whole lists: ${lists.length} of them have no x-kubernetes-list-type (${listed(names, 5)})`,
         });
         continue;
       }
       for (const { path, name, nameField } of lists) {
-        const message = `Each apply of these objects will replace all of ${name.slice(1)}: add x-kubernetes-list-type: map with the key ${nameField}`;
-        report({ path, message });
+        const detail = `Each apply of these objects will replace all of ${name.slice(1)}`;
+        report({ path, verdict: "note", detail, advice: `Add x-kubernetes-list-type: map with the key ${nameField}` });
       }
     }
   },

@@ -2,6 +2,7 @@ import { type FieldPath, field, fieldPath } from "../../shared/fieldpath/pathEle
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { type DefinedVersion, definedVersions, isDefinition, type MergeChange, mergeChanges } from "../../shared/ownership/crdMerging.ts";
+import type { Statement } from "../../shared/ownership/finding.ts";
 import { listed, plural } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -23,21 +24,21 @@ export const crdOwnershipChange: Rule = {
   check(snapshot, _prediction, report) {
     const { object, live, applier, kind } = snapshot;
     if (!isDefinition(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask)) return;
-    const say = (path: FieldPath, message: string): void => report({ path, message });
+    const say = (path: FieldPath, statement: Statement): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
     const [sent, current] = [definedVersions(object.value), definedVersions(live.live.object)];
     if (sent.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return;
     const names = new Set(sent.map(({ name }) => name));
     const gone = current.filter(({ name }) => !names.has(name));
-    if (sent.length > 0 && gone.length > 0) say(fieldPath("spec", "versions"), goneText(group, gone, live.live.object));
+    if (sent.length > 0 && gone.length > 0) say(fieldPath("spec", "versions"), describeRemoved(group, gone, live.live.object));
     for (const version of sent) {
       const before = current.find(({ name }) => name === version.name);
       if (before === undefined) continue;
       if (before.served === true && version.served === false)
-        say([...version.path, field("served")], unservedText(`${group}/${version.name}`));
+        say([...version.path, field("served")], describeUnserved(`${group}/${version.name}`));
       const changes = mergeChanges(version, before);
-      if (changes.length > maxFindings) say([...version.path, ...fieldPath("schema", "openAPIV3Schema")], manyText(version, changes));
-      else for (const change of changes) say(change.path, changeText(change));
+      if (changes.length > maxFindings) say([...version.path, ...fieldPath("schema", "openAPIV3Schema")], describeMany(version, changes));
+      else for (const change of changes) say(change.path, describeChange(change));
     }
   },
 };
@@ -46,31 +47,41 @@ export const crdOwnershipChange: Rule = {
 const maxFindings = 5;
 
 /** What becomes of the records, as tried on a real server. */
-function changeText({ name, what, live, sent, becomes }: MergeChange): string {
+function describeChange({ name, what, live, sent, becomes }: MergeChange): Statement {
   const item = what === "list" ? "an item" : "a key";
   const consequence = {
     atomic: `applies that set ${item} of it will fail, and forced ones delete what others put there`,
     granular: `what the next apply lacks will stay in the ${what}, and others can overwrite ${item} without a conflict`,
     rekeyed: "the old records match no item, so others can overwrite items without a conflict, and items that a file drops will stay",
   }[becomes];
-  return `Apply will change how ${name.slice(1)} merges in existing objects (live ${live}, file ${sent}): ${consequence}`;
+  return {
+    verdict: "changes",
+    detail: `change how ${name.slice(1)} merges in existing objects (live ${live}, file ${sent}): ${consequence}`,
+  };
 }
 
-function manyText(version: DefinedVersion, changes: readonly MergeChange[]): string {
+function describeMany(version: DefinedVersion, changes: readonly MergeChange[]): Statement {
   const places = changes.map(({ name }) => name.slice(1));
-  return `Apply will change how ${changes.length} lists and maps of version ${version.name} merge in existing objects (${listed(places, 5)})`;
+  return {
+    verdict: "changes",
+    detail: `change how ${changes.length} lists and maps of version ${version.name} merge in existing objects (${listed(places, 5)})`,
+  };
 }
 
-function goneText(group: string, gone: readonly DefinedVersion[], live: Value): string {
+function describeRemoved(group: string, gone: readonly DefinedVersion[], live: Value): Statement {
   const names = gone.map(({ name }) => name);
   const stored = valueAt(live, "status", "storedVersions");
   const refused = names.filter((name) => isList(stored) && stored.includes(name));
   const versions = listed(names.map((name) => `${group}/${name}`));
   return refused.length > 0
-    ? `Apply will fail: ${versions} can't go while status.storedVersions names ${listed(refused)}`
-    : `Apply will remove ${versions}: objects that were last written at ${plural(names.length, "it", "them")} take no server-side apply then. Keep ${plural(names.length, "it", "them")} with served: false`;
+    ? { verdict: "fails", detail: `${versions} can't go while status.storedVersions names ${listed(refused)}` }
+    : {
+        verdict: "changes",
+        detail: `remove ${versions}: objects that were last written at ${plural(names.length, "it", "them")} take no server-side apply then`,
+        advice: `Keep ${plural(names.length, "it", "them")} with served: false`,
+      };
 }
 
-function unservedText(version: string): string {
-  return `Apply will stop serving ${version}: kubectl can't apply files at that version then`;
+function describeUnserved(version: string): Statement {
+  return { verdict: "changes", detail: `stop serving ${version}: kubectl can't apply files at that version then` };
 }

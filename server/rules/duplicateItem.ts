@@ -38,7 +38,9 @@ export const duplicateItem: Rule = {
       report({
         path,
         ordinal: validationError.item.equalBefore,
-        message: `${harm ?? serverSideFailure(snapshot)}: ${shortPath(path)} is there twice${isVariable ? ". Containers see the last one: remove the first" : ""}${judgedBy(snapshot, validationError.kind)}`,
+        verdict: harm === undefined ? serverSideFailure(snapshot) : "changes",
+        detail: `${harm === undefined ? "" : `${harm}: `}${shortPath(path)} is there twice${judgedBy(snapshot, validationError.kind)}`,
+        advice: isVariable ? "Containers see the last one: remove the first" : undefined,
         ...schemaCertainty(snapshot, validationError.kind),
         ...(!isRefused && { severity: "warning" }),
         related: [{ path, ordinal: 0, message: "the first one" }],
@@ -54,7 +56,7 @@ function harmDone({ object, kind }: Snapshot, path: FieldPath, after: Value): st
   const [sent = [], stored = []] = [object.value, after].map((value) =>
     partsOf(valueAtPath(value, list, kind.type), type).filter(({ element }) => equalPaths([...list, element], path)),
   );
-  if (stored.length < sent.length) return "Apply will lose one of two equal items";
+  if (stored.length < sent.length) return "lose one of two equal items";
   const isOther = sent.some(({ value, type: item }, at) => item && firstDifference(path, value, stored[at]?.value ?? null, item));
-  return isOther ? "Apply will mix up two equal items" : undefined;
+  return isOther ? "mix up two equal items" : undefined;
 }

@@ -55,16 +55,16 @@ export const editedByHand: Rule = {
 };
 
 function describeChanged(snapshot: Snapshot, { path, by, live, sent }: HandEdit): Found {
-  const message = `Apply will undo a change made in the cluster with ${whoSet(snapshot, [by])}: ${shortPath(path)} (${changeText(snapshot, { path, live, sent })})`;
-  return { path, message, managers: [by] };
+  const detail = `undo a change made in the cluster with ${whoSet(snapshot, [by])}: ${shortPath(path)} (${changeText(snapshot, { path, live, sent })})`;
+  return { path, verdict: "changes", detail, managers: [by] };
 }
 
 function describeAdded(snapshot: Snapshot, group: Group<HandEdit>): Found {
   const [{ path, live, goes }] = group;
   const managers = [...new Set(group.map(({ by }) => by))];
   const added = `${fieldsText(group, live)}, added in the cluster with ${whoSet(snapshot, managers)}`;
-  const message = goes
-    ? `Apply will delete ${added}: Flux removes what kubectl set`
-    : `Apply won't delete ${added}: the file lacks ${plural(group.length, "it", "them")}`;
-  return { path, message, managers };
+  const detail = goes
+    ? `delete ${added}: Flux removes what kubectl set`
+    : `delete ${added}: the file lacks ${plural(group.length, "it", "them")}`;
+  return { path, verdict: goes ? "changes" : "keeps", detail, managers };
 }

@@ -24,7 +24,9 @@ export const excludedField: Rule = {
       const because = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${whoSet(snapshot, keepers)} set it`;
       report({
         path,
-        message: `Apply will fail: ${shortPath(path)} can't stand beside ${shortPath(stays)}, which stays in the cluster (${because}). Remove it there first`,
+        verdict: "fails",
+        detail: `${shortPath(path)} can't stand beside ${shortPath(stays)}, which stays in the cluster (${because})`,
+        advice: "Remove it there first",
         managers: keepers,
       });
     }

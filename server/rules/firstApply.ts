@@ -28,7 +28,9 @@ export const firstApply: Rule = {
       report({
         path,
         severity: "information",
-        message: `Not checked: the saved object does not say who set what. If the cluster doesn't either, apply will fail on ${pathsText(changed)} (before-first-apply): force it once`,
+        verdict: "notChecked",
+        detail: `the saved object does not say who set what. If the cluster doesn't either, apply will fail on ${pathsText(changed)} (before-first-apply)`,
+        advice: "Force it once",
         certainty: { kind: "serverDecides", reason: "the saved object has no managedFields" },
       });
       return;
@@ -38,8 +40,9 @@ export const firstApply: Rule = {
     if (isEmpty(recordedLeaves([snapshot.object.value], snapshot.kind))) return;
     report({
       path,
-      message:
-        "Apply will fail where it changes a value: nothing is recorded yet of who set what. Force this apply, then merge the record that it leaves",
+      verdict: "failsIf",
+      detail: "where it changes a value: nothing is recorded yet of who set what",
+      advice: "Force this apply, then merge the record that it leaves",
     });
   },
 };

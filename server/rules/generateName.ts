@@ -16,7 +16,9 @@ export const generateName: Rule = {
     if (object.name !== undefined || object.generateName === undefined || hookReason(object.value) !== undefined) return;
     report({
       path: fieldPath("metadata", "generateName"),
-      message: "Apply will fail: the server makes up this object's name. Use kubectl create, or give it a name",
+      verdict: "fails",
+      detail: "the server makes up this object's name",
+      advice: "Use kubectl create, or give it a name",
     });
   },
 };

@@ -16,12 +16,14 @@ export const ignoredField: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const fails = failsForUnkept(snapshot);
-    const verdict = fails ? "Apply will fail" : "The next change will fail";
+    const verdict = fails ? "fails" : "failsLater";
     for (const { path, live, whole } of unkeptFields(snapshot)) {
       const advice = whole === undefined ? `Add it (live ${shortValue(live, 40)})` : `Have it ignore all of ${shortPath(whole)}`;
       report({
         path,
-        message: `${verdict}: Flux can't ignore ${shortPath(path)} where the file lacks it. ${advice}`,
+        verdict,
+        detail: `Flux can't ignore ${shortPath(path)} where the file lacks it`,
+        advice,
         ...(!fails && { severity: "warning" as const }),
       });
     }

@@ -29,12 +29,13 @@ export const immutableField: Rule = {
     const { applier, live, object, kind, deployedBy } = snapshot;
     if (!applier.decided || live.state !== "live" || live.stale !== undefined) return;
     const anew = recreation(applier, object.value, live.live.object, deployedBy);
-    const verdict = anew === undefined ? "Apply will fail" : "Apply will delete the object and create it again";
+    const effect = anew === undefined ? "" : "delete the object and create it again: ";
     for (const change of findImmutableChanges(snapshot)) {
       if (mayBecomeLive(object, change.path, kind.type, change.live)) continue;
       report({
         path: change.path,
-        message: `${verdict}: ${reasonText(snapshot, change)}${anew === undefined ? "" : `. ${anew.because} tells ${anew.deployer} to`}`,
+        verdict: anew === undefined ? "fails" : "changes",
+        detail: `${effect}${reasonText(snapshot, change)}${anew === undefined ? "" : `. ${anew.because} tells ${anew.deployer} to`}`,
         ...(change.byDefinition && schemaCertainty(snapshot)),
         ...(anew !== undefined && { severity: "information" as const }),
       });

@@ -1,4 +1,5 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { adviseRemoval } from "../../shared/ownership/finding.ts";
 import { placeholdersOf } from "../../shared/ownership/injectedFields.ts";
 import { shortPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -20,7 +21,9 @@ export const injectedPlaceholder: Rule = {
       if (touchesPlaceholder(object, path, kind.type)) continue;
       report({
         path,
-        message: `A later apply will fail: ${filledBy} fills in ${shortPath(path)}. Remove the line`,
+        verdict: "failsLater",
+        detail: `${filledBy} fills in ${shortPath(path)}`,
+        ...adviseRemoval(),
       });
     }
   },

@@ -30,7 +30,7 @@ export const invalidField: Rule = {
       // The rule moved-item says it in its own finding.
       if (movedItems(snapshot).some(({ to }) => isAtOrBelow(found.path, to))) continue;
       const certainty = isCustom && { certainty: schemaCertainty(snapshot).certainty };
-      report({ path: found.path, message: invalidText(snapshot, found), ...certainty });
+      report({ path: found.path, verdict: "fails", detail: invalidText(snapshot, found), ...certainty });
     }
   },
 };
@@ -43,29 +43,29 @@ export function invalidText(snapshot: Snapshot, { path, problem }: InvalidField)
     case "missing": {
       const own = valueAtPath(object.value, path, kind.type);
       // A patch may remove all items of a list that it can't tell apart.
-      if (isList(own) && own.length > 0) return `Apply will fail: ${name} is required, and nothing of it would stay`;
+      if (isList(own) && own.length > 0) return `${name} is required, and nothing of it would stay`;
       const was = live.state === "live" && valueAtPath(live.live.object, path, kind.type) !== undefined;
-      return was ? `Apply will fail: ${name} is required and no longer in the file` : `Apply will fail: ${name} is required`;
+      return was ? `${name} is required and no longer in the file` : `${name} is required`;
     }
     case "notAllowed": {
       const bound = bounds[problem.keyword]?.(shortValue(problem.bound, 200)) ?? ", which is not allowed";
-      return `Apply will fail: ${name} is ${shortValue(problem.value)}${bound}`;
+      return `${name} is ${shortValue(problem.value)}${bound}`;
     }
     case "sameName":
       return (
         stayingText(snapshot, problem.other, shortValue(problem.value)) ??
-        `Apply will fail: ${name} and ${shortPath(problem.other)} are both ${shortValue(problem.value)}`
+        `${name} and ${shortPath(problem.other)} are both ${shortValue(problem.value)}`
       );
     case "unnamedPort":
-      return `Apply will fail: ${name} is required beside ${shortPath(problem.other.slice(0, -1))}${isHere(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
+      return `${name} is required beside ${shortPath(problem.other.slice(0, -1))}${isHere(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
     case "noSuchVolume":
-      return `Apply will fail: ${name} is ${shortValue(problem.value)}, and there is no such volume`;
+      return `${name} is ${shortValue(problem.value)}, and there is no such volume`;
     case "noneOf":
-      return `Apply will fail: ${name} needs one of ${problem.fields.join(", ")}`;
+      return `${name} needs one of ${problem.fields.join(", ")}`;
     case "noBase64":
-      return `Apply will fail: ${name} is not base64${snapshot.object.kind === "Secret" ? ": plain text belongs in stringData" : ""}`;
+      return `${name} is not base64${snapshot.object.kind === "Secret" ? ": plain text belongs in stringData" : ""}`;
     case "selectsOthers":
-      return `Apply will fail: the selector wants pods with the label ${problem.label}: ${shortValue(problem.value)}, and the template lacks it`;
+      return `the selector wants pods with the label ${problem.label}: ${shortValue(problem.value)}, and the template lacks it`;
   }
 }
 
@@ -107,5 +107,5 @@ function stayingText(snapshot: Snapshot, at: FieldPath, name: string): string | 
     others.filter((entry) => !applier.decided || !isApplyOf(applier.manager, entry)),
   );
   const because = who === "" ? "" : who === "this file" ? " (an older apply set it)" : ` (${who} set it)`;
-  return `Apply will fail: ${shortPath(item)} stays beside your new one${because}, and both are named ${name}`;
+  return `${shortPath(item)} stays beside your new one${because}, and both are named ${name}`;
 }

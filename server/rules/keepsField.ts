@@ -38,8 +38,8 @@ export const keepsField: Rule = {
     const kept = dropped.kept.filter(({ path }) => !leftovers.has(printPath(path)));
     for (const group of byAncestor(snapshot, kept)) report(describeFields(snapshot, group));
     for (const { path, live, from } of dropped.copied) {
-      const message = `Apply won't delete ${shortPath(path)} (live ${shortValue(live)}): the server copies it back from its old name, ${from}. Write "default" to reset it`;
-      report({ path, message, severity: "warning" });
+      const detail = `delete ${shortPath(path)} (live ${shortValue(live)}): the server copies it back from its old name, ${from}`;
+      report({ path, verdict: "keeps", detail, advice: 'Write "default" to reset it', severity: "warning" });
     }
     for (const uncovered of uncoveredItems(snapshot)) report(describeItems(uncovered));
   },
@@ -49,13 +49,13 @@ function describeFields(snapshot: Snapshot, group: Group<KeptField>): Found {
   const [{ path, live }] = group;
   const managers = [...new Set(group.flatMap((field) => field.keepers))];
   const who = whoSet(snapshot, managers);
-  const message = `Apply won't delete ${fieldsText(group, live)}: ${who} ${sets(managers)} ${plural(group.length, "it", "them")} too`;
-  return { path, message, managers };
+  const detail = `delete ${fieldsText(group, live)}: ${who} ${sets(managers)} ${plural(group.length, "it", "them")} too`;
+  return { path, verdict: "keeps", detail, managers };
 }
 
 function describeItems({ list, items, record }: UncoveredItems): Found {
-  const message = `Apply won't delete ${pathsText(items)}: the last apply set ${shortPath(list)} as a whole, and no apply removes its items now`;
-  return { path: items[0]?.path ?? list, message, managers: [record] };
+  const detail = `delete ${pathsText(items)}: the last apply set ${shortPath(list)} as a whole, and no apply removes its items now`;
+  return { path: items[0]?.path ?? list, verdict: "keeps", detail, managers: [record] };
 }
 
 /** Items of one list that the manifest lacks and that stay, although its manager once applied the list. */

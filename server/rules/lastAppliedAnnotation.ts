@@ -27,7 +27,8 @@ export const annotationTooLarge: Rule = {
     if (!(isClientSide || isAssumed) || longAnnotation(snapshot) === undefined) return;
     report({
       path: fieldPath("kind"),
-      message: `Apply will fail without ${serverSideWay(applier)}: the file is too large for kubectl's last-applied annotation`,
+      verdict: "failsIf",
+      detail: `without ${serverSideWay(applier)}: the file is too large for kubectl's last-applied annotation`,
       severity: isClientSide ? "error" : "warning",
     });
   },
@@ -51,7 +52,9 @@ export const secretInAnnotation: Rule = {
     if (![valueAt(object.value, "data"), valueAt(object.value, "stringData")].some((values) => isMap(values) && values.size > 0)) return;
     report({
       path: fieldPath("kind"),
-      message: `${clientName(applier, names)} also stores this Secret's values in an annotation. With ${serverSideWay(applier)} it doesn't`,
+      verdict: "note",
+      detail: `${clientName(applier, names)} also stores this Secret's values in an annotation`,
+      advice: `With ${serverSideWay(applier)} it doesn't`,
     });
   },
 };
@@ -70,7 +73,9 @@ export const unreadableLastApplied: Rule = {
     if (lastAppliedOf(live.live.object).problem === undefined) return;
     report({
       path: fieldPath("kind"),
-      message: 'Apply will fail: the last-applied annotation in the cluster can\'t be read. Run "kubectl apply set-last-applied" first',
+      verdict: "fails",
+      detail: "the last-applied annotation in the cluster can't be read",
+      advice: 'Run "kubectl apply set-last-applied" first',
     });
   },
 };

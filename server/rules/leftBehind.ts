@@ -33,12 +33,10 @@ function describe(snapshot: Snapshot, group: Group<Leftover>): Found {
   const managers = [...new Set(group.map(({ by }) => by))];
   const leftover = `${fieldsText(group, first.live)}, left over from ${formerApplies(snapshot, first)}`;
   const who = snapshot.applier.decided && snapshot.applier.manager === argo ? "Argo CD" : "Flux";
-  const message = isAdopted(snapshot, first.by)
-    ? `Apply will delete ${leftover}: ${who} removes what kubectl set`
-    : first.clientSide
-      ? `Apply will delete ${leftover}, if kubectl applies it. Other tools leave it`
-      : `Apply won't delete ${leftover}`;
-  return { path: first.path, message, managers };
+  const found = { path: first.path, managers };
+  if (isAdopted(snapshot, first.by)) return { ...found, verdict: "changes", detail: `delete ${leftover}: ${who} removes what kubectl set` };
+  if (first.clientSide) return { ...found, verdict: "changes", detail: `delete ${leftover}, if kubectl applies it. Other tools leave it` };
+  return { ...found, verdict: "keeps", detail: `delete ${leftover}` };
 }
 
 /** "an older release", "kubectl apply", "older applies as old-cd" */

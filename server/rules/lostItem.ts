@@ -36,7 +36,12 @@ export const lostItem: Rule = {
       if (item.at(-1)?.kind !== "key" || told.some((other) => equalPaths(other, item)) || touchesPlaceholder(object, item, kind.type))
         continue;
       told.push(item);
-      report({ path: item, message: `Apply will lose ${shortPath(item)}: ${reasonOf(snapshot, item)}. Use ${serverSideWay(applier)}` });
+      report({
+        path: item,
+        verdict: "changes",
+        detail: `lose ${shortPath(item)}: ${reasonOf(snapshot, item)}`,
+        advice: `Use ${serverSideWay(applier)}`,
+      });
     }
   },
 };

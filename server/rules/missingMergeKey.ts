@@ -27,14 +27,15 @@ export const missingMergeKey: Rule = {
       if (validationError.kind !== "noElement") continue;
       report({
         path: validationErrorPath(validationError),
-        message: messageOf(snapshot, validationError),
+        verdict: serverSideFailure(snapshot),
+        detail: describe(snapshot, validationError),
         ...schemaCertainty(snapshot, validationError.kind),
       });
     }
   },
 };
 
-function messageOf(snapshot: Snapshot, validationError: ValidationError): string {
+function describe(snapshot: Snapshot, validationError: ValidationError): string {
   const { kind, object } = snapshot;
   const type = typeAtPath(kind.type, validationError.path);
   const keys = (type === undefined ? undefined : resolve(type)?.list?.keys) ?? [];
@@ -46,5 +47,5 @@ function messageOf(snapshot: Snapshot, validationError: ValidationError): string
       : isMap(item)
         ? `this item of ${list} has no ${listed(keys)}, by which the items are told apart`
         : `this item of ${list} must be a map with ${listed(keys)}`;
-  return `${serverSideFailure(snapshot)}: ${reason}${judgedBy(snapshot, validationError.kind)}`;
+  return `${reason}${judgedBy(snapshot, validationError.kind)}`;
 }

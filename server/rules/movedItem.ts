@@ -26,12 +26,13 @@ export const movedItem: Rule = {
       const who = whoSet(snapshot, managers);
       const consequence =
         keepers.length > 0
-          ? `Apply will add ${own} and leave ${old}, which ${who} ${sets(managers)} too`
-          : `Apply will delete ${old} and add ${own}${losers.length > 0 ? `, without what ${who} set in it` : ": its key has changed"}`;
+          ? `add ${own} and leave ${old}, which ${who} ${sets(managers)} too`
+          : `delete ${old} and add ${own}${losers.length > 0 ? `, without what ${who} set in it` : ": its key has changed"}`;
       const invalid = invalidFields(snapshot).find(({ path }) => isAtOrBelow(path, to));
       report({
         path: to,
-        message: invalid === undefined ? consequence : invalidText(snapshot, invalid),
+        verdict: invalid === undefined ? "changes" : "fails",
+        detail: invalid === undefined ? consequence : invalidText(snapshot, invalid),
         managers,
         severity: invalid !== undefined ? "error" : managers.length > 0 ? "warning" : "hint",
       });

@@ -18,7 +18,8 @@ export const namespaceMismatch: Rule = {
     if (!isOfOtherNamespace(snapshot)) return;
     report({
       path: fieldPath("metadata", "namespace"),
-      message: `Apply will fail: the file says namespace ${object.namespace ?? ""}, and -n says ${namespaceFlag}`,
+      verdict: "fails",
+      detail: `the file says namespace ${object.namespace ?? ""}, and -n says ${namespaceFlag}`,
     });
   },
 };
@@ -38,7 +39,8 @@ export const namespaceMissing: Rule = {
     if (namespaceTrouble !== "missing" || live.state !== "absent" || live.source.from !== "cluster") return;
     report({
       path: fieldPath("metadata", "namespace"),
-      message: `Apply will fail: context ${live.source.context} has no namespace ${namespaceText(live.source)}`,
+      verdict: "fails",
+      detail: `context ${live.source.context} has no namespace ${namespaceText(live.source)}`,
     });
   },
 };
@@ -57,7 +59,8 @@ export const namespaceTerminating: Rule = {
     if (namespaceTrouble !== "terminating" || live.state !== "absent" || live.source.from !== "cluster") return;
     report({
       path: fieldPath("metadata", "namespace"),
-      message: `Apply will fail: namespace ${namespaceText(live.source)} is being deleted in context ${live.source.context}`,
+      verdict: "fails",
+      detail: `namespace ${namespaceText(live.source)} is being deleted in context ${live.source.context}`,
     });
   },
 };

@@ -5,6 +5,7 @@ import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { defaultAt } from "../../shared/ownership/defaults.ts";
+import type { FindingVerdict } from "../../shared/ownership/finding.ts";
 import { isApplyOf, ownersAt } from "../../shared/ownership/owners.ts";
 import { isRewritten } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -30,21 +31,21 @@ export const nullValue: Rule = {
     if (after === undefined || isStale || kind.schemaSource === "deduced" || isRewritten(snapshot)) return;
     for (const { path, written } of emptyFields(object.value, kind.type, [])) {
       const name = shortPath(path);
-      const say = (message: string, managers: readonly ManagedFieldsEntry[]): void => {
+      const say = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {
         if (touchesPlaceholder(object, path, kind.type)) return;
-        report({ path, message, managers });
+        report({ path, verdict, detail, managers });
       };
       const filledIn = written === null ? defaultOf(snapshot, after, path) : undefined;
       if (filledIn !== undefined) {
         if (!isApplied(snapshot, path, filledIn))
-          say(`Apply will set ${name} to ${shortValue(filledIn, 40)}, the default: null does not empty it`, []);
+          say("changes", `set ${name} to ${shortValue(filledIn, 40)}, the default: null does not empty it`, []);
         continue;
       }
       const keepers = othersBelow(snapshot, path);
       const stays = valueAtPath(after, path, kind.type);
       const isFull = isMap(stays) ? stays.size > 0 : isList(stays) && stays.length > 0;
       if (keepers.length === 0 || !isFull) continue;
-      say(`Apply won't empty ${name}: what ${whoSet(snapshot, keepers)} set in it stays`, keepers);
+      say("keeps", `empty ${name}: what ${whoSet(snapshot, keepers)} set in it stays`, keepers);
     }
   },
 };

@@ -3,6 +3,7 @@ import { pathsOf } from "../../shared/fieldpath/set.ts";
 import { isMap } from "../../shared/fieldpath/value.ts";
 import { defaultAt } from "../../shared/ownership/defaults.ts";
 import { exportLeftovers } from "../../shared/ownership/exportLeftovers.ts";
+import { adviseRemoval } from "../../shared/ownership/finding.ts";
 import { recordedLeaves } from "../../shared/ownership/owners.ts";
 import { shortPath, shortValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
@@ -27,8 +28,8 @@ export const overClaimed: Rule = {
       if (value === undefined || !isMap(siblings)) continue;
       const fallback = defaultAt(snapshot, path, siblings);
       if (fallback === "none" || fallback === "unknown" || !equalValues(fallback.value, value)) continue;
-      const message = `Apply will set ${shortPath(path)} to its default ${shortValue(value, 40)}, which an export has put here: remove the line`;
-      report({ path, message });
+      const detail = `set ${shortPath(path)} to its default ${shortValue(value, 40)}, which an export has put here`;
+      report({ path, verdict: "changes", detail, ...adviseRemoval() });
     }
   },
 };

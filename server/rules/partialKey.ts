@@ -20,7 +20,8 @@ export const partialKey: Rule = {
       const beside = shortPath([...path.slice(0, -1), other]);
       report({
         path,
-        message: `Apply will add an item beside ${beside}: this one has no ${listed(missing)}`,
+        verdict: "changes",
+        detail: `add an item beside ${beside}: this one has no ${listed(missing)}`,
       });
     }
   },

@@ -41,7 +41,9 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): Found {
     : `${plural(group.length, "it is", "they are")} no longer in the file`;
   return {
     path: group[0].path,
-    message: `Apply will ${listed(removalTexts(snapshot, group))}: ${because}${isFreed ? ". The object disappears with its last finalizer" : ""}${wayOut(snapshot, group)}`,
+    verdict: "changes",
+    detail: `${listed(removalTexts(snapshot, group))}: ${because}${isFreed ? ". The object disappears with its last finalizer" : ""}`,
+    advice: wayOut(snapshot, group),
     managers: group.flatMap(({ others }) => others),
     ...(unknown.length > 0 && { certainty: { kind: "serverDecides", reason: `the default of ${pathsText(unknown)} is not known` } }),
     severity: group.some(isSerious) ? "warning" : "information",
@@ -52,11 +54,11 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): Found {
  * How a client-side apply is kept from resetting a field that the file leaves to others. Helm's note of what it sent last can't be edited, so there
  * it happens once.
  */
-function wayOut({ applier }: Snapshot, group: Group<RemovedField>): string {
+function wayOut({ applier }: Snapshot, group: Group<RemovedField>): string | undefined {
   const [{ live, becomes, others }] = group;
-  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return "";
-  if (applier.with === "client-side") return `. Run "kubectl apply edit-last-applied" first and ${shortValue(live, 40)} stays`;
-  return others.length === 0 ? "" : ". This happens once";
+  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return undefined;
+  if (applier.with === "client-side") return `Run "kubectl apply edit-last-applied" first and ${shortValue(live, 40)} stays`;
+  return others.length === 0 ? undefined : "This happens once";
 }
 
 function isSerious({ path, becomes, others }: RemovedField): boolean {

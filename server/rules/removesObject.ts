@@ -1,7 +1,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { deployerName, keptBy } from "../../shared/ownership/deployers.ts";
-import type { Finding } from "../../shared/ownership/finding.ts";
+import type { Finding, Statement } from "../../shared/ownership/finding.ts";
 import { keyName, listed, plural } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -27,15 +27,20 @@ export const removesObject: Rule = {
 };
 
 /** What becomes of live objects that the files no longer have. Where any is deleted, those that stay are no news. */
-export function removalOf(deployedBy: Value, objects: readonly Value[]): Pick<Finding, "path" | "message" | "severity"> {
+export function removalOf(deployedBy: Value, objects: readonly Value[]): Statement & Pick<Finding, "path" | "severity"> {
   const path = fieldPath("metadata", "name");
   const [reason] = objects.map((object) => keptBy(deployedBy, object));
   const namesOf = (why: string | undefined): readonly string[] => objects.filter((one) => keptBy(deployedBy, one) === why).map(nameOf);
   const deleted = namesOf(undefined);
   if (deleted.length === 0)
-    return { path, severity: "information", message: `Apply won't delete ${listed(namesOf(reason))}, no longer in the files: ${reason}` };
-  const message = `Apply will delete ${listed(deleted)}: ${plural(deleted.length, "it is", "they are")} no longer part of ${deployerName(deployedBy)}`;
-  return { path, severity: "warning", message };
+    return {
+      path,
+      severity: "information",
+      verdict: "keeps",
+      detail: `delete ${listed(namesOf(reason))}, no longer in the files: ${reason}`,
+    };
+  const detail = `delete ${listed(deleted)}: ${plural(deleted.length, "it is", "they are")} no longer part of ${deployerName(deployedBy)}`;
+  return { path, severity: "warning", verdict: "changes", detail };
 }
 
 /** For the hover, which has nothing else to say of an object that stands in no file. */

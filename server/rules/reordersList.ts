@@ -28,7 +28,8 @@ export const reordersList: Rule = {
       const restart = rollsOut ? ", each time with a restart of the pods" : "";
       report({
         path,
-        message: `Apply will reorder ${shortPath(path)}, and ${whoSet(snapshot, others)} will put the old order back${restart}`,
+        verdict: "changes",
+        detail: `reorder ${shortPath(path)}, and ${whoSet(snapshot, others)} will put the old order back${restart}`,
         managers: others,
         severity: rollsOut ? "warning" : "information",
       });

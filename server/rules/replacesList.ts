@@ -23,10 +23,12 @@ export const replacesList: Rule = {
       const { path, live, sent, managers, certainty } = conflict;
       const parts = partChanges(live, sent);
       if (parts === undefined || parts.lacks.length === 0) continue;
-      const message = messageOf(snapshot, conflict, partsText(parts, parts.lacks), plural(parts.lacks.length, "it", "them"));
+      const detail = describe(snapshot, conflict, partsText(parts, parts.lacks), plural(parts.lacks.length, "it", "them"));
       report({
         path,
-        message,
+        verdict: "changes",
+        detail,
+        advice: advise(snapshot, conflict),
         managers,
         certainty,
         related: differingPlaces(conflict),
@@ -35,12 +37,14 @@ export const replacesList: Rule = {
   },
 };
 
-function messageOf(snapshot: Snapshot, { path, managers }: FieldConflict, lost: string, them: string): string {
-  const { applier, object, live } = snapshot;
+function advise({ applier, object, live }: Snapshot, { path }: FieldConflict): string | undefined {
+  const isMerging = applier.decided && live.state === "live" && isToldToMerge(applier, object.value, live.live.object);
+  return isMerging ? `ssa: Merge does not help, since ${shortPath(path)} is replaced as a whole: use ssa: IfNotPresent` : undefined;
+}
+
+function describe(snapshot: Snapshot, { path, managers }: FieldConflict, lost: string, them: string): string {
   const [name, who] = [shortPath(path), whoSet(snapshot, managers)];
-  const merges = applier.decided && live.state === "live" && isToldToMerge(applier, object.value, live.live.object);
-  const hint = merges ? `. ssa: Merge does not help, since ${name} is replaced as a whole: use ssa: IfNotPresent` : "";
-  if (isStandingWriter(managers)) return `Apply will briefly remove ${lost} from ${name}: ${who} adds ${them} back${hint}`;
-  if (isEdit(managers)) return `Apply will remove ${lost} from ${name}, added in the cluster with ${who}${hint}`;
-  return `Apply will remove ${lost} from ${name}, which ${who} set${hint}`;
+  if (isStandingWriter(managers)) return `briefly remove ${lost} from ${name}: ${who} adds ${them} back`;
+  if (isEdit(managers)) return `remove ${lost} from ${name}, added in the cluster with ${who}`;
+  return `remove ${lost} from ${name}, which ${who} set`;
 }

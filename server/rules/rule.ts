@@ -1,6 +1,6 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import type { Finding, Severity } from "../../shared/ownership/finding.ts";
+import type { Finding, Severity, Statement } from "../../shared/ownership/finding.ts";
 import type { Prediction } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 
@@ -18,7 +18,7 @@ export interface Rule {
  * What a rule says. Where its squiggle goes follows from the path; `.kind` stands for the whole object. An absent field is marked at its
  * nearest ancestor in the text, so a rule about absent fields reports once per ancestor. Without `certainty` it is certain.
  */
-export interface Found extends Pick<Finding, "path" | "message">, Partial<Pick<Finding, "managers" | "certainty">> {
+export interface Found extends Statement, Pick<Finding, "path">, Partial<Pick<Finding, "managers" | "certainty">> {
   /** Instead of the rule's own severity. */
   readonly severity?: Severity;
   /** Which place of the path is meant, where the text has several; without it the one that kubectl sends. */

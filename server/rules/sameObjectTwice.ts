@@ -23,13 +23,14 @@ export const sameObjectTwice: Rule = {
     if (snapshot.duplicates?.before === undefined) return;
     const { beforeIn } = snapshot.duplicates;
     const lost = lostFields(snapshot);
-    const message =
+    const detail =
       lost.length === 0
-        ? `Apply will write this object twice: ${beforeIn ?? "this file"} has it before, and this text wins`
-        : `Apply will delete ${pathsText(lost)}: only ${beforeIn === undefined ? "the same object above" : `the same object in ${beforeIn}`} has ${plural(lost.length, "it", "them")}`;
+        ? `write this object twice: ${beforeIn ?? "this file"} has it before, and this text wins`
+        : `delete ${pathsText(lost)}: only ${beforeIn === undefined ? "the same object above" : `the same object in ${beforeIn}`} has ${plural(lost.length, "it", "them")}`;
     report({
       path: fieldPath("metadata", "name"),
-      message,
+      verdict: "changes",
+      detail,
     });
   },
 };

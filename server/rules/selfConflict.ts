@@ -34,7 +34,9 @@ function describe(snapshot: Snapshot, conflict: FieldConflict): Found {
   const covers = more === 0 ? shortPath(path) : `${shortPath(path)} and ${counted(more, "more field")}`;
   return {
     path,
-    message: `${serverSideFailure(snapshot)}: ${olderRecord(snapshot, managers)} still covers ${covers}. Merge that record: force would take only what changes now`,
+    verdict: serverSideFailure(snapshot),
+    detail: `${olderRecord(snapshot, managers)} still covers ${covers}`,
+    advice: "Merge that record: force would take only what changes now",
     managers,
     certainty,
     related: differingPlaces(conflict),

@@ -3,7 +3,7 @@ import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { nullTemplateTimes } from "../../shared/ownership/exportLeftovers.ts";
-import type { Severity } from "../../shared/ownership/finding.ts";
+import { adviseRemoval, type Severity, type Statement } from "../../shared/ownership/finding.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
 import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
 import { currentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -24,28 +24,33 @@ export const serverSetField: Rule = {
   severity: "hint",
   check(snapshot, prediction, report) {
     const { object, kind, live, applier } = snapshot;
-    const say = (path: FieldPath, severity: Severity, sentence: string): void => {
+    const say = (path: FieldPath, severity: Severity, statement: Statement): void => {
       if (touchesPlaceholder(object, path, kind.type)) return;
-      report({ path, severity, message: sentence });
+      report({ path, severity, ...statement });
     };
     if ((valueAt(object.value, "metadata", "managedFields") ?? null) !== null) {
       const path = fieldPath("metadata", "managedFields");
-      if (isServerSide(snapshot)) say(path, "error", `${serverSideFailure(snapshot)}: only the server writes managedFields. Remove it`);
-      else say(path, "hint", "Apply ignores managedFields: only the server writes it");
+      if (isServerSide(snapshot))
+        say(path, "error", {
+          verdict: serverSideFailure(snapshot),
+          detail: "only the server writes managedFields",
+          ...adviseRemoval("", "it"),
+        });
+      else say(path, "hint", { verdict: "ignores", detail: "managedFields: only the server writes it" });
     }
     const [uid, liveUid] = [object.value, currentObject(live)].map((value) => stringAt(value, "metadata", "uid"));
     const isOther = uid !== undefined && liveUid !== undefined && uid !== liveUid;
     if (isOther && !has(kind.resetFields, fieldPath("metadata")))
-      say(fieldPath("metadata", "uid"), "error", "Apply will fail: uid is that of another object. Remove the line");
+      say(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail: "uid is that of another object", ...adviseRemoval() });
     for (const name of ["creationTimestamp", "generation", "selfLink"]) {
       const value = valueAt(object.value, "metadata", name) ?? null;
-      if (value !== null) say(fieldPath("metadata", name), "hint", `Apply ignores ${name}: only the server sets it`);
+      if (value !== null) say(fieldPath("metadata", name), "hint", { verdict: "ignores", detail: `${name}: only the server sets it` });
     }
     if (!applier.decided || applier.with !== "server-side" || kind.schemaSource === "deduced") return;
     for (const path of nullTemplateTimes(snapshot)) {
       const isConflict = prediction.conflicts.some((conflict) => equalPaths(conflict.path, path));
       if (!isConflict && !isApplied(snapshot, path))
-        say(path, "warning", "A later apply will fail: creationTimestamp null counts as set. Remove the line");
+        say(path, "warning", { verdict: "failsLater", detail: "creationTimestamp null counts as set", ...adviseRemoval() });
     }
   },
 };

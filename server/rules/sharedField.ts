@@ -30,8 +30,8 @@ export const sharedField: Rule = {
       const [sent, current] = [object.value, live.live.object].map((value) => valueAtPath(value, path, kind.type));
       if (sent === undefined || current === undefined || !equalValues(sent, current)) continue;
       if (touchesPlaceholder(object, path, kind.type)) continue;
-      const message = `Works until you change it: ${whoSet(snapshot, managers)} ${sets(managers)} ${shortPath(path)} to the same value`;
-      report({ path, message, managers });
+      const detail = `Works until you change it: ${whoSet(snapshot, managers)} ${sets(managers)} ${shortPath(path)} to the same value`;
+      report({ path, verdict: "note", detail, managers });
     }
   },
 };

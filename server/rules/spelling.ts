@@ -1,7 +1,6 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { changedPlaces, isRefilled } from "../../shared/ownership/changedPlaces.ts";
 import { sameMeaning } from "../../shared/ownership/changeText.ts";
-import { spellingOf } from "../../shared/ownership/compareValues.ts";
 import { isApplyOf, ownersAt } from "../../shared/ownership/owners.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
@@ -26,12 +25,15 @@ export const spelling: Rule = {
       const { path, before, isLeaf } = place;
       const sent = isLeaf ? valueAtPath(object.value, path, kind.type) : undefined;
       if (sent === undefined || isRefilled(snapshot, place)) continue;
-      if (spellingOf(snapshot, path, before, sent) === undefined || touchesPlaceholder(object, path, kind.type)) continue;
+      const same = sameMeaning(snapshot, { path, live: before, sent });
+      if (same === undefined || touchesPlaceholder(object, path, kind.type)) continue;
       const { owners } = ownersAt(live.live, path, kind.type);
       if (owners.length === 0 || owners.some(({ entry, sure }) => !sure || !isApplyOf(applier.manager, entry))) continue;
       report({
         path,
-        message: `Apply will change only the spelling: ${sameMeaning(snapshot, { path, live: before, sent })}`,
+        verdict: "changes",
+        detail: `change only the spelling: ${same.detail}`,
+        advice: same.advice,
       });
     }
   },

@@ -1,6 +1,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { adviseRemoval } from "../../shared/ownership/finding.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
 import type { Rule } from "./rule.ts";
 
@@ -21,7 +22,9 @@ export const staleResourceVersion: Rule = {
     if (pinned === "" || current === undefined || pinned === current || touchesPlaceholder(object, path, kind.type)) return;
     report({
       path,
-      message: "Apply will fail, forced or not: resourceVersion is that of an older state. Remove the line",
+      verdict: "failsEvenForced",
+      detail: "resourceVersion is that of an older state",
+      ...adviseRemoval(),
     });
   },
 };

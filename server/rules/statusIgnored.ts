@@ -2,7 +2,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { statusIgnoredText } from "../../shared/ownership/words.ts";
+import { ignoredStatus } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -21,7 +21,7 @@ export const statusIgnored: Rule = {
     if (status === undefined || saysNothing(status, object) || kind.schemaSource === "deduced" || !has(kind.resetFields, path)) return;
     report({
       path,
-      message: statusIgnoredText,
+      ...ignoredStatus,
     });
   },
 };

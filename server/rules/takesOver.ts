@@ -1,5 +1,6 @@
 import { changeText, partChanges, sameMeaning } from "../../shared/ownership/changeText.ts";
 import { staysWithout } from "../../shared/ownership/droppedFields.ts";
+import { type Advice, adviseRemoval, type Statement } from "../../shared/ownership/finding.ts";
 import { knownManager } from "../../shared/ownership/managers.ts";
 import { type FieldConflict, overwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -27,7 +28,7 @@ export const takesOver: Rule = {
       if ((partChanges(live, sent)?.lacks ?? []).length > 0 || (isPatch && isEdit(managers))) continue;
       report({
         path,
-        message: messageOf(snapshot, conflict),
+        ...describe(snapshot, conflict),
         managers,
         certainty,
         related: differingPlaces(conflict),
@@ -36,32 +37,32 @@ export const takesOver: Rule = {
   },
 };
 
-function messageOf(snapshot: Snapshot, conflict: FieldConflict): string {
+function describe(snapshot: Snapshot, conflict: FieldConflict): Statement {
   const { path, live, sent, managers } = conflict;
   const [name, who] = [shortPath(path), whoSet(snapshot, managers)];
   const same = sameMeaning(snapshot, conflict);
   const isScalar = partChanges(live, sent) === undefined;
   if (same !== undefined)
     return isScalar
-      ? `Apply will change only the spelling: ${same}`
-      : `Apply will overwrite ${name}, which ${who} set, and change nothing but defaults`;
+      ? { verdict: "changes", detail: `change only the spelling: ${same.detail}`, advice: same.advice }
+      : { verdict: "changes", detail: `overwrite ${name}, which ${who} set, and change nothing but defaults` };
   const change = changeText(snapshot, conflict);
-  if (isEdit(managers)) return `Apply will undo a change made in the cluster with ${who}: ${name} (${change})`;
+  if (isEdit(managers)) return { verdict: "changes", detail: `undo a change made in the cluster with ${who}: ${name} (${change})` };
   if (!managers.every((owner) => knownManager(owner)?.returns === "yes"))
-    return `Apply will overwrite ${name}, which ${who} set (${change})`;
-  const advice = isStandingWriter(managers) ? wayOut(snapshot, conflict) : "";
+    return { verdict: "changes", detail: `overwrite ${name}, which ${who} set (${change})` };
+  const advice = isStandingWriter(managers) ? wayOut(snapshot, conflict) : {};
   if (typeof live !== "number" || typeof sent !== "number")
-    return `Each apply will overwrite ${name} until ${who} writes it again (${change})${advice}`;
+    return { verdict: "changesRepeatedly", detail: `overwrite ${name} until ${who} writes it again (${change})`, ...advice };
   const [does, undoes] = sent < live ? ["cut", "raises"] : ["raise", "lowers"];
-  return `Each apply will ${does} ${name} from ${live} to ${sent} until ${who} ${undoes} it again${advice}`;
+  return { verdict: "changesRepeatedly", detail: `${does} ${name} from ${live} to ${sent} until ${who} ${undoes} it again`, ...advice };
 }
 
 /** How to leave the field to others. What a client-side apply sent before it removes first, whoever sets it now. */
-function wayOut(snapshot: Snapshot, conflict: FieldConflict): string {
+function wayOut(snapshot: Snapshot, conflict: FieldConflict): Advice {
   const { applier } = snapshot;
   const decide = conflict.managers.length === 1 ? "it decides" : "they decide";
-  if (staysWithout(snapshot, conflict)) return `. Remove the line and ${decide}`;
-  if (!applier.decided || applier.with === "server-side") return "";
-  if (applier.with === "helm3") return `. Remove the line and ${decide}, after one reset to the default`;
-  return `. To leave it out, run "kubectl apply edit-last-applied" first`;
+  if (staysWithout(snapshot, conflict)) return adviseRemoval(` and ${decide}`);
+  if (!applier.decided || applier.with === "server-side") return {};
+  if (applier.with === "helm3") return adviseRemoval(` and ${decide}, after one reset to the default`);
+  return { advice: 'To leave it out, run "kubectl apply edit-last-applied" first' };
 }

@@ -55,7 +55,7 @@ function textProblems(snapshot: Snapshot, code: ManifestProblem["code"]): readon
   const problems = (byObject(document).get(object.source.root) ?? []).filter((problem) => problem.code === code);
   return problems.map(({ message, range }) => {
     const { path, ordinal } = pathAt(object, range.start, kind.type) ?? { path: [], ordinal: 0 };
-    return { path, ordinal, range, message };
+    return { path, ordinal, range, verdict: code === "bad-object" ? "fails" : "note", detail: message };
   });
 }
 

@@ -21,10 +21,11 @@ export const unknownField: Rule = {
       if (kind !== "undeclared") continue;
       const meant = meantField(snapshot, path);
       const isDropped = dropsUnknown(snapshot);
-      const verdict = isDropped ? "Helm 3 will leave this out" : "Apply will fail";
       report({
         path,
-        message: `${verdict}: ${describe(snapshot, path)}${meant === undefined ? "" : `. Did you mean ${meant}?`}${judgedBy(snapshot)}`,
+        verdict: isDropped ? "note" : "fails",
+        detail: `${isDropped ? "Helm 3 will leave this out: " : ""}${describe(snapshot, path)}${judgedBy(snapshot)}`,
+        advice: meant === undefined ? undefined : `Did you mean ${meant}?`,
         ...schemaCertainty(snapshot),
         ...(isDropped && { severity: "warning" }),
       });

@@ -16,7 +16,8 @@ export const unknownKind: Rule = {
     if (live.state !== "noSuchKind" || live.source.from !== "cluster" || !isOfNoKind(snapshot)) return;
     report({
       path: fieldPath("kind"),
-      message: `Apply will fail: context ${live.source.context} has no kind ${object.kind} at ${object.apiVersion}`,
+      verdict: "fails",
+      detail: `context ${live.source.context} has no kind ${object.kind} at ${object.apiVersion}`,
     });
   },
 };

@@ -28,14 +28,16 @@ export const unreadableOwners: Rule = {
     if (first !== undefined) {
       report({
         path,
-        message: `${serverSideFailure(snapshot)}, forced or not: the server can't read ${counted(problems.length, "record")} of who set what (${first})`,
+        verdict: serverSideFailure(snapshot),
+        detail: `forced or not, the server can't read ${counted(problems.length, "record")} of who set what (${first})`,
       });
     } else if (unserved !== undefined) {
       const { apiVersion } = unserved;
       report({
         path,
         severity: "warning",
-        message: `Apply may fail, forced or not: what ${whoSet(snapshot, [unserved])} set is recorded at ${apiVersion}, which is no longer served`,
+        verdict: "mayFail",
+        detail: `what ${whoSet(snapshot, [unserved])} set is recorded at ${apiVersion}, which is no longer served`,
         managers: [unserved],
         certainty: { kind: "serverDecides", reason: `only the server knows whether its definition still lists ${apiVersion}` },
       });

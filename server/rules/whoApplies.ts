@@ -18,7 +18,8 @@ export const whoApplies: Rule = {
     const likely = applier.candidates.map(likelyApplier);
     report({
       path: fieldPath("kind"),
-      message: `Not checked: choose which tool applies this file (${likely.length === 0 ? applier.evidence : listed(likely, 2)})`,
+      verdict: "notChecked",
+      detail: `choose which tool applies this file (${likely.length === 0 ? applier.evidence : listed(likely, 2)})`,
       managers: live.live.managedFields.filter((entry) => entry.subresource === "" && names.includes(entry.manager)),
     });
   },

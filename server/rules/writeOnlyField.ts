@@ -31,7 +31,9 @@ export const writeOnlyField: Rule = {
     if (first === undefined) return;
     report({
       path: [...fieldPath("stringData"), field(first)],
-      message: `Apply won't delete ${listed(left, 5)}, which stringData wrote before: remove ${plural(left.length, "it", "them")} in the cluster`,
+      verdict: "keeps",
+      detail: `delete ${listed(left, 5)}, which stringData wrote before`,
+      advice: `Remove ${plural(left.length, "it", "them")} in the cluster`,
       managers: [own],
     });
   },

@@ -2,6 +2,7 @@ import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.t
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { metadataProblem } from "../../shared/manifest/kubectlValues.ts";
 import { scalarAt } from "../../shared/manifest/locate.ts";
+import type { Statement } from "../../shared/ownership/finding.ts";
 import { findValidationErrors, judgedBy, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortPath, shortValue } from "../../shared/ownership/words.ts";
@@ -22,12 +23,14 @@ export const wrongType: Rule = {
   check(snapshot, _prediction, report) {
     const kubectlRefuses = metadataProblem(snapshot.object.value)?.path;
     for (const { kind, path } of findValidationErrors(snapshot)) {
-      if (kind === "unreadable") report({ path, message: `Apply will fail: ${unreadableText(snapshot, path)}` });
+      if (kind === "unreadable") report({ path, ...describeUnreadable(snapshot, path) });
       if (kind !== "wrongType") continue;
       const byKubectl = kubectlRefuses !== undefined && equalPaths(path, kubectlRefuses);
       report({
         path,
-        message: `Apply will fail: ${shortPath(path)} must be ${expectedType(snapshot, path)}, ${foundText(snapshot, path)}${byKubectl ? "" : judgedBy(snapshot, kind)}`,
+        verdict: "fails",
+        detail: `${shortPath(path)} must be ${expectedType(snapshot, path)}, ${foundText(snapshot, path)}${byKubectl ? "" : judgedBy(snapshot, kind)}`,
+        advice: adviseType(snapshot, path),
         ...(!byKubectl && schemaCertainty(snapshot, kind)),
       });
     }
@@ -35,13 +38,14 @@ export const wrongType: Rule = {
 };
 
 /** A value that has the type of the schema, but not the form that Kubernetes reads. */
-function unreadableText({ object, kind }: Snapshot, path: FieldPath): string {
+function describeUnreadable({ object, kind }: Snapshot, path: FieldPath): Statement {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   const name = typeAtPath(kind.type, path)?.type.named ?? "";
   const form = [...forms].find(([type]) => name.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
   const meant = typeof value === "string" && name.endsWith("Quantity") ? intendedQuantity(value) : undefined;
-  const found = object.hidesValues ? "" : `, not ${shortValue(value, 40)}${meant === undefined ? "" : `. Did you mean ${meant}?`}`;
-  return `${shortPath(path)} must be ${form}${found}`;
+  const found = object.hidesValues ? "" : `, not ${shortValue(value, 40)}`;
+  const advice = meant === undefined || object.hidesValues ? undefined : `Did you mean ${meant}?`;
+  return { verdict: "fails", detail: `${shortPath(path)} must be ${form}${found}`, advice };
 }
 
 const forms: ReadonlyMap<string, string> = new Map([
@@ -73,18 +77,20 @@ function expectedType({ kind, object }: Pick<Snapshot, "kind" | "object">, path:
   return typeNames[shape?.kind === "scalar" ? shape.scalar : shape?.kind === "list" ? "list" : "map"];
 }
 
-/** What the manifest has instead, as kubectl sends it, and what to write where only quotes are missing. */
+/** What the manifest has instead, as kubectl sends it. */
 function foundText({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   if (isList(value) || isMap(value)) return `not ${typeNames[isList(value) ? "list" : "map"]}`;
   if (object.kind === "Secret" || object.hidesValues) return `not ${hiddenValue(value)}`;
   if (typeof value === "string") return `not the text ${shortValue(value, 40)}`;
   const text = scalarAt(object, path, kind.type)?.node.text;
-  const wantsText = expectedType({ object, kind }, path) === typeNames.string;
-  const advice = wantsText && text !== undefined ? `. Write ${JSON.stringify(text)}` : "";
-  return text === undefined || text === String(value)
-    ? `not ${shortValue(value)}${advice}`
-    : `and kubectl reads ${text} as ${shortValue(value)}${advice}`;
+  return text === undefined || text === String(value) ? `not ${shortValue(value)}` : `and kubectl reads ${text} as ${shortValue(value)}`;
+}
+
+function adviseType({ object, kind }: Snapshot, path: FieldPath): string | undefined {
+  const text = scalarAt(object, path, kind.type)?.node.text;
+  if (text === undefined || expectedType({ object, kind }, path) !== typeNames.string) return undefined;
+  return object.kind === "Secret" || object.hidesValues ? undefined : `Write ${JSON.stringify(text)}`;
 }
 
 function hiddenValue(value: Value): string {

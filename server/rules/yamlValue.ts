@@ -25,7 +25,9 @@ export const yamlValue: Rule = {
       if (node?.style !== "plain" || !misleading.test(node.text) || touchesPlaceholder(object, path, kind.type)) continue;
       report({
         path,
-        message: `Apply will set ${shortPath(path)} to ${shortValue(value)}: kubectl reads ${node.text} so. Quote it if you mean the text`,
+        verdict: "changes",
+        detail: `set ${shortPath(path)} to ${shortValue(value)}: kubectl reads ${node.text} so`,
+        advice: "Quote it if you mean the text",
       });
     }
   },

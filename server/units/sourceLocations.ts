@@ -4,6 +4,7 @@ import { lineIndex } from "../../shared/manifest/lineIndex.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import { type Advice, restate } from "../../shared/ownership/finding.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Analysis } from "../analysis/analysis.ts";
@@ -43,10 +44,9 @@ export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): rea
       if (object === undefined || source === undefined || range === undefined) return [];
       const line = file.text.slice(range.start, range.end).search(/\r?\n|$/);
       const placed = { start: range.start, end: range.start + line };
-      const message = alsoServing(ofBuild(withoutLine(finding.message, object, source), build) + setterText(build, source), build);
-      return [
-        { built: finding, here: { ...finding, message, range: placed, related: isOutside(build, source) ? [] : notesOf(source, build) } },
-      ];
+      const notes = [...describeSetter(build, source), ...describeOtherUnits(build)];
+      const restated = restate(finding, { unitName: build.name, notes, ...adaptRemoval(finding, object, source) });
+      return [{ built: finding, here: { ...restated, range: placed, related: isOutside(build, source) ? [] : notesOf(source, build) } }];
     });
   });
 }
@@ -119,7 +119,7 @@ export function lensesFrom(
     const range = object && placeIn(documentCache, file, object);
     if (object === undefined || range === undefined) return [];
     patched.set(range.start, (patched.get(range.start) ?? new Set()).add(object));
-    return [{ ...lens, title: lens.opens === "menu" ? ofBuild(lens.title, build) : lens.title, range }];
+    return [{ ...lens, title: lens.opens === "menu" ? nameUnitInLens(lens.title, build) : lens.title, range }];
   });
   return placed.filter(({ range }) => patched.get(range.start)?.size === 1);
 }
@@ -156,22 +156,20 @@ function notesOf({ writtenBy }: Source, build: Build): readonly LocatedNote[] {
       ];
 }
 
-/** "Apply of overlays/prod will fail: …" */
-function ofBuild(message: string, { name }: Build): string {
-  return /^Apply (?=will|won't|would)/.test(message) ? message.replace("Apply ", `Apply of ${name} `) : `${name}: ${message}`;
+/** "Apply of overlays/prod would change 2 fields" */
+function nameUnitInLens(title: string, { name }: Build): string {
+  return title.startsWith("Apply ") ? title.replace("Apply ", `Apply of ${name} `) : `${name}: ${title}`;
 }
 
-/** And whom else an edit concerns. */
-function alsoServing(message: string, { alsoIn }: Build): string {
-  return alsoIn.length === 0 ? message : `${message}. This file also serves ${alsoIn.join(", ")}`;
+/** Names the other units that an edit of this file affects. */
+function describeOtherUnits({ alsoIn }: Build): readonly string[] {
+  return alsoIn.length === 0 ? [] : [`This file also serves ${alsoIn.join(", ")}`];
 }
 
-/** Without the line of a patch or an overlay the field is what stands below it: the advice to remove it is for the object's own file only. */
-function withoutLine(message: string, object: RenderedObject, source: Source): string {
-  if (isOwn(object, source)) return message;
-  return source.isMerged
-    ? message.replace("Remove the line", "Write null instead")
-    : message.replace(/\. Remove the (?:line|list|map)\b.*$/, "");
+/** Removing a line from a patch or a values file only uncovers the value below it, so that advice holds only in the object's own file. */
+function adaptRemoval({ removalResult }: Advice, object: RenderedObject, source: Source): Advice {
+  if (removalResult === undefined || isOwn(object, source)) return {};
+  return { advice: source.isMerged ? `Write null instead${removalResult}` : undefined };
 }
 
 /** Whether a file sets it in which nothing is shown of this build. */
@@ -189,10 +187,10 @@ function nearestShown(build: Build, object: RenderedObject, path: FieldPath, typ
   return object.sources.get("");
 }
 
-/** ". Set in cluster-settings.yaml, line 6" */
-function setterText(build: Build, source: Source): string {
+/** "Set in cluster-settings.yaml, line 6" */
+function describeSetter(build: Build, source: Source): readonly string[] {
   const text = isOutside(build, source) ? build.rendering.files.get(source.file) : undefined;
-  return text === undefined ? "" : `. Set in ${lineText(source, text)}`;
+  return text === undefined ? [] : [`Set in ${lineText(source, text)}`];
 }
 
 /** "bigger.yaml, line 6" */

@@ -49,9 +49,7 @@ export function parseDocument(text: string): ManifestDocument {
     if (wrong === undefined || root.kind !== "map") continue;
     const place = locate({ source: { text, root } }, wrong.path, deducedType).find(({ effective }) => effective);
     const { start, end } = place?.value ?? root;
-    problems.push(
-      problem("bad-object", `Apply will fail: ${printPath(wrong.path).slice(1)} must be ${wrong.wanted}`, wordRange(text, start, end)),
-    );
+    problems.push(problem("bad-object", `${printPath(wrong.path).slice(1)} must be ${wrong.wanted}`, wordRange(text, start, end)));
   }
   return { text, kind: "objects", problems, objects };
 }

@@ -1,9 +1,11 @@
 /** What an apply makes of a live value, in words: both values, or of a list or map that counts as one field which items or keys differ. */
+
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { type SpellingCause, spellingOf } from "./compareValues.ts";
 import type { DefaultsOf } from "./defaults.ts";
+import { composeMessage, type Statement } from "./finding.ts";
 import { hiddenBytes } from "./secrets.ts";
 import { listed, plural, shortPath, shortValue } from "./words.ts";
 
@@ -18,7 +20,7 @@ export interface Change {
 export function changeText(of: DefaultsOf, change: Change): string {
   const { live, sent } = change;
   const same = sameMeaning(of, change);
-  if (same !== undefined) return same;
+  if (same !== undefined) return composeMessage({ verdict: "note", ...same });
   const changes = partChanges(live, sent);
   if (changes === undefined) return valuesText(live, sent);
   const { lacks, adds, differs } = changes;
@@ -72,14 +74,17 @@ const maxPart = 40;
  * Why the API server sees a difference where there is none in meaning, and what to write: "memory is 1024Mi here and 1Gi in the cluster. Same
  * amount: write 1Gi". Undefined where the values mean something else.
  */
-export function sameMeaning(of: DefaultsOf, { path, live, sent }: Change): string | undefined {
+export function sameMeaning(of: DefaultsOf, { path, live, sent }: Change): Pick<Statement, "detail" | "advice"> | undefined {
   const causes = live === undefined || sent === undefined ? undefined : spellingOf(of, path, live, sent);
   if (causes === undefined || live === undefined || sent === undefined) return undefined;
   const name = shortPath(path);
-  if (isList(live) || isMap(live)) return `${name} differs only in ${listed(causes.map((cause) => spellingsWithin[cause]))}`;
+  if (isList(live) || isMap(live)) return { detail: `${name} differs only in ${listed(causes.map((cause) => spellingsWithin[cause]))}` };
   const [here, there] = causes.includes("numberOrText") ? [shortValue(sent), shortValue(live)] : [String(sent), String(live)];
-  if (causes.includes("bytes")) return `${name} is the same base64 as in the cluster, with other line breaks`;
-  return `${name} is ${here} here and ${there} in the cluster. Same ${scalarSpellings[causes[0] ?? "defaults"]}: write ${there}`;
+  if (causes.includes("bytes")) return { detail: `${name} is the same base64 as in the cluster, with other line breaks` };
+  return {
+    detail: `${name} is ${here} here and ${there} in the cluster`,
+    advice: `Same ${scalarSpellings[causes[0] ?? "defaults"]}: write ${there}`,
+  };
 }
 
 const scalarSpellings: Readonly<Record<SpellingCause, string>> = {

@@ -4,14 +4,78 @@ import type { Range } from "../manifest/model.ts";
 
 export type Severity = "error" | "warning" | "information" | "hint";
 
-/** One thing worth saying about a manifest; the JSON of the command line is made of these. */
-export interface Finding {
+/** How each verdict opens a message. `apply` is "Apply" or "Apply of overlays/prod". */
+const openings = {
+  fails: (apply: string) => `${apply} will fail: `,
+  failsServerSide: (apply: string) => `${apply} will fail with --server-side: `,
+  failsEvenForced: (apply: string) => `${apply} will fail, forced or not: `,
+  /** The detail starts with the condition: "without --server-side: …". */
+  failsIf: (apply: string) => `${apply} will fail `,
+  mayFail: (apply: string) => `${apply} may fail, forced or not: `,
+  failsLater: "A later apply will fail: ",
+  /** The detail starts with a verb: "delete data.level: …". So do those of `keeps` and `changesRepeatedly`. */
+  changes: (apply: string) => `${apply} will `,
+  keeps: (apply: string) => `${apply} won't `,
+  changesRepeatedly: "Each apply will ",
+  reverted: (apply: string) => `${apply} won't last: `,
+  ignores: "Apply ignores ",
+  notChecked: "Not checked: ",
+  /** The detail is a whole sentence. */
+  note: "",
+} as const;
+
+export type FindingVerdict = keyof typeof openings;
+
+/** The parts of a finding's message. Code reads these; it never parses the message. */
+export interface Statement {
+  readonly verdict: FindingVerdict;
+  /** Continues the verdict: "the autoscaler sets replicas (live 5, file 3)". */
+  readonly detail: string;
+  /** What to do with the tool in use: a sentence without a final period. */
+  readonly advice?: string | undefined;
+  /** Present if the advice is to remove the field, which a patch does differently. Continues that advice: ": 5 stays". */
+  readonly removalResult?: string | undefined;
+  /** The name of the overlay or release whose apply is meant. */
+  readonly unitName?: string;
+  /** Sentences about the source: "This file also serves staging". */
+  readonly notes?: readonly string[];
+}
+
+export type Advice = Pick<Statement, "advice" | "removalResult">;
+
+/** "Remove the line: 5 stays" */
+export function adviseRemoval(result = "", what = "the line"): Advice {
+  return { advice: `Remove ${what}${result}`, removalResult: result };
+}
+
+export function composeMessage({ verdict, detail, advice, unitName, notes = [] }: Statement): string {
+  return [composeOpening(verdict, unitName) + detail, ...(advice === undefined ? [] : [advice]), ...notes].join(". ");
+}
+
+/** The message without its advice, for outputs that print the advice separately. */
+export function composeHeadline(statement: Statement): string {
+  return composeMessage({ ...statement, advice: undefined });
+}
+
+function composeOpening(verdict: FindingVerdict, unitName: string | undefined): string {
+  const opening = openings[verdict];
+  if (typeof opening === "string") return unitName === undefined ? opening : `${unitName}: ${opening}`;
+  return opening(unitName === undefined ? "Apply" : `Apply of ${unitName}`);
+}
+
+/** Replaces parts of a finding's statement and composes its message again. */
+export function restate<F extends Finding>(finding: F, parts: Partial<Statement>): F {
+  return { ...finding, ...parts, message: composeMessage({ ...finding, ...parts }) };
+}
+
+/** One diagnostic about a manifest. */
+export interface Finding extends Statement {
   readonly code: string;
   readonly severity: Severity;
   readonly path: FieldPath;
   /** Which place of the path, where it occurs more than once in the text. */
   readonly ordinal: number;
-  /** One finished sentence: names object, owner and consequence. */
+  /** The composed statement, including the advice. */
   readonly message: string;
   /** Where the squiggle goes, in the document's own offsets. */
   readonly range: Range;

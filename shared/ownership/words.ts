@@ -2,11 +2,13 @@
  * How things are named in every message and hover, so that all say the same: objects, owners, fields, values, ages, counts. The sentences
  * around them stand in the files that say them. Plain text; whoever shows it as Markdown escapes it.
  */
+
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagerIdentity } from "../apply/model.ts";
 import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { printElement } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
+import type { FindingVerdict, Statement } from "./finding.ts";
 import { plainName } from "./managers.ts";
 import { isOwnEntry } from "./owners.ts";
 import { hiddenBytes } from "./secrets.ts";
@@ -51,9 +53,9 @@ export function whoSet(snapshot: Pick<Snapshot, "applier" | "names">, owners: re
  * The verdict on what only a server-side apply refuses. Where the user chooses with each command how to apply, or nobody knows who applies, that
  * is said.
  */
-export function serverSideFailure({ applier }: Pick<Snapshot, "applier">): string {
+export function serverSideFailure({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
   const isOpen = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
-  return isOpen ? "Apply will fail with --server-side" : "Apply will fail";
+  return isOpen ? "failsServerSide" : "fails";
 }
 
 /** How likely it is that a manager applies the object, where nobody knows who does. */
@@ -102,7 +104,7 @@ export function readText({ source, readAt }: Extract<LiveAnswer, { readonly stat
   return source.from === "file" ? `written ${age(readAt, now)}` : `read ${age(readAt, now)}`;
 }
 
-export const statusIgnoredText = "Apply ignores status: only controllers write it";
+export const ignoredStatus: Statement = { verdict: "ignores", detail: "status: only controllers write it" };
 
 /**
  * A field as a colleague would call it where its line is in view: `replicas`, `data.level`, from the innermost list item on

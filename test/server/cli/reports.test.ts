@@ -41,6 +41,8 @@ const conflict: LocatedFinding = {
     { kind: "field", name: "replicas" },
   ],
   ordinal: 0,
+  verdict: "note",
+  detail: "held by kube-controller-manager",
   message: "held by kube-controller-manager",
   range: { start: 12, end: 20 },
   related: [{ message: "the anchor", range: { start: 5, end: 9 } }],

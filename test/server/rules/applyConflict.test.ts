@@ -288,7 +288,7 @@ data:
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
-^^^^ information first-apply Not checked … data.mode (before-first-apply): force it once
+^^^^ information first-apply Not checked … data.mode (before-first-apply). Force it once
 data:
   mode: fast
 //- live state=ownersUnknown

@@ -13,7 +13,7 @@ describe("unknown-field", () => {
 kind: Deployment
 spec:
   replica: 3
-  ^^^^^^^ warning unknown-field 💡 replica is no field of spec. Did you mean replicas?
+  ^^^^^^^ warning unknown-field 💡 replica is no field of spec … Did you mean replicas?
   Paused: true
   ^^^^^^ warning unknown-field 💡 paused?
   template:
