@@ -5,14 +5,13 @@ import { couldBeManifest } from "../shared/manifest/couldBeManifest.ts";
 /** Other extensions call the templates of a chart "helm". */
 export const languages: readonly string[] = ["yaml", "json", "helm"];
 
-/** The old side of a Git diff is a document too, with a scheme of its own. */
+/** Whether the document is synchronized with the language server. The old side of a Git diff is not: it has its own scheme. */
+export function isServed({ uri, languageId }: vscode.TextDocument): boolean {
+  return ["file", "untitled"].includes(uri.scheme) && languages.includes(languageId);
+}
+
 export function isManifest(document: vscode.TextDocument): boolean {
-  const { scheme, path } = document.uri;
-  return (
-    ["file", "untitled"].includes(scheme) &&
-    languages.includes(document.languageId) &&
-    (path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()))
-  );
+  return isServed(document) && (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()));
 }
 
 /** The values of a chart look like any YAML. They count where a `.field-ownership.yaml` above them names a release. */

@@ -6,7 +6,10 @@ import * as vscode from "vscode";
 import { registerCommands } from "./commands.ts";
 import { openConnections } from "./connections.ts";
 import { isManifest, mayBeValues } from "./documents.ts";
+import type { FeatureHost } from "./feature.ts";
 import { showLiveObjects } from "./liveObjects.ts";
+import { createManagerColors } from "./owners/colors.ts";
+import { registerOwnerDecorations } from "./owners/decorations.ts";
 import { registerSample } from "./sample.ts";
 import type { Server } from "./server.ts";
 
@@ -18,7 +21,9 @@ export function activate(context: vscode.ExtensionContext): void {
   const commands = registerCommands({ log, connections, liveObjects, server: () => server });
   context.subscriptions.push(log, connections, liveObjects, commands, registerSample(context));
 
-  const start = async (): Promise<void> => {
+  const answersChanged = new vscode.EventEmitter<void>();
+  const load = async (): Promise<Server> => {
+    await new Promise((resolve) => setImmediate(resolve));
     const { startServer } = await import("./server.ts");
     server = startServer({
       module: context.asAbsolutePath("dist/server.cjs"),
@@ -26,21 +31,32 @@ export function activate(context: vscode.ExtensionContext): void {
       log,
       connections,
       liveObjects,
+      onAnswersChanged: () => answersChanged.fire(),
     });
     context.subscriptions.push(server);
+    return server;
   };
-  let started = false;
-  const startOnce = (): void => {
-    if (started) return;
-    started = true;
-    setImmediate(() => start().catch((error: unknown) => log.error("The language server did not start.", String(error))));
+  let started: Promise<Server> | undefined;
+  const start = (): Promise<Server> => {
+    started ??= load();
+    return started;
   };
+  const host: FeatureHost = {
+    isStarted: () => server !== undefined,
+    request: async (type, params, token) => (await start()).request(type, params, token),
+    onDidChangeAnswers: answersChanged.event,
+    logError: (error) => log.warn("A view could not be updated.", String(error)),
+  };
+  const colors = createManagerColors(context.workspaceState);
+  context.subscriptions.push(answersChanged, registerOwnerDecorations(host, colors));
+
+  const startOnce = (): void => void start().catch((error: unknown) => log.error("The language server did not start.", String(error)));
   const startFor = (document: vscode.TextDocument): void => {
-    if (!started && isManifest(document)) startOnce();
+    if (started === undefined && isManifest(document)) startOnce();
   };
   const opened = (document: vscode.TextDocument): void => {
     startFor(document);
-    if (!started) void mayBeValues(document).then((areValues) => areValues && startOnce());
+    if (started === undefined) void mayBeValues(document).then((areValues) => areValues && startOnce());
   };
   context.subscriptions.push(
     vscode.workspace.onDidOpenTextDocument(opened),

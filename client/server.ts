@@ -60,12 +60,13 @@ import {
 } from "../shared/messages.ts";
 import type { Connections } from "./connections.ts";
 import { languages } from "./documents.ts";
+import type { FeatureHost } from "./feature.ts";
 import { type LiveObjects, manifestOf } from "./liveObjects.ts";
 import { traceOfNames } from "./plainText.ts";
 import { showStatus } from "./statusBar.ts";
 import { watchServer } from "./watchServer.ts";
 
-export interface Server extends vscode.Disposable {
+export interface Server extends vscode.Disposable, Pick<FeatureHost, "request"> {
   /** The cluster that a document is compared with. */
   targetOf(uri: vscode.Uri): Promise<TargetAnswer>;
   /** What the status item's menu offers; null where the document is none of ours. */
@@ -100,12 +101,13 @@ export interface ServerOptions {
   readonly log: vscode.LogOutputChannel;
   readonly connections: Connections;
   readonly liveObjects: LiveObjects;
+  readonly onAnswersChanged: () => void;
 }
 
 const section = "fieldOwnership";
 
 /** Starts the language server, and stops it when disposed. */
-export function startServer({ module, ruleDocs, log, connections, liveObjects }: ServerOptions): Server {
+export function startServer({ module, ruleDocs, log, connections, liveObjects, onAnswersChanged }: ServerOptions): Server {
   const watch = watchServer(log);
   const identities = (): readonly string[] => connections.list().map(({ identity }) => identity);
   // Asked at every start: much may have changed when a server that crashed is started anew.
@@ -163,9 +165,10 @@ export function startServer({ module, ruleDocs, log, connections, liveObjects }:
   const listening = vscode.Disposable.from(
     showStatus(client),
     watch.start(client),
-    client.onNotification(liveObjectsNotification, ({ uris }: LiveObjectsParams) =>
-      liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri))),
-    ),
+    client.onNotification(liveObjectsNotification, ({ uris }: LiveObjectsParams) => {
+      onAnswersChanged();
+      return liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri)));
+    }),
     connections.onChange(() => tell(connectedNotification, { identities: identities() } satisfies ConnectedParams)),
     connections.onChoose(() => tell(chosenContextsNotification, { contexts: connections.contexts() } satisfies ChosenContextsParams)),
     vscode.workspace.onDidGrantWorkspaceTrust(() => tell(trustedNotification)),
@@ -173,12 +176,15 @@ export function startServer({ module, ruleDocs, log, connections, liveObjects }:
       if (client.isRunning()) tellVisible();
     }),
     client.onDidChangeState(({ newState }) => {
-      if (newState === State.Running) tellVisible();
+      if (newState !== State.Running) return;
+      tellVisible();
+      onAnswersChanged();
     }),
   );
   client.start().catch((error: unknown) => log.error("The language server did not start.", String(error)));
 
   return {
+    request: ({ method }, params, token) => (token ? client.sendRequest(method, params, token) : client.sendRequest(method, params)),
     targetOf(uri) {
       const params: TargetParams = { uri: client.code2ProtocolConverter.asUri(uri) };
       return client.sendRequest(targetRequest, params);

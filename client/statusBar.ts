@@ -14,6 +14,7 @@ export function showStatus(client: LanguageClient): vscode.Disposable {
     const uri = vscode.window.activeTextEditor?.document.uri;
     const status = uri && statuses.get(uri.toString());
     void vscode.commands.executeCommand("setContext", "fieldOwnership.canMove", status?.canMove === true);
+    void vscode.commands.executeCommand("setContext", "fieldOwnership.isManifest", status !== undefined);
     // Others than those who have something to move are not bothered with it in the Explorer.
     if (status?.canMove) void vscode.commands.executeCommand("setContext", "fieldOwnership.canMoveSome", true);
     if (status) show(item, status);

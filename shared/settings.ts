@@ -10,6 +10,7 @@ export interface Settings {
   readonly "cluster.namespace": string;
   readonly "verify.onSave": boolean;
   readonly "rules.severities": Readonly<Record<string, string>>;
+  readonly "owners.inline": "currentLine" | "all" | "off";
   /** No setting: our client says here which choice of a cluster came with the workspace's files instead of the user's settings. */
   readonly "cluster.chosenByWorkspace"?: "kubeconfig" | "context";
 }
@@ -92,5 +93,11 @@ export const settings: { readonly [Name in keyof Settings]: Setting<Settings[Nam
     scope: "resource",
     description:
       'How serious each finding is, by its code: `{"apply-conflict": "warning"}`. Choose `error`, `warning`, `information`, `hint` or `off`. `.field-ownership.yaml` can say otherwise for some paths.',
+  },
+  "owners.inline": {
+    default: "currentLine",
+    values: ["currentLine", "all", "off"],
+    description:
+      "Where a note at the end of the line names other managers of a field. Editors other than VS Code show it as an inlay hint on all such lines, unless this is `off`.",
   },
 };

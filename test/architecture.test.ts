@@ -28,6 +28,7 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/manifest/": ["shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/yaml/", "yaml"],
   "shared/ownership/": ["shared/"],
   "shared/messages.ts": [],
+  "shared/protocol/": ["shared/messages.ts"],
   "shared/settings.ts": [],
   "server/rules/": ["shared/", "server/cluster/ports.ts"],
   "server/fixes/": ["shared/", "server/cluster/ports.ts"],
@@ -49,7 +50,15 @@ const mayImport: Record<string, readonly string[]> = {
   ...Object.fromEntries(layers.map((layer, index) => [layer, [...foundation, ...layers.slice(0, index)]])),
   "server/lsp/": [...foundation, ...layers, "server/cluster/", "vscode-languageserver", "vscode-languageserver-textdocument"],
   "server/cli/": [...foundation, ...layers, "server/cluster/", "commander"],
-  "client/": ["shared/messages.ts", "shared/settings.ts", "shared/manifest/couldBeManifest.ts", "vscode", "vscode-languageclient", "node:"],
+  "client/": [
+    "shared/messages.ts",
+    "shared/protocol/",
+    "shared/settings.ts",
+    "shared/manifest/couldBeManifest.ts",
+    "vscode",
+    "vscode-languageclient",
+    "node:",
+  ],
 };
 
 const root = path.resolve(import.meta.dirname, "..");

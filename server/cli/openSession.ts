@@ -52,6 +52,7 @@ export function openSession(
       "cluster.context": options.context ?? "",
       "cluster.namespace": options.namespace ?? "",
       "verify.onSave": false,
+      "owners.inline": "off",
       "rules.severities": {},
     },
     flags: true,

@@ -97,8 +97,12 @@ function sizeOf(value: Value, max: number): number {
 
 /** The object alone, to be compared; undefined where it is too large to be read. */
 export function readableObject(object: Value): string | undefined {
+  return isTooLargeToPrint(object) ? undefined : printYaml(withWords(inReadingOrder(object)), layout);
+}
+
+export function isTooLargeToPrint(object: Value): boolean {
   const max = maxLookups / 10;
-  return sizeOf(object, max) > max ? undefined : printYaml(withWords(inReadingOrder(object)), layout);
+  return sizeOf(object, max) > max;
 }
 
 interface Place {

@@ -11,6 +11,7 @@ export interface ClientAbilities {
   readonly watchesFiles: boolean;
   /** It asks for lenses again when told. */
   readonly refreshesLenses: boolean;
+  readonly refreshesInlayHints: boolean;
   /** The workspace was trusted from the start. */
   readonly trusted: boolean;
   /** Documents that an earlier server hung on. */
@@ -40,6 +41,7 @@ export function abilitiesOf({ capabilities: { textDocument, workspace }, initial
     leftAlone,
     copies: isOurClient(initializationOptions),
     refreshesLenses: workspace?.codeLens?.refreshSupport === true,
+    refreshesInlayHints: !isOurClient(initializationOptions) && workspace?.inlayHint?.refreshSupport === true,
     pageOf: (code) => (links && ruleDocs !== undefined ? `${ruleDocs}/${code}.md` : undefined),
   };
 }

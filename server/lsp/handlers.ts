@@ -63,8 +63,10 @@ import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { createDisplay } from "./display.ts";
 import { askSettings, pathOf, readSettings, rootsOf, sameForAll } from "./editorSettings.ts";
+import type { FeatureContext } from "./feature.ts";
 import { hoverLinks } from "./hoverLinks.ts";
 import { logTo } from "./log.ts";
+import { handleOwners } from "./owners.ts";
 import {
   fromProtocolRange,
   isAsked,
@@ -112,8 +114,8 @@ export function handle(
     for (const uri of uris) tell((session) => display.show(session, uri));
   };
 
-  /** Documents of whose objects the client shows live ones. */
-  const liveObjectsOf = new Set<string>();
+  /** Documents for which the client shows live data: a live object, owners or a preview. */
+  const followed = new Set<string>();
   /** The editor was told that answers changed, and does not ask again. */
   const refused = (error: unknown): void => log("warn", `The editor may show what is out of date. ${safeStack(error)}`);
   tell((session) => {
@@ -128,13 +130,17 @@ export function handle(
           if (await display.areLensesOutdated(session, uris)) connection.sendRequest(CodeLensRefreshRequest.type).catch(refused);
         });
       }
-      const read = uris.filter((uri) => liveObjectsOf.has(uri));
+      const read = uris.filter((uri) => followed.has(uri));
       if (read.length > 0) {
         void connection.sendNotification(liveObjectsNotification, { uris: read } satisfies LiveObjectsParams).catch(refused);
       }
       show(uris);
     });
   });
+
+  const follow = (uri: string): void => void (documents.has(uri) && followed.add(uri));
+  const features: FeatureContext = { connection, client, documents, answer, follow };
+  handleOwners(features);
 
   // What the user does with documents.
   const leftAlone = new Set(client.leftAlone);
@@ -169,7 +175,7 @@ export function handle(
   connection.onDidSaveTextDocument(({ textDocument: { uri } }) => tell((session) => session.save(uri)));
   connection.onDidCloseTextDocument(({ textDocument: { uri } }) => {
     documents.delete(uri);
-    liveObjectsOf.delete(uri);
+    followed.delete(uri);
     tell((session) => {
       session.close(uri);
       return display.forget(uri);
@@ -233,7 +239,7 @@ export function handle(
   );
   connection.onRequest<LiveObjectAnswer, void>(liveObjectRequest, (params: LiveObjectParams, token: CancellationToken) =>
     answer<LiveObjectAnswer>(token, { problem: noAnswer }, (session) => {
-      if (documents.has(params.uri)) liveObjectsOf.add(params.uri);
+      follow(params.uri);
       return session.liveObjectOf(params.uri, "id" in params ? params.id : offsetOf(params));
     }),
   );

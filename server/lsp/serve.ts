@@ -47,8 +47,8 @@ export function serve(connection: Connection, ports: ServerPorts): void {
       capabilities: {
         textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: { includeText: false } },
         hoverProvider: true,
-        // Its command is our own client's: an editor without it would show a lens that does nothing.
-        ...(isOurClient(params.initializationOptions) ? { codeLensProvider: {} } : {}),
+        // Lenses run our client's commands. That client draws owner notes itself, so only other editors get inlay hints.
+        ...(isOurClient(params.initializationOptions) ? { codeLensProvider: {} } : { inlayHintProvider: true }),
         codeActionProvider: { codeActionKinds: [...codeActionKinds] },
         workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
         ...(client.pulls ? { diagnosticProvider: { interFileDependencies: false, workspaceDiagnostics: false } } : {}),

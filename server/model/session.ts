@@ -15,6 +15,7 @@ import type { Finding } from "../../shared/ownership/finding.ts";
 import type { WriteRequest } from "../../shared/ownership/predictWrite.ts";
 import type { Applier, KindInfo, LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Verification } from "../../shared/ownership/verification.ts";
+import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
 import type { Cluster, HelmRelease, Log, ObjectKey, SeenRelease } from "../cluster/ports.ts";
@@ -145,6 +146,10 @@ export interface AppliedTogether {
   readonly snapshots: readonly Snapshot[];
 }
 
+export interface LocatedOwners extends FieldOwners {
+  readonly offset: number;
+}
+
 export interface LocatedHover {
   readonly markdown: string;
   readonly range: Range | undefined;
@@ -178,6 +183,8 @@ export interface Session {
   close(uri: string): void;
   /** Only visible files ask the cluster. */
   setVisible(uris: readonly string[]): void;
+  /** The settings of the window. */
+  settings(): Settings;
   configure(settings: Settings, folders?: readonly FolderSettings[]): void;
   /** The workspace was trusted: from now on the cluster may be asked. */
   trust(): void;
@@ -205,6 +212,8 @@ export interface Session {
   appliedWith(uri: string): Promise<AppliedTogether>;
   /** Waits at most 250 ms for a live object that was not read yet. */
   hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
+  /** The field managers of the lines in a range, at most one entry per line. */
+  ownersIn(uri: string, range: Range): Promise<readonly LocatedOwners[]>;
   fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
   /** All that is safe to fix in a file, in one; undefined where there is nothing. `asked`: by the user, not because the file is saved. */
   fixAllOf(uri: string, asked: boolean): Promise<LocatedFix | undefined>;

@@ -5,10 +5,11 @@ import { createQueryContext, type QueriesOptions } from "./context.ts";
 import { createDiagnosticQueries, type DiagnosticQueries } from "./diagnostics.ts";
 import { createFixQueries, type FixQueries } from "./fixes.ts";
 import { createHoverQueries, type HoverQueries } from "./hover.ts";
+import { createOwnerQueries, type OwnerQueries } from "./owners.ts";
 import { createReportQueries, type ReportQueries } from "./reports.ts";
 import { createStatusQueries, type StatusQueries } from "./status.ts";
 
-type Queries = DiagnosticQueries & FixQueries & HoverQueries & StatusQueries & ReportQueries & ClusterQueries;
+type Queries = DiagnosticQueries & FixQueries & HoverQueries & OwnerQueries & StatusQueries & ReportQueries & ClusterQueries;
 
 export function createQueries(options: QueriesOptions): Queries {
   const context = createQueryContext(options);
@@ -16,6 +17,7 @@ export function createQueries(options: QueriesOptions): Queries {
     ...createDiagnosticQueries(context),
     ...createFixQueries(context),
     ...createHoverQueries(context),
+    ...createOwnerQueries(context),
     ...createStatusQueries(context),
     ...createReportQueries(context),
     ...createClusterQueries(context),

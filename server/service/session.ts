@@ -270,6 +270,7 @@ export function createSession(options: SessionOptions): Session {
       visible = new Set(uris);
       scheduleAll(maxAge.view);
     },
+    settings: () => configured().settings,
     configure(settings, folders = []) {
       const before = configured();
       const next = { ...before, settings, folders };
@@ -364,5 +365,5 @@ export function createSession(options: SessionOptions): Session {
 
 /** Settings without those for which nothing need be read again: how something is applied, checked and shown. */
 function reasonsToRead(all: Configured): unknown {
-  return JSON.parse(JSON.stringify(all, (key, value: unknown) => (/^(apply|verify|rules)\./.test(key) ? undefined : value)));
+  return JSON.parse(JSON.stringify(all, (key, value: unknown) => (/^(apply|verify|rules|owners)\./.test(key) ? undefined : value)));
 }

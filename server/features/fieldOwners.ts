@@ -1,0 +1,38 @@
+/** Lists the fields of a live object with their field managers, for blame views. */
+import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { has } from "../../shared/fieldpath/set.ts";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { mergeKind } from "../../shared/ownership/owners.ts";
+import { stringDataAsData } from "../../shared/ownership/secrets.ts";
+import type { SchemaType } from "../../shared/schema/model.ts";
+import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+
+/** A scalar, or a list or map that is atomic or empty. */
+export interface OwnedField {
+  readonly path: FieldPath;
+  readonly value: Value;
+  /** Empty for defaults and for the object's identity. */
+  readonly managers: readonly ManagedFieldsEntry[];
+}
+
+interface OwnedObject {
+  readonly object: Value;
+  readonly managedFields: readonly ManagedFieldsEntry[];
+}
+
+/** The fields at or below `root`, in the object's order. */
+export function* listFieldOwners({ object, managedFields }: OwnedObject, type: SchemaType, root: FieldPath = []): Generator<OwnedField> {
+  // The manager of a Secret's stringData owns the data that the server stores for it.
+  const isSecret = stringAt(object, "kind") === "Secret";
+  const sets = managedFields.map((entry) => ({ entry, fields: isSecret ? stringDataAsData(entry.fields) : entry.fields }));
+
+  function* visit(path: FieldPath, value: Value, valueType: SchemaType | undefined): Generator<OwnedField> {
+    const parts = mergeKind(valueType, value)?.startsWith("atomic") ? [] : partsOf(value, valueType);
+    if (parts.length === 0) yield { path, value, managers: sets.filter(({ fields }) => has(fields, path)).map(({ entry }) => entry) };
+    for (const part of parts) yield* visit([...path, part.element], part.value, part.type);
+  }
+
+  const value = valueAtPath(object, root, type);
+  if (value !== undefined) yield* visit(root, value, typeAtPath(type, root));
+}

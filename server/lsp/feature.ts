@@ -1,0 +1,28 @@
+/** What a feature's request handlers get from the language server. */
+import type { CancellationToken, Connection } from "vscode-languageserver";
+import type { TextDocument } from "vscode-languageserver-textdocument";
+import type { RequestType } from "../../shared/protocol/request.ts";
+import type { Session } from "../model/session.ts";
+import type { ClientAbilities } from "./abilities.ts";
+
+export interface FeatureContext {
+  readonly connection: Connection;
+  readonly client: ClientAbilities;
+  /** The open documents by URI. */
+  readonly documents: ReadonlyMap<string, TextDocument>;
+  /** Runs `work` once the session has started. Returns `fallback` if the request is cancelled or fails; failures are logged. */
+  answer<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T>;
+  /** From now on the client is notified when answers about this document change without an edit. */
+  follow(uri: string): void;
+}
+
+export function handleRequest<Params, Result>(
+  { connection, answer }: FeatureContext,
+  { method }: RequestType<Params, Result>,
+  fallback: NoInfer<Result>,
+  handler: (session: Session, params: Params, token: CancellationToken) => Promise<NoInfer<Result>>,
+): void {
+  connection.onRequest(method, (params: Params, token: CancellationToken) =>
+    answer<unknown>(token, fallback, (session) => handler(session, params, token)),
+  );
+}

@@ -1,0 +1,26 @@
+/** Messages for the field managers that are shown beside the lines of a manifest. */
+import type { RequestType } from "./request.ts";
+
+export const lineOwnersRequest: RequestType<LineOwnersParams, readonly LineOwners[]> = { method: "fieldOwnership/lineOwners" };
+
+export interface LineOwnersParams {
+  readonly uri: string;
+  /** Zero-based and inclusive. */
+  readonly firstLine: number;
+  readonly lastLine: number;
+}
+
+export interface FieldOwners {
+  /** Display names of the managers other than the one that applies this file. */
+  readonly others: readonly string[];
+  /** The manager that applies this file owns the field. */
+  readonly isOwn: boolean;
+  /** "the autoscaler sets this · live 5". Absent if there are no other managers. */
+  readonly note?: string;
+  /** Another line of the same field has the same note. */
+  readonly isRepeated: boolean;
+}
+
+export interface LineOwners extends FieldOwners {
+  readonly line: number;
+}
