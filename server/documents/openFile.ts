@@ -196,7 +196,7 @@ interface Saved {
 const maxEarlier = 8;
 
 function isSameHead(before: Directives, after: Directives): boolean {
-  return before.manager === after.manager && before.applyWith === after.applyWith;
+  return before.manager === after.manager && before.applyWith === after.applyWith && before.partial === after.partial;
 }
 
 /** A text that begins with a separator has nothing above it: comments there are the first document's own. */

@@ -12,7 +12,7 @@ import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { changeText } from "../../shared/ownership/changeText.ts";
 import { comparedWithDefault } from "../../shared/ownership/defaults.ts";
-import { isPartial, staysWithout } from "../../shared/ownership/droppedFields.ts";
+import { staysWithout } from "../../shared/ownership/droppedFields.ts";
 import { composeMessage, type Finding } from "../../shared/ownership/finding.ts";
 import { ignoredAt } from "../../shared/ownership/ignoredFields.ts";
 import { atomicAncestor, mergeKind, ownersAt } from "../../shared/ownership/owners.ts";
@@ -142,7 +142,7 @@ function objectLines(snapshot: Snapshot, findings: readonly Finding[], { now, re
 /** What no finding can be about. */
 function notChecked(snapshot: Snapshot): string[] {
   const { applier, kind, object } = snapshot;
-  const sendsMore = applier.decided && applier.with === "server-side" && isPartial(snapshot);
+  const sendsMore = applier.decided && applier.with === "server-side" && applier.partial === true;
   return [
     ...(kind.schemaSource === "deduced" ? [`lists not checked: no schema found for ${object.kind}`] : []),
     ...(sendsMore ? [`what is missing here is not checked: "${applier.manager}" sends more than this file`] : []),

@@ -7,7 +7,6 @@ import { type AppliedFolder, appliedFoldersOf } from "./appliedFolders.ts";
 import { releaseAmong, releaseBy } from "./chartReleases.ts";
 import { createCustomKinds, type Definition, kindIn } from "./customKinds.ts";
 import { foldersFrom, matchesAny, nameWithin, refusalOf } from "./findFiles.ts";
-import { createGitHistory } from "./gitHistory.ts";
 import { changesObjects, createGitOps, type GitOps, type GitOpsObject } from "./gitOps.ts";
 import { createKustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
@@ -60,8 +59,6 @@ export interface Files {
   hasVariables(file: string): boolean;
   /** Whether a Namespace of this name was found with them. */
   hasNamespace(name: string): boolean;
-  /** What the file said at earlier commits, oldest first. Runs git, so only in a trusted workspace. */
-  earlierTexts(file: string): Promise<readonly string[]>;
   roleOf(file: string): FileRole;
   /** The folders that are read, and whether the workspace is trusted. */
   reach(): { readonly repositoryRoots: readonly string[]; readonly trusted: boolean };
@@ -106,7 +103,6 @@ export function createFiles(initial: FilesOptions): Files {
   const isSavedLive = (file: string): boolean => matchesAny(file, options.liveGlobs.slice(0, maxGlobs), options.roots, within());
   const gitOps = createGitOps(onUnread, isSavedLive);
   const projectConfigs = createProjectConfigs(onUnread);
-  const history = createGitHistory({ onUnread });
   const charts = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxInAll: 64 * 1024 * 1024, onUnread });
   /** Folders of which it is known what lies around their files. */
   let readFolders: ReadonlySet<string> = new Set();
@@ -172,7 +168,6 @@ export function createFiles(initial: FilesOptions): Files {
     refreshGitOps: async (changed) => gitOps.refresh(repositoryRoots(), await reallyWithin(), changed),
     hasVariables: (file) => gitOps.substitutesIn(path.resolve(file)),
     hasNamespace: (name) => customKinds.hasNamespace(name),
-    earlierTexts: (file) => history.textsOf(path.resolve(file), options.roots),
     gitOpsIn: gitOps.writtenIn,
     valuesFile: gitOps.valuesFile,
     reach: () => ({ repositoryRoots: repositoryRoots(), trusted: options.trusted !== false }),

@@ -1,4 +1,6 @@
+import type { TextEdit } from "../../shared/manifest/model.ts";
 import { isJsonText } from "../../shared/manifest/printYaml.ts";
+import { findConditionalRemovals } from "../../shared/ownership/conditionalRemovals.ts";
 import type { Fix } from "./fix.ts";
 import { withText } from "./titles.ts";
 
@@ -14,10 +16,33 @@ export const applyAs: Fix = {
     return [...new Set([...likely.slice(0, 3), "kubectl"])].map((manager) => ({
       title: withText(manager, (name) => `Applied by ${name} (adds a comment to the file)`),
       link: `Applied by ${manager}`,
-      edits: [{ range: { start: at, end: at }, newText: `# field-manager: ${manager}${document.text.includes("\r\n") ? "\r\n" : "\n"}` }],
+      edits: [insertComment(document.text, at, `field-manager: ${manager}`)],
     }));
   },
 };
+
+/** Answers the condition of a `removes-field` note with a comment at the top of the document. */
+export const recordPartial: Fix = {
+  id: "record-partial",
+  codes: ["removes-field"],
+  offer({ snapshot }) {
+    const { text } = snapshot.document;
+    const at = commentOffset(text);
+    if (at === undefined || snapshot.rendered !== undefined || findConditionalRemovals(snapshot).length === 0) return [];
+    return [
+      {
+        title: "Mark the file as partial (adds a comment)",
+        link: "Mark as partial",
+        edits: [insertComment(text, at, "apply-partial: true")],
+      },
+      { title: "Mark the file as the complete object (adds a comment)", edits: [insertComment(text, at, "apply-partial: false")] },
+    ];
+  },
+};
+
+function insertComment(text: string, at: number, comment: string): TextEdit {
+  return { range: { start: at, end: at }, newText: `# ${comment}${text.includes("\r\n") ? "\r\n" : "\n"}` };
+}
 
 /** After a byte order mark and the `---` that starts the document; undefined in JSON, which has no comments. */
 function commentOffset(text: string): number | undefined {

@@ -3,7 +3,7 @@ import { drop, type Removal } from "../../shared/manifest/dropFields.ts";
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { applyAs } from "./applyAs.ts";
+import { applyAs, recordPartial } from "./applyAs.ts";
 import { cleanExport } from "./cleanExport.ts";
 import { createOnly } from "./createOnly.ts";
 import { dropAllConflicts } from "./dropAllConflicts.ts";
@@ -44,6 +44,7 @@ export const fixes: readonly Fix[] = [
   dropField,
   dropAllConflicts,
   applyAs,
+  recordPartial,
 ];
 
 /** The ways to resolve a finding, the preferred one first; computed from the target's text, so never stale. */

@@ -2,11 +2,13 @@
  * Runs the rules over one object, and decides what becomes of what they say: its severity, its place in the text, and whether the user
  * ignores it. Invariants: only documents that parse have findings, in text order; a field has one finding, that of the rule listed first.
  */
+
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { composeMessage, type Finding, type Statement } from "../../shared/ownership/finding.ts";
+import { snapshotsByPossibleApplier } from "../../shared/ownership/possibleAppliers.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Found, Rule } from "./rule.ts";
@@ -15,6 +17,20 @@ import { rules } from "./rules.ts";
 /** Everything the rules have to say about one object. */
 export function check(snapshot: Snapshot): readonly Finding[] {
   if (snapshot.document.kind !== "objects") return [];
+  const findings = new Map([...findCommonFindings(snapshot), ...runRules(snapshot)]);
+  return [...findings.values()].sort((a, b) => a.range.start - b.range.start);
+}
+
+/** Where the applier is undecided, the findings that hold for every possible one. */
+function findCommonFindings(snapshot: Snapshot): readonly (readonly [string, Finding])[] {
+  const [first = [], ...others] = snapshotsByPossibleApplier(snapshot).map(runRules);
+  return [...first].filter(([key, { code, verdict }]) =>
+    others.every((other) => other.get(key)?.code === code && other.get(key)?.verdict === verdict),
+  );
+}
+
+/** The findings by the field that they are about. */
+function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
   const prediction = predict(snapshot);
   const findings = new Map<string, Finding>();
   const wishes = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
@@ -30,7 +46,7 @@ export function check(snapshot: Snapshot): readonly Finding[] {
       if (finding !== undefined) findings.set(key, finding);
     });
   }
-  return [...findings.values()].sort((a, b) => a.range.start - b.range.start);
+  return findings;
 }
 
 /** What the user wants to hear of a text. */

@@ -1,5 +1,6 @@
 import { fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
+import { findConditionalRemovals } from "../../shared/ownership/conditionalRemovals.ts";
 import { droppedForGood, type RemovedField, removalTexts } from "../../shared/ownership/droppedFields.ts";
 import { byAncestor, type Group, pathsText } from "../../shared/ownership/groupByAncestor.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -11,7 +12,10 @@ import type { Found, Rule } from "./rule.ts";
  * default. Nobody else sets it.
  *
  * Usually that is meant. It is a warning where the default differs from the live value, where fields of other managers disappear with a
- * list item, and for finalizers and owner references. Not reported where the manager sends more than this file.
+ * list item, and for finalizers and owner references. Fields that Flux or Argo CD take over and then drop count too.
+ *
+ * A file that kubectl applies is the complete object. Another field manager may send more than the file, for example from a generator. Then
+ * there is one conditional note, and its quick fixes record whether the file is partial.
  *
  * Plain `kubectl apply`, Argo CD and Helm 3 remove what they sent before, even if another tool sets it now: leave `replicas` out of the file
  * for an autoscaler, and the next apply scales to 1. kubectl and Argo CD read what they sent in an annotation. Take the field out of it with
@@ -27,6 +31,16 @@ export const removesField: Rule = {
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
     for (const group of byAncestor(snapshot, droppedForGood(snapshot).removed)) report(describe(snapshot, group));
+    const conditional = findConditionalRemovals(snapshot);
+    const [first] = conditional;
+    if (first === undefined) return;
+    report({
+      path: first.path,
+      verdict: "note",
+      detail: `If this file is all that ${snapshot.applier.manager} applies, the apply ${listed(removalTexts(snapshot, conditional, "s"))}`,
+      advice: "If not, set partial: true in .field-ownership.yaml",
+      managers: conditional.flatMap(({ others }) => others),
+    });
   },
 };
 

@@ -1,6 +1,7 @@
 import { applyConflict } from "./applyConflict.ts";
 import { beingDeleted } from "./beingDeleted.ts";
 import { contestedField } from "./contestedField.ts";
+import { controlledObject } from "./controlledObject.ts";
 import { crdListType } from "./crdListType.ts";
 import { crdOwnershipChange } from "./crdOwnershipChange.ts";
 import { duplicateItem } from "./duplicateItem.ts";
@@ -82,6 +83,7 @@ export const rules: readonly Rule[] = [
   reordersList,
   sameObjectTwice,
   beingDeleted,
+  controlledObject,
   statusIgnored,
   partialKey,
   crdOwnershipChange,

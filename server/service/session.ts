@@ -80,7 +80,7 @@ export function createSession(options: SessionOptions): Session {
   });
   const appliers = createAppliers(graph, { live, kinds, documentCache });
   const namespaces = createNamespaces(graph, { live, cluster: () => clusters.load?.(), now, clock, log, searched: definitions.searched });
-  const history = createHistory(graph, { files: disk, documentCache, configured });
+  const history = createHistory(documentCache);
   // What a setting or `.field-ownership.yaml` says is for objects that name none: only a flag contradicts those that do.
   const namespaceFlag = flags && options.anyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
   const releases = createReleases(graph, {
@@ -340,7 +340,7 @@ export function createSession(options: SessionOptions): Session {
       await kinds.settled();
       await definitions.settled();
       // What is missing is known only once the live objects are: git is asked then.
-      if (file !== undefined) await all.bringUpToDate(file).then(() => history.settled(file));
+      if (file !== undefined) await all.bringUpToDate(file);
     },
     refresh() {
       void resetBackoff().then(relearn);

@@ -68,6 +68,8 @@ export interface ManifestObject {
 export interface Directives {
   readonly manager?: string;
   readonly applyWith?: string;
+  /** Whether the field manager applies more than this document. */
+  readonly partial?: boolean;
 }
 
 /** Where a field stands in the text. A path has several places where a key is written twice or through an alias or merge key. */

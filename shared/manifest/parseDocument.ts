@@ -119,17 +119,18 @@ function hasTemplateLine(text: string): boolean {
 }
 
 /**
- * The comments at the head of a text that say who applies, `# field-manager: NAME` and `# apply-with: WAY`. Those of a whole file hold for all its
- * documents that have none of their own.
+ * The comments at the head of a text that say who applies, `# field-manager: NAME`, `# apply-with: METHOD` and `# apply-partial: true`.
+ * Those of a whole file hold for all its documents that have none of their own.
  */
 export function directivesOf(text: string): Directives {
-  const directives: { manager?: string; applyWith?: string } = {};
+  const directives: { manager?: string; applyWith?: string; partial?: boolean } = {};
   for (const [written] of text.slice(text.startsWith("---") ? 3 : 0).matchAll(/[^\r\n]+/g)) {
     const line = written.trim();
     if (line !== "" && !line.startsWith("#")) break;
-    const [, name, value] = /^#\s*(field-manager|apply-with):\s*(\S+)$/.exec(line) ?? [];
+    const [, name, value] = /^#\s*(field-manager|apply-with|apply-partial):\s*(\S+)$/.exec(line) ?? [];
     if (name === "field-manager" && value !== undefined) directives.manager ??= value;
     if (name === "apply-with" && value !== undefined) directives.applyWith ??= value;
+    if (name === "apply-partial" && (value === "true" || value === "false")) directives.partial ??= value === "true";
   }
   return directives;
 }

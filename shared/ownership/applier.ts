@@ -17,13 +17,14 @@ export function chooseApplier(directives: ManifestObject["directives"], configur
   const isCommented = commented !== undefined || (explicit === undefined && directives.applyWith !== undefined);
   const known = inferred.decided && inferred.manager === manager ? inferred.with : undefined;
   const way = configuredMethod ?? known ?? wayOf(manager);
+  const partial = directives.partial ?? configured.partial;
   return {
     decided: true,
     manager,
     with: way,
     force: way === "server-side" && configured.force !== undefined ? configured.force : forces(manager, way),
     inferred: explicit === undefined,
-    ...(configured.partial !== undefined && { partial: configured.partial }),
+    ...(partial !== undefined && { partial }),
     evidence: isFound ? inferred.evidence : isCommented ? "by the comment in this file" : configured.evidence,
   };
 }

@@ -1,30 +1,29 @@
 /**
  * What becomes of fields that we applied before and the manifest no longer has: gone, reset to a default, or kept by others. A list item whose
  * merge key changed is one of them too: for the API server that is one item less and another one more.
- * Invariant: only what our own Apply record holds can go. Nothing is said where the manifest is not all that its manager sends, be it
+ * Invariant: only what the applier owns, or takes over first, can go. Nothing is said where the manifest is not all that its manager sends, be it
  * that the file names the object once more, where the schema is a guess, or of what a deployer adds by itself.
  */
+import { lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
-import { stripMeta } from "../apply/stripMeta.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { difference, emptySet, type FieldSet, hasAtOrBelow, leaves, pathsOf, union } from "../fieldpath/set.ts";
+import { has, hasAtOrBelow } from "../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import { holdsPlaceholder, touchesPlaceholder } from "../manifest/placeholders.ts";
+import { touchesPlaceholder } from "../manifest/placeholders.ts";
 import { resolve } from "../schema/resolve.ts";
 import { existingPart, partsOf, typeAtPath, valueAtPath } from "../typed/atPath.ts";
-import { fieldSetOf } from "../typed/toFieldSet.ts";
-import { lastSent } from "./clientSideApply.ts";
-import { comparedWithDefault, type Default, defaultAt, wasSentEmpty } from "./defaults.ts";
-import { isAdopted, isMarkOf, markerOf } from "./deployers.ts";
+import { completenessOf, droppedPaths, sentBefore } from "./completeness.ts";
+import { comparedWithDefault, type Default, defaultAt } from "./defaults.ts";
+import { isAdopted } from "./deployers.ts";
 import { fieldsText, pathsText } from "./groupByAncestor.ts";
-import { forces, knownManager } from "./managers.ts";
+import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { ownRecord, recordedLeaves } from "./owners.ts";
+import { isOwnButNotApply, ownRecord } from "./owners.ts";
 import { type FieldConflict, mended, overwrittenFields, predict, withoutFields } from "./predict.ts";
 import { findValidationErrors, misspelledFields, validationErrorPath } from "./schemaProblems.ts";
-import { stringDataAsData, withStringData } from "./secrets.ts";
+import { withStringData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { isRequired } from "./withoutField.ts";
 import { plural, shortPath, shortValue, whoSet } from "./words.ts";
@@ -70,12 +69,12 @@ function findDropped(snapshot: Snapshot): Dropped {
   if (snapshot.duplicates !== undefined) return nothing;
   if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return nothing;
   const own = sentBefore(snapshot);
-  if (own === undefined) return nothing;
+  const dropped = [...(own === undefined ? [] : droppedPaths(snapshot, own)), ...findTakenOverPaths(snapshot)];
   // What is misspelled or there twice is not gone.
   const repeated = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
   const present = [...misspelledFields(snapshot), ...repeated.map(validationErrorPath)];
-  const paths = droppedPaths(snapshot, own).filter((path) => !present.some((field) => isAtOrBelow(path, field)));
-  if (paths.length === 0 || sendsMore(snapshot, paths)) return nothing;
+  const paths = dropped.filter((path) => !present.some((field) => isAtOrBelow(path, field)));
+  if (paths.length === 0 || isPartial(snapshot)) return nothing;
   const accepted = objectAfter(snapshot);
   if (accepted === undefined) return nothing;
   const [after, record] = [withStringData(accepted), ownRecord(snapshot)];
@@ -113,6 +112,27 @@ function findDropped(snapshot: Snapshot): Dropped {
   return { removed: [...removed.values()], kept: [...kept.values()], copied };
 }
 
+/** Whether the field manager sends, or may send, more than the manifest. */
+export function isPartial(snapshot: Snapshot): boolean {
+  return completenessOf(snapshot) !== "complete";
+}
+
+/**
+ * The fields that the deployer takes over from other entries and the manifest lacks. Manual edits and earlier client-side applies are left
+ * out: `edited-by-hand` and `left-behind` report their deletion.
+ */
+function findTakenOverPaths(snapshot: Snapshot): readonly FieldPath[] {
+  const { live, object } = snapshot;
+  const hasOwnRule = (entry: ManagedFieldsEntry): boolean =>
+    (isManualClient(entry.manager) && !writesWholeObjects(entry.manager)) ||
+    (entry.operation === "Update" && has(entry.fields, lastAppliedPath)) ||
+    isOwnButNotApply(snapshot, entry);
+  return (live.state === "live" ? live.live.managedFields : [])
+    .filter((entry) => entry.apiVersion === object.apiVersion && isAdopted(snapshot, entry) && !hasOwnRule(entry))
+    .flatMap((entry) => droppedPaths(snapshot, entry))
+    .filter((path) => comparedWithDefault(snapshot, path) === "other");
+}
+
 /** What a map has beside all that its default has, as the labels of a namespace beside that of its name; undefined where they differ otherwise. */
 function keysBeyond(usual: Value, live: Value): readonly (readonly [string, Value])[] | undefined {
   if (!isMap(usual) || !isMap(live) || live.size <= usual.size) return undefined;
@@ -138,71 +158,6 @@ export const perhapsReset: (snapshot: Snapshot) => readonly RemovedField[] = mem
     });
   });
 });
-
-/**
- * What we sent at the last apply, by our record of it; of a client-side apply, whose record holds defaults too, by what was sent. Where the whole
- * object is replaced it is what anybody sent, but controllers, which write theirs again.
- */
-function sentBefore(snapshot: Snapshot): Pick<ManagedFieldsEntry, "manager" | "fields"> | undefined {
-  const { applier, kind, live } = snapshot;
-  if (applier.decided && applier.with === "replace") {
-    const all = live.state === "live" ? live.live.managedFields.filter((owner) => knownManager(owner)?.kind !== "controller") : [];
-    return { manager: applier.manager, fields: all.reduce((set, { fields }) => union(set, fields), emptySet) };
-  }
-  if (!applier.decided || applier.with === "server-side") return ownRecord(snapshot);
-  const sent = lastSent(snapshot);
-  return sent && { manager: markerOf(applier), fields: recordedLeaves([sent], kind) };
-}
-
-/** The leaves of that which the manifest lacks. Deployers write empty maps that stand in no file. */
-function droppedPaths(snapshot: Snapshot, own: Pick<ManagedFieldsEntry, "manager" | "fields">): readonly FieldPath[] {
-  const { kind, object } = snapshot;
-  const now = asData(snapshot, stripMeta(fieldSetOf(object.value, kind.type)));
-  return [...pathsOf(leaves(difference(own.fields, now)))].filter(
-    (path) => !isMarkOf(own.manager, path) && !hasAtOrBelow(now, path) && !isFilledIn(snapshot, path) && !wasSentEmpty(snapshot, path),
-  );
-}
-
-/** With a Secret's stringData under both names: some who apply it turn it into data themselves. */
-function asData({ object }: Snapshot, set: FieldSet): FieldSet {
-  return object.kind === "Secret" ? union(set, stringDataAsData(set)) : set;
-}
-
-/**
- * Whether the manifest is not all that its manager sends: it is configured so, or something of the manager's record stands in no known text. A
- * configured manager is assumed to send the complete object.
- */
-export const isPartial: (snapshot: Snapshot) => boolean = memoize((snapshot) => {
-  const { applier } = snapshot;
-  if (applier.decided && applier.partial !== undefined) return applier.partial;
-  const own = sentBefore(snapshot);
-  return own !== undefined && sendsMore(snapshot, droppedPaths(snapshot, own));
-});
-
-/** The same for known dropped paths. What the server fills in anyway tells nothing: some who apply write it themselves. */
-function sendsMore(snapshot: Snapshot, dropped: readonly FieldPath[]): boolean {
-  const { applier, kind, earlier } = snapshot;
-  if (applier.decided && applier.partial !== undefined) return applier.partial;
-  if ((applier.decided && (!applier.inferred || applier.with !== "server-side")) || dropped.length === 0) return false;
-  const unexplained = dropped.filter(mayComeFromElsewhere(snapshot));
-  if (unexplained.length === 0) return false;
-  const texts = asData(snapshot, leavesOfTexts(earlier?.() ?? noTexts)(kind));
-  return unexplained.some((path) => !hasAtOrBelow(texts, path) && comparedWithDefault(snapshot, path) !== "default");
-}
-
-/**
- * What is rendered is the whole object. But pipelines add labels and annotations on the way, and a reconciler whose own object the workspace lacks may
- * patch anything.
- */
-function mayComeFromElsewhere({ rendered, applier, object }: Snapshot): (path: FieldPath) => boolean {
-  if (rendered === undefined || !applier.decided || holdsPlaceholder(object)) return () => true;
-  if (forces(applier.manager, applier.with) === true) return () => rendered === "alone";
-  return (path) => path.some((element) => element.kind === "field" && element.name === "metadata");
-}
-
-const noTexts: readonly Value[] = [];
-/** Many texts take a while, and stay the same while somebody types. */
-const leavesOfTexts = memoize((texts: readonly Value[]) => memoize((kind: Snapshot["kind"]) => recordedLeaves(texts, kind)));
 
 /**
  * The object after the apply, as if neither a conflict nor a field that the server refuses stood in its way: what is removed or missing does not
@@ -250,26 +205,22 @@ function shortestAbsent(value: Value, path: FieldPath, { kind }: Snapshot): Fiel
   return existing.length === path.length ? undefined : path.slice(0, existing.length + 1);
 }
 
-/** Whether something on the way to the field is a placeholder that is filled in before the file is applied. */
-function isFilledIn({ object, kind }: Snapshot, path: FieldPath): boolean {
-  return path.some((_, i) => {
-    const at = path.slice(0, i + 1);
-    return typeof valueAtPath(object.value, at, kind.type) === "string" && touchesPlaceholder(object, at, kind.type);
-  });
-}
-
-/** What an apply does to the fields, in words: "cut replicas from 5 to 1, the default", "delete a and b". What is worse comes first. */
-export function removalTexts(snapshot: Snapshot, fields: readonly RemovedField[]): readonly string[] {
+/** What an apply does to the fields, in words: "cut replicas from 5 to 1, the default", "delete a and b". The worst comes first. `ending` conjugates the verbs. */
+export function removalTexts(snapshot: Snapshot, fields: readonly RemovedField[], ending: "" | "s" = ""): readonly string[] {
   const reset = fields.flatMap(({ path, live, becomes }) => {
     if (typeof becomes === "string") return [];
     const verb = typeof live === "number" && typeof becomes.value === "number" && becomes.value < live ? "cut" : "reset";
-    return [`${verb} ${shortPath(path)} from ${shortValue(live, 40)} to ${shortValue(becomes.value, 40)}, the default`];
+    return [`${verb}${ending} ${shortPath(path)} from ${shortValue(live, 40)} to ${shortValue(becomes.value, 40)}, the default`];
   });
   const emptied = fields.flatMap(({ path, live, becomes, others }) => {
     if (becomes !== "none" || others.length === 0) return [];
     const who = whoSet(snapshot, others);
     const isWhole = !isMap(live) && !isList(live);
-    return [isWhole ? `delete ${fieldsText([{ path }], live)}, which ${who} set` : `delete ${shortPath(path)} with what ${who} set in it`];
+    return [
+      isWhole
+        ? `delete${ending} ${fieldsText([{ path }], live)}, which ${who} set`
+        : `delete${ending} ${shortPath(path)} with what ${who} set in it`,
+    ];
   });
   const deleted = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
   const unknown = fields.filter(({ becomes }) => becomes === "unknown");
@@ -277,8 +228,10 @@ export function removalTexts(snapshot: Snapshot, fields: readonly RemovedField[]
   return [
     ...reset,
     ...emptied,
-    ...(first === undefined ? [] : [`delete ${deleted.length === 1 ? fieldsText(deleted, first.live) : pathsText(deleted)}`]),
-    ...(unknown.length === 0 ? [] : [`delete ${pathsText(unknown)} or reset ${plural(unknown.length, "it", "them")} to a default`]),
+    ...(first === undefined ? [] : [`delete${ending} ${deleted.length === 1 ? fieldsText(deleted, first.live) : pathsText(deleted)}`]),
+    ...(unknown.length === 0
+      ? []
+      : [`delete${ending} ${pathsText(unknown)} or reset${ending} ${plural(unknown.length, "it", "them")} to a default`]),
   ];
 }
 

@@ -1,4 +1,5 @@
 /** What comes of an apply: what the merge says, unless the API server refuses the object that the merge makes. */
+
 import { staleObject } from "../apply/refusals.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
@@ -9,6 +10,7 @@ import { exclusionsOf } from "./excludedFields.ts";
 import { findImmutableChanges } from "./immutable.ts";
 import { invalidFields, invalidMessage } from "./invalidFields.ts";
 import { memoize } from "./memoize.ts";
+import { snapshotsByPossibleApplier } from "./possibleAppliers.ts";
 import { type Prediction, predict } from "./predict.ts";
 import { findFatalValidationErrors, isServerSide, schemaCertainty } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -20,6 +22,10 @@ export type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain"
 export const outcomeOf: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
+  const possible = snapshotsByPossibleApplier(snapshot).map(outcomeOf);
+  if (possible[0] !== undefined && possible.every(({ verdict }) => verdict === "conflict" || verdict === "refused")) {
+    return { verdict: possible[0].verdict, serverMessage: undefined, uncertain: [] };
+  }
   const refused = refusedFields(snapshot);
   if (refused.length === 0) return isRefusedAnyway(snapshot) ? { verdict: "refused", serverMessage: undefined, uncertain: [] } : prediction;
   const invalid = invalidFields(snapshot);

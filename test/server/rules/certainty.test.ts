@@ -46,7 +46,7 @@ const ofText = [
   "yaml-problem",
 ];
 /** Rules about the live object's values, whoever holds them. */
-const ofValues = ["being-deleted", "null-value", "partial-key", "stale-resource-version"];
+const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "stale-resource-version"];
 /** Rules about the namespace of an object that is not there, and about a kind that is not. */
 const ofPlace = ["namespace-missing", "namespace-terminating"];
 
@@ -120,6 +120,7 @@ const situations: readonly Situation[] = [
       ...["text-after-document-end", "write-only-field", "yaml-duplicate-key", "yaml-problem"],
       ...[
         "being-deleted",
+        "controlled-object",
         "contested-field",
         "crd-ownership-change",
         "first-apply",

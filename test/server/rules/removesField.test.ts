@@ -178,11 +178,11 @@ data:
   const found = (earlier: string): string[] =>
     snapshots.flatMap((snapshot) => {
       const known = readFixture(`//- manifest\nkind: ConfigMap\n${earlier}`).snapshots.map(({ object }) => object.value);
-      return check({ ...snapshot, applier: applier("ci", { inferred: true }), earlier: () => known }).map(({ code }) => code);
+      return check({ ...snapshot, applier: applier("ci", { inferred: true }), earlier: () => known }).map(({ verdict }) => verdict);
     });
 
-  test("nothing, if no known text had the field", () => expect(found("data: { a: x }")).toEqual([]));
-  test("but once it had it", () => expect(found("data: { a: x, b: y }")).toEqual(["removes-field"]));
+  test("a conditional note, if no known text had the field", () => expect(found("data: { a: x }")).toEqual(["note"]));
+  test("but once it had it", () => expect(found("data: { a: x, b: y }")).toEqual(["changes"]));
   test("another document of the file names the object too", () => {
     const given = snapshots.map((snapshot) => ({ ...snapshot, duplicates: { before: undefined, after: 1 } }));
     expect(given.flatMap(check)).toEqual([]);

@@ -63,10 +63,11 @@ data:
   c: three   # @ci
 `));
 
-test("the live object may be another one of the same name: nothing is asked", () =>
+test("in an assumed namespace, the live object may be another one of the same name: nothing is asked", () =>
   checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap
+metadata: { name: web }
 data:
   a: one
   b: two

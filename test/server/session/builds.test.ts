@@ -417,10 +417,12 @@ test.each([
   ["a pipeline may add the annotation", lacking("ci", "annotation"), false],
   ["Flux applies it", { ...lacking("kustomize-controller", "annotation"), "ks.yaml": flux("prod") }, true],
   ["Flux may patch it from another repository", lacking("kustomize-controller", "data"), false],
-])("a field that was removed before the base was opened: %s", async (_, tree, isTold) => {
+])("a field that was removed before the base was opened: %s", async (_, tree, isDefinite) => {
   const it = startSession(tree);
   it.open("base/one.yaml", settingsMap);
-  expect(await told(it, "base/one.yaml", settingsMap)).toEqual(isTold ? [expect.stringContaining("will delete")] : []);
+  expect(await told(it, "base/one.yaml", settingsMap)).toEqual([
+    expect.stringContaining(isDefinite ? "will delete" : "If this file is all that"),
+  ]);
   it.session.dispose();
 });
 

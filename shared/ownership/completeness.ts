@@ -1,0 +1,86 @@
+/** Which previously applied fields a manifest lacks, and whether the manifest is everything that its field manager applies. */
+import { kubectlManager } from "../apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../apply/model.ts";
+import { stripMeta } from "../apply/stripMeta.ts";
+import type { FieldPath } from "../fieldpath/pathElement.ts";
+import { difference, emptySet, type FieldSet, hasAtOrBelow, leaves, pathsOf, union } from "../fieldpath/set.ts";
+import type { Value } from "../fieldpath/value.ts";
+import { holdsPlaceholder, touchesPlaceholder } from "../manifest/placeholders.ts";
+import { valueAtPath } from "../typed/atPath.ts";
+import { fieldSetOf } from "../typed/toFieldSet.ts";
+import { lastSent } from "./clientSideApply.ts";
+import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
+import { isMarkOf, markerOf } from "./deployers.ts";
+import { forces, knownManager } from "./managers.ts";
+import { memoize } from "./memoize.ts";
+import { ownRecord, recordedLeaves } from "./owners.ts";
+import { stringDataAsData } from "./secrets.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+/**
+ * What we sent at the last apply, by our record of it; of a client-side apply, whose record holds defaults too, by what was sent. Where the whole
+ * object is replaced it is what anybody sent, but controllers, which write theirs again.
+ */
+export function sentBefore(snapshot: Snapshot): Pick<ManagedFieldsEntry, "manager" | "fields"> | undefined {
+  const { applier, kind, live } = snapshot;
+  if (applier.decided && applier.with === "replace") {
+    const all = live.state === "live" ? live.live.managedFields.filter((owner) => knownManager(owner)?.kind !== "controller") : [];
+    return { manager: applier.manager, fields: all.reduce((set, { fields }) => union(set, fields), emptySet) };
+  }
+  if (!applier.decided || applier.with === "server-side") return ownRecord(snapshot);
+  const sent = lastSent(snapshot);
+  return sent && { manager: markerOf(applier), fields: recordedLeaves([sent], kind) };
+}
+
+/** The leaves of an entry that the manifest lacks. Deployers write empty maps that stand in no file. */
+export function droppedPaths(snapshot: Snapshot, own: Pick<ManagedFieldsEntry, "manager" | "fields">): readonly FieldPath[] {
+  const { kind, object } = snapshot;
+  const now = asData(snapshot, stripMeta(fieldSetOf(object.value, kind.type)));
+  return [...pathsOf(leaves(difference(own.fields, now)))].filter(
+    (path) => !isMarkOf(own.manager, path) && !hasAtOrBelow(now, path) && !isFilledIn(snapshot, path) && !wasSentEmpty(snapshot, path),
+  );
+}
+
+/** With a Secret's stringData under both names: some who apply it turn it into data themselves. */
+function asData({ object }: Snapshot, set: FieldSet): FieldSet {
+  return object.kind === "Secret" ? union(set, stringDataAsData(set)) : set;
+}
+
+/** `unknown`: the field manager owns fields that the file lacks, and they may come from a generator or a patch that we cannot see. */
+export const completenessOf: (snapshot: Snapshot) => "complete" | "partial" | "unknown" = memoize((snapshot) => {
+  const { applier, kind, earlier, object } = snapshot;
+  if (!applier.decided) return "complete";
+  if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
+  if (!applier.inferred || applier.with !== "server-side") return "complete";
+  if (applier.manager === kubectlManager && !holdsPlaceholder(object)) return "complete";
+  const own = sentBefore(snapshot);
+  const unexplained = own === undefined ? [] : droppedPaths(snapshot, own).filter(mayComeFromElsewhere(snapshot));
+  if (unexplained.length === 0) return "complete";
+  // A field that the user removed in this editor session is explained. So is a default, which some tools send explicitly.
+  const seen = asData(snapshot, leavesOfTexts(earlier?.() ?? noTexts)(kind));
+  return unexplained.some((path) => !hasAtOrBelow(seen, path) && comparedWithDefault(snapshot, path) !== "default")
+    ? "unknown"
+    : "complete";
+});
+
+/**
+ * What is rendered is the whole object. But pipelines add labels and annotations on the way, and a reconciler whose own object the workspace lacks may
+ * patch anything.
+ */
+function mayComeFromElsewhere({ rendered, applier, object }: Snapshot): (path: FieldPath) => boolean {
+  if (rendered === undefined || !applier.decided || holdsPlaceholder(object)) return () => true;
+  if (forces(applier.manager, applier.with) === true) return () => rendered === "alone";
+  return (path) => path.some((element) => element.kind === "field" && element.name === "metadata");
+}
+
+const noTexts: readonly Value[] = [];
+/** Many texts take a while, and stay the same while somebody types. */
+const leavesOfTexts = memoize((texts: readonly Value[]) => memoize((kind: Snapshot["kind"]) => recordedLeaves(texts, kind)));
+
+/** Whether something on the way to the field is a placeholder that is filled in before the file is applied. */
+function isFilledIn({ object, kind }: Snapshot, path: FieldPath): boolean {
+  return path.some((_, i) => {
+    const at = path.slice(0, i + 1);
+    return typeof valueAtPath(object.value, at, kind.type) === "string" && touchesPlaceholder(object, at, kind.type);
+  });
+}
