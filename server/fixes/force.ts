@@ -4,13 +4,13 @@ import { stringAt } from "../../shared/fieldpath/value.ts";
 import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { partChanges } from "../../shared/ownership/changeText.ts";
 import { droppedFields, isPartial } from "../../shared/ownership/droppedFields.ts";
+import { applyCommand, fileTarget } from "../../shared/ownership/kubectlCommands.ts";
 import { forcingOf, knownManager } from "../../shared/ownership/managers.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
 import { asUnrecorded, contestedAt, type FieldConflict, predict } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted } from "../../shared/ownership/words.ts";
 import type { Fix, Proposal, SavedFile } from "./fix.ts";
-import { applyCommand, fileTarget } from "./kubectl.ts";
 import { withField, withText, withValue } from "./titles.ts";
 
 /**

@@ -3,6 +3,7 @@ import { comparePathElements, equalPaths, type FieldPath } from "../../shared/fi
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { byAncestor } from "../../shared/ownership/groupByAncestor.ts";
 import { handEditsOf } from "../../shared/ownership/handEdits.ts";
+import { liveTarget, operation, patchCommand } from "../../shared/ownership/kubectlCommands.ts";
 import { leftoversOf } from "../../shared/ownership/leftovers.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted } from "../../shared/ownership/words.ts";
@@ -10,7 +11,6 @@ import { resolve } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { isProblem, itemElements } from "../../shared/typed/listItem.ts";
 import type { Fix, FixTarget } from "./fix.ts";
-import { liveTarget, operation, patchCommand } from "./kubectl.ts";
 import { withField } from "./titles.ts";
 
 /** A command that takes out of the live object what no apply of the file would: what somebody added there by hand, and what a former apply left. */

@@ -5,6 +5,7 @@ import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { has, union } from "../../shared/fieldpath/set.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { droppedForGood } from "../../shared/ownership/droppedFields.ts";
+import { liveTarget, operation, patchCommand } from "../../shared/ownership/kubectlCommands.ts";
 import { leftoversOf } from "../../shared/ownership/leftovers.ts";
 import { knownManager } from "../../shared/ownership/managers.ts";
 import { isApplyOf, isOwnButNotApply } from "../../shared/ownership/owners.ts";
@@ -12,7 +13,6 @@ import { contestedAt } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, listed } from "../../shared/ownership/words.ts";
 import type { Fix, FixTarget } from "./fix.ts";
-import { liveTarget, operation, patchCommand } from "./kubectl.ts";
 import { withText } from "./titles.ts";
 
 /**

@@ -7,11 +7,19 @@ import path from "node:path";
 import { kubectlManager } from "../../shared/apply/lastApplied.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
+import {
+  applyCommand,
+  commandLine,
+  fileTarget,
+  kubectl,
+  liveTarget,
+  operation,
+  resourceArgument,
+} from "../../shared/ownership/kubectlCommands.ts";
 import { argo, flux } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { withoutInvisible } from "../common/invisible.ts";
 import { codeOf, readRegularFile } from "../files/regularFile.ts";
-import { applyCommand, commandLine, fileTarget, kubectl, liveTarget, operation, resourceArgument } from "../fixes/kubectl.ts";
 import { helmReleaseOf } from "../live/releases.ts";
 import type { AppliedRelease } from "../model/session.ts";
 

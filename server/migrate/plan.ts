@@ -4,13 +4,13 @@
  */
 import path from "node:path";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
+import { commandLine } from "../../shared/ownership/kubectlCommands.ts";
 import { conflictsWithItselfOnly, type Migration, migrationOf, type NoMigration } from "../../shared/ownership/migration.ts";
 import { outcomeOf } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, keyName, oneLine, plural } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { migrationTexts } from "../features/migration.ts";
-import { commandLine } from "../fixes/kubectl.ts";
 import type { Session } from "../model/session.ts";
 import { chartSource, type MigrationSource, migrationCommands, undoCommand, wayBack } from "./commands.ts";
 

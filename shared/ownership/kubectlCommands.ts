@@ -4,10 +4,10 @@
  * than text is no command at all; nothing hidden is in it. It cannot change another object than the one that is meant: the context and the
  * namespace are named that the object was read from, and a patch of a saved object, whose context nobody knows, tests its uid.
  */
-import { kubectlManager } from "../../shared/apply/lastApplied.ts";
-import { printJson } from "../../shared/fieldpath/json.ts";
-import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import type { LiveObject, LiveSource, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { kubectlManager } from "../apply/lastApplied.ts";
+import { printJson } from "../fieldpath/json.ts";
+import { stringAt, type Value } from "../fieldpath/value.ts";
+import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
 /** Where a command goes. */
 export interface CommandTarget {
