@@ -18,7 +18,6 @@ import {
 import { createComparison } from "./comparison.ts";
 import type { Connections } from "./connections.ts";
 import { explainWrite } from "./explainWrite.ts";
-import { registerFixPreview } from "./fixPreview.ts";
 import type { LiveObjects } from "./liveObjects.ts";
 import { showMenu } from "./menu.ts";
 import { createMigrations } from "./migration.ts";
@@ -59,7 +58,6 @@ export function registerCommands({ log, connections, liveObjects, server }: Comm
     registerCommand("fieldOwnership.showLog", () => log.show()),
     registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(server(), params)),
     registerCommand(copyCommand, copyText),
-    registerFixPreview(),
   );
 }
 

@@ -2,11 +2,13 @@
  * Where VS Code enters: it loads this file at the first YAML or JSON document. The language client takes longest to load, so it is loaded
  * once VS Code has its answer, and only when a document could be a manifest.
  */
+
 import * as vscode from "vscode";
 import { registerCommands } from "./commands.ts";
 import { openConnections } from "./connections.ts";
 import { isManifest, mayBeValues } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
+import { registerFixes } from "./fixes/removeUnowned.ts";
 import { showLiveObjects } from "./liveObjects.ts";
 import { createManagerColors } from "./owners/colors.ts";
 import { registerOwnerDecorations } from "./owners/decorations.ts";
@@ -48,7 +50,7 @@ export function activate(context: vscode.ExtensionContext): void {
     logError: (error) => log.warn("A view could not be updated.", String(error)),
   };
   const colors = createManagerColors(context.workspaceState);
-  context.subscriptions.push(answersChanged, registerOwnerDecorations(host, colors));
+  context.subscriptions.push(answersChanged, registerFixes(host), registerOwnerDecorations(host, colors));
 
   const startOnce = (): void => void start().catch((error: unknown) => log.error("The language server did not start.", String(error)));
   const startFor = (document: vscode.TextDocument): void => {

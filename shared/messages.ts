@@ -329,6 +329,8 @@ export interface CopyParams {
  */
 export const previewFixesCommand = "fieldOwnership.previewFixes";
 export interface PreviewParams {
+  /** The title of the action, which the diff repeats. */
+  readonly title: string;
   readonly uri: string;
   /** Of the text that the edits are for. */
   readonly version: number;

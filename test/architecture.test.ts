@@ -31,7 +31,7 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/protocol/": ["shared/messages.ts"],
   "shared/settings.ts": [],
   "server/rules/": ["shared/", "server/cluster/ports.ts"],
-  "server/fixes/": ["shared/", "server/cluster/ports.ts"],
+  "server/fixes/": ["shared/", "server/rules/", "server/files/processDigest.ts", "server/cluster/ports.ts"],
   "server/features/": ["shared/", "server/cluster/ports.ts"],
   "server/common/": [],
   "server/files/": ["shared/manifest/", "shared/fieldpath/", "shared/schema/", "server/common/", "node:"],

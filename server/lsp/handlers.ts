@@ -1,8 +1,8 @@
 /** The one place with requests, tokens and try/catch: each handler asks the session and puts its answer into the protocol's shape. */
+
 import { url as inspectorUrl } from "node:inspector";
 import {
   type CancellationToken,
-  type CodeAction,
   type CodeLens,
   CodeLensRefreshRequest,
   type Connection,
@@ -61,25 +61,14 @@ import {
 import { safeStack } from "../common/safeStack.ts";
 import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
+import { handleCodeActions } from "./codeActions.ts";
 import { createDisplay } from "./display.ts";
 import { askSettings, pathOf, readSettings, rootsOf, sameForAll } from "./editorSettings.ts";
 import type { FeatureContext } from "./feature.ts";
 import { hoverLinks } from "./hoverLinks.ts";
 import { logTo } from "./log.ts";
 import { handleOwners } from "./owners.ts";
-import {
-  fromProtocolRange,
-  isAsked,
-  toCodeAction,
-  toComparedStates,
-  toFixAll,
-  toMenu,
-  toProtocolRange,
-  toRuleEdits,
-  toVerifyAnswer,
-  toVerifyPlanAnswer,
-  wantedKinds,
-} from "./protocol.ts";
+import { toCodeAction, toComparedStates, toMenu, toProtocolRange, toRuleEdits, toVerifyAnswer, toVerifyPlanAnswer } from "./protocol.ts";
 
 /** The answer to a question that the editor took back, or that we could not answer. */
 const noAnswer = "No longer asked for";
@@ -140,6 +129,7 @@ export function handle(
 
   const follow = (uri: string): void => void (documents.has(uri) && followed.add(uri));
   const features: FeatureContext = { connection, client, documents, answer, follow };
+  handleCodeActions(features);
   handleOwners(features);
 
   // What the user does with documents.
@@ -194,24 +184,6 @@ export function handle(
       if (value === "") return null;
       const contents = { kind: MarkupKind.Markdown, value };
       return found.range === undefined ? { contents } : { contents, range: toProtocolRange(document, found.range) };
-    }),
-  );
-  connection.onCodeAction(({ textDocument: { uri }, range, context }, token) =>
-    answer<CodeAction[]>(token, [], async (session) => {
-      const asked = documents.get(uri);
-      const wanted = wantedKinds(context.only);
-      const all = wanted.fixAll ? await session.fixAllOf(uri, isAsked(context)) : undefined;
-      const fixes = asked === undefined || !wanted.quickFix ? [] : await session.fixesAt(uri, fromProtocolRange(asked, range));
-      const document = documents.get(uri);
-      if (document === undefined) return [];
-      return [
-        ...fixes
-          .filter(({ copies }) => copies === undefined || client.copies)
-          .map((fix) => toCodeAction(document, fix, context.diagnostics, client.versionedEdits)),
-        ...(all === undefined
-          ? []
-          : [toFixAll(document, all, { versioned: client.versionedEdits, previews: client.copies && isAsked(context) })]),
-      ];
     }),
   );
   connection.languages.diagnostics.on(({ textDocument: { uri }, previousResultId }, token) =>

@@ -94,7 +94,9 @@ export function toProblemDiagnostic(document: TextDocument, { range, severity, m
 /** Applies all that is safe in a file; an editor may do so at each save. */
 const fixAllKind = "source.fixAll.fieldOwnership";
 
-export const codeActionKinds: readonly string[] = [CodeActionKind.QuickFix, fixAllKind];
+export const removeUnownedKind = "source.removeUnowned.fieldOwnership";
+
+export const codeActionKinds: readonly string[] = [CodeActionKind.QuickFix, fixAllKind, removeUnownedKind];
 
 /** Whether the user chose it. An editor that saves a file asks by itself, and one that says nothing may be doing so. */
 export function isAsked({ triggerKind }: CodeActionContext): boolean {
@@ -105,9 +107,13 @@ export function isAsked({ triggerKind }: CodeActionContext): boolean {
  * Which code actions an editor asks for: a kind stands for all below it. Whoever names none wants what belongs to the place, so no source
  * actions.
  */
-export function wantedKinds(only: readonly string[] | undefined): { readonly quickFix: boolean; readonly fixAll: boolean } {
+export function wantedKinds(only: readonly string[] | undefined): Readonly<Record<"quickFix" | "fixAll" | "removeUnowned", boolean>> {
   const wants = (kind: string): boolean => only?.some((asked) => asked === "" || kind === asked || kind.startsWith(`${asked}.`)) === true;
-  return { quickFix: only === undefined || wants(CodeActionKind.QuickFix), fixAll: wants(fixAllKind) };
+  return {
+    quickFix: only === undefined || wants(CodeActionKind.QuickFix),
+    fixAll: wants(fixAllKind),
+    removeUnowned: wants(removeUnownedKind),
+  };
 }
 
 /** `asked`: the diagnostics that the editor has on screen where it asked for fixes; those that the fix resolves are named in it. */
@@ -131,7 +137,7 @@ function keyOf({ code, range }: Diagnostic): string {
 export function toFixAll(document: TextDocument, fix: LocatedFix, { versioned, previews }: FixAllOptions): CodeAction {
   const { title, version } = fix;
   if (!previews || fix.findings.length < 2) return { title, kind: fixAllKind, ...toEdit(document, fix, versioned) };
-  const params: PreviewParams = { uri: document.uri, version, edits: editsOf(document, fix) };
+  const params: PreviewParams = { uri: document.uri, version, title, edits: editsOf(document, fix) };
   return { title, kind: fixAllKind, command: { title, command: previewFixesCommand, arguments: [params] } };
 }
 
@@ -140,11 +146,11 @@ interface FixAllOptions {
   readonly previews: boolean;
 }
 
-function editsOf(document: TextDocument, { edits }: LocatedFix): TextEdit[] {
+export function editsOf(document: TextDocument, { edits }: Pick<LocatedFix, "edits">): TextEdit[] {
   return edits.map(({ range, newText }) => ({ range: toProtocolRange(document, range), newText }));
 }
 
-function toEdit(document: TextDocument, fix: LocatedFix, versioned: boolean): Pick<CodeAction, "edit"> {
+export function toEdit(document: TextDocument, fix: Pick<LocatedFix, "edits" | "version">, versioned: boolean): Pick<CodeAction, "edit"> {
   const edits = editsOf(document, fix);
   const textDocument = { uri: document.uri, version: fix.version };
   return { edit: versioned ? { documentChanges: [{ textDocument, edits }] } : { changes: { [document.uri]: edits } } };

@@ -1,4 +1,5 @@
 /** What the session takes and gives: the vocabulary that the language server and the command line share. */
+
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { RulesProblem } from "../../shared/manifest/pathRules.ts";
 import type {
@@ -22,6 +23,7 @@ import type { Cluster, HelmRelease, Log, ObjectKey, SeenRelease } from "../clust
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
 import type { Files } from "../files/files.ts";
+import type { UnownedOptions, UnownedRemoval } from "./unowned.ts";
 
 /** A file as it is opened: its text is taken for saved. */
 export interface SourceFile {
@@ -217,6 +219,8 @@ export interface Session {
   fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
   /** All that is safe to fix in a file, in one; undefined where there is nothing. `asked`: by the user, not because the file is saved. */
   fixAllOf(uri: string, asked: boolean): Promise<LocatedFix | undefined>;
+  /** "Remove Fields I Don't Own"; undefined if the file is not open. */
+  unownedFieldsOf(uri: string, options: UnownedOptions): Promise<UnownedRemoval | undefined>;
   /** What the `.field-ownership.yaml` that holds for a file says in vain, with its place. */
   ruleWarningsOf(uri: string): readonly string[];
   /** What is wrong with a `.field-ownership.yaml`, in its newest text; nothing for other files. */

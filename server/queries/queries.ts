@@ -8,14 +8,23 @@ import { createHoverQueries, type HoverQueries } from "./hover.ts";
 import { createOwnerQueries, type OwnerQueries } from "./owners.ts";
 import { createReportQueries, type ReportQueries } from "./reports.ts";
 import { createStatusQueries, type StatusQueries } from "./status.ts";
+import { createUnownedQueries, type UnownedQueries } from "./unowned.ts";
 
-type Queries = DiagnosticQueries & FixQueries & HoverQueries & OwnerQueries & StatusQueries & ReportQueries & ClusterQueries;
+type Queries = DiagnosticQueries &
+  FixQueries &
+  UnownedQueries &
+  HoverQueries &
+  OwnerQueries &
+  StatusQueries &
+  ReportQueries &
+  ClusterQueries;
 
 export function createQueries(options: QueriesOptions): Queries {
   const context = createQueryContext(options);
   return {
     ...createDiagnosticQueries(context),
     ...createFixQueries(context),
+    ...createUnownedQueries(context),
     ...createHoverQueries(context),
     ...createOwnerQueries(context),
     ...createStatusQueries(context),

@@ -2,6 +2,7 @@
  * From the fixes of what a kustomization or a chart makes to edits of the file in which it is written.
  * Invariant: a fix is offered only where an edit of that one file makes the same of the object.
  */
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { dropFields } from "../../shared/manifest/dropFields.ts";
@@ -23,6 +24,7 @@ import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import { pointer, type RenderedObject, type Source } from "../render/model.ts";
 import type { Build } from "./builds.ts";
 import { isOwn, objectsIn, pairsFrom, pathOf, writtenIn } from "./sourceLocations.ts";
+import { writeNull } from "./sourceRemovals.ts";
 
 /**
  * The fixes of what was found in a build and is written in this range of a file, as edits of the file: of the values that it sets, and of fields that
@@ -118,7 +120,7 @@ function editsFrom(
   const own = changes.map(({ at, value }): readonly TextEdit[] | undefined => {
     const source = object.sources.get(at);
     if (source === undefined || source.file !== file.path) return undefined;
-    if (value === undefined && source.isMerged) return nulled(source);
+    if (value === undefined && source.isMerged) return writeNull(source);
     if (value === undefined) return isWrittenIn(file, object, at) ? removal(documentCache, file, object, source) : undefined;
     const written = source.around && withoutAround(value, source.around);
     if (written === undefined || !isWantedEverywhere(analysis, build, source, written)) return undefined;
@@ -179,12 +181,6 @@ function isWantedEverywhere(analysis: Analysis, build: Build, { file, value: { s
 function scalarsIn(value: Value, at: string): readonly string[] {
   if (isMap(value)) return [...value].flatMap(([name, below]) => scalarsIn(below, pointer(at, name)));
   return isList(value) ? value.flatMap((item, index) => scalarsIn(item, `${at}/${index}`)) : [at];
-}
-
-/** In a patch that is merged null takes a field away, whoever else sets it. */
-function nulled({ key, value, around }: Source): readonly TextEdit[] | undefined {
-  // Of a patch that stands in quotes nobody knows the places.
-  return around && key && [{ range: { start: key.end, end: value.end }, newText: ": null" }];
 }
 
 /** Whether nobody else sets something below it: it would stay, or a replacement would miss its place, and nothing could be built. */

@@ -40,10 +40,11 @@ async function actions(
 }
 
 const fixAll = "source.fixAll.fieldOwnership";
+const removeUnowned = "source.removeUnowned.fieldOwnership";
 
-test("both kinds are announced", async () => {
+test("all kinds are announced", async () => {
   const { initialized } = await start();
-  expect(initialized.capabilities.codeActionProvider).toEqual({ codeActionKinds: ["quickfix", fixAll] });
+  expect(initialized.capabilities.codeActionProvider).toEqual({ codeActionKinds: ["quickfix", fixAll, removeUnowned] });
 });
 
 test.each([["source.fixAll.fieldOwnership"], ["source.fixAll"], ["source"]])(
@@ -51,7 +52,7 @@ test.each([["source.fixAll.fieldOwnership"], ["source.fixAll"], ["source"]])(
   async (only) => {
     const editor = await start();
     const [all, ...more] = await actions(editor, [only]);
-    expect(more).toEqual([]);
+    expect(more.map(({ kind }) => kind)).toEqual(only === "source" ? [removeUnowned] : []);
     expect(all).toMatchObject({ title: "Fix all that is safe (2 findings)", kind: fixAll });
     expect(editor.edited(uri, all as CodeAction)).toBe(two.replaceAll("  replicas: 3\n", ""));
   },
@@ -99,7 +100,7 @@ test("nothing is there to fix: no action", async () => {
 test.each([
   ["unasked", undefined, ["quickfix"]],
   ["quick fixes", ["quickfix"], ["quickfix"]],
-  ["both", ["quickfix", "source"], ["quickfix", fixAll]],
+  ["both", ["quickfix", "source"], ["quickfix", fixAll, removeUnowned]],
   ["another's", ["source.organizeImports", "source.fixAll.eslint", "refactor"], []],
 ] as const)("only what is asked for: %s", async (_, only, kinds) => {
   const editor = await start();

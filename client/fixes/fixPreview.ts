@@ -1,0 +1,120 @@
+/** VS Code's diff of a file and its fixed text, with a button that writes it. Nothing changes before that, and a closed diff leaves nothing. */
+import path from "node:path";
+import * as vscode from "vscode";
+import { type PreviewParams, previewFixesCommand } from "../../shared/messages.ts";
+import { notify } from "../plainText.ts";
+import { readOnlyTexts } from "../readOnlyTexts.ts";
+
+/** The scheme of the fixed texts; package.json's menus name it. */
+const scheme = "field-ownership-fixed";
+const changedMessage = "The file changed after the preview opened. Nothing was written: run the command again.";
+
+export interface FixPreview {
+  /** Shows other edits of the same text, or closes the diff if there are none. Updates run in turn, and a write waits for them. */
+  update(load: () => Promise<PreviewParams | undefined>): Promise<void>;
+  write(): Promise<void>;
+  close(): Promise<void>;
+}
+
+interface FixPreviews extends vscode.Disposable {
+  /** Undefined if the file has changed since the edits were computed. */
+  open(params: PreviewParams, onClose?: () => void): Promise<FixPreview | undefined>;
+}
+
+export function createFixPreviews(): FixPreviews {
+  const texts = readOnlyTexts(scheme);
+  /** The open diffs, by the URI of the fixed text. */
+  const shown = new Map<string, FixPreview>();
+
+  async function open(first: PreviewParams, onClose?: () => void): Promise<FixPreview | undefined> {
+    const document = await unchanged(first);
+    if (document === undefined) return undefined;
+    const fixed = document.uri.with({ scheme, query: document.uri.scheme });
+    const key = fixed.toString();
+    await shown.get(key)?.close();
+    let latest = Promise.resolve<PreviewParams | undefined>(first);
+    const preview: FixPreview = {
+      async update(load) {
+        latest = latest.then(load, load);
+        const params = await latest;
+        if (params === undefined || (await unchanged(first)) === undefined) await preview.close();
+        else texts.put(fixed, fixedText(document, params));
+      },
+      async write() {
+        const params = await latest;
+        const current = await unchanged(first);
+        if (current !== undefined && params !== undefined && params.edits.length > 0) await writeTo(current, params);
+        // The file has its own editor by now, so closing the diff does not close the document.
+        await preview.close();
+      },
+      async close() {
+        if (shown.get(key) !== preview) return;
+        shown.delete(key);
+        onClose?.();
+        await vscode.window.tabGroups.close(findTabs(key));
+      },
+    };
+    texts.put(fixed, fixedText(document, first));
+    const title = `${first.title}: ${path.posix.basename(document.uri.path)}`;
+    await vscode.commands.executeCommand("vscode.diff", document.uri, fixed, title, { preview: true });
+    shown.set(key, preview);
+    return preview;
+  }
+
+  /** The button passes the URI of the fixed text, the command palette nothing. */
+  async function write(clicked?: vscode.Uri): Promise<void> {
+    const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
+    const fixed = clicked ?? (input instanceof vscode.TabInputTextDiff ? input.modified : undefined);
+    if (fixed !== undefined) await shown.get(fixed.toString())?.write();
+  }
+
+  const registered = vscode.Disposable.from(
+    texts,
+    vscode.commands.registerCommand(previewFixesCommand, async (params: PreviewParams) => void (await open(params))),
+    vscode.commands.registerCommand("fieldOwnership.writeFixes", write),
+    vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
+      for (const [key, preview] of shown) if (closed.length > 0 && findTabs(key).length === 0) void preview.close();
+    }),
+  );
+  return { open, dispose: () => registered.dispose() };
+}
+
+/** Through the file's editor, which refuses it where the user can't type either. */
+async function writeTo(document: vscode.TextDocument, { edits, version }: PreviewParams): Promise<void> {
+  // What the user had not saved yet is theirs to save.
+  const isSaved = !document.isDirty && !document.isUntitled;
+  const editor = await vscode.window.showTextDocument(document);
+  await editor.edit((builder) => {
+    for (const { range, newText } of edits) builder.replace(rangeOf(range), newText);
+  });
+  if (document.version === version) void notify("This file is read-only.");
+  else if (isSaved) await document.save();
+}
+
+/** The document, if it still is as it was when the edits were worked out. */
+async function unchanged({ uri, version }: PreviewParams): Promise<vscode.TextDocument | undefined> {
+  const document = await vscode.workspace.openTextDocument(vscode.Uri.parse(uri));
+  if (document.version === version) return document;
+  void notify(changedMessage);
+  return undefined;
+}
+
+function fixedText(document: vscode.TextDocument, { edits }: PreviewParams): string {
+  const text = document.getText();
+  let [fixed, done] = ["", 0];
+  for (const { range, newText } of edits) {
+    const { start, end } = rangeOf(range);
+    fixed += text.slice(done, document.offsetAt(start)) + newText;
+    done = document.offsetAt(end);
+  }
+  return fixed + text.slice(done);
+}
+
+function rangeOf({ start, end }: PreviewParams["edits"][number]["range"]): vscode.Range {
+  return new vscode.Range(start.line, start.character, end.line, end.character);
+}
+
+function findTabs(fixedUri: string): readonly vscode.Tab[] {
+  const tabs = vscode.window.tabGroups.all.flatMap((group) => group.tabs);
+  return tabs.filter(({ input }) => input instanceof vscode.TabInputTextDiff && input.modified.toString() === fixedUri);
+}

@@ -1,0 +1,102 @@
+/** Quick fixes and source actions, and the request behind the diff of "Remove Fields I Don't Own". */
+import { type CodeAction, CodeActionKind, type CodeActionParams } from "vscode-languageserver";
+import type { TextDocument } from "vscode-languageserver-textdocument";
+import { counted, listed, oneLine } from "../../shared/ownership/words.ts";
+import { removeUnownedCommand, type UnownedPreview, type UnownedScope, unownedFieldsRequest } from "../../shared/protocol/fixes.ts";
+import { touches } from "../analysis/locations.ts";
+import { describeNewCluster } from "../fixes/unowned/summary.ts";
+import type { Session } from "../model/session.ts";
+import type { UnownedRemoval } from "../model/unowned.ts";
+import { type FeatureContext, handleRequest } from "./feature.ts";
+import { editsOf, fromProtocolRange, isAsked, removeUnownedKind, toCodeAction, toEdit, toFixAll, wantedKinds } from "./protocol.ts";
+
+export function handleCodeActions(context: FeatureContext): void {
+  const { connection, client, documents, answer } = context;
+
+  /** Our client opens the diff. Other editors get the edit that removes the ticked fields. */
+  function toUnownedActions(document: TextDocument, removal: UnownedRemoval | undefined, kind: string, scope: UnownedScope): CodeAction[] {
+    if (removal === undefined || !hasRemovable(removal)) return [];
+    const title = titleOf(removal);
+    if (client.copies) return [{ title: `${title}…`, kind, command: { title, command: removeUnownedCommand, arguments: [scope] } }];
+    const count = removal.fields.filter(({ state }) => state === "ticked").length;
+    return count === 0
+      ? []
+      : [{ title: `${title} (${counted(count, "field")})`, kind, ...toEdit(document, removal, client.versionedEdits) }];
+  }
+
+  async function findQuickFixes(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
+    const { uri } = document;
+    const range = fromProtocolRange(document, params.range);
+    const fixes = (await session.fixesAt(uri, range))
+      .filter(({ copies }) => copies === undefined || client.copies)
+      .map((fix) => toCodeAction(document, fix, params.context.diagnostics, client.versionedEdits));
+    const removal = await session.unownedFieldsOf(uri, { offset: range.start });
+    const here = removal?.fields.filter((field) => field.state !== "locked" && touches(field.range, range)) ?? [];
+    if (!removal?.isExport && here.length === 0) return fixes;
+    const unowned = toUnownedActions(document, removal, CodeActionKind.QuickFix, { uri, position: params.range.start });
+    return [...fixes, ...unowned];
+  }
+
+  async function findSourceActions(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
+    const { uri } = document;
+    const [wanted, asked] = [wantedKinds(params.context.only), isAsked(params.context)];
+    const all = wanted.fixAll ? await session.fixAllOf(uri, asked) : undefined;
+    // Never on save: the file loses content that the user has to see first.
+    const removal = wanted.removeUnowned && asked ? await session.unownedFieldsOf(uri, {}) : undefined;
+    return [
+      ...(all === undefined ? [] : [toFixAll(document, all, { versioned: client.versionedEdits, previews: client.copies && asked })]),
+      ...toUnownedActions(document, removal, removeUnownedKind, { uri }),
+    ];
+  }
+
+  connection.onCodeAction((params, token) =>
+    answer<CodeAction[]>(token, [], async (session) => {
+      const document = documents.get(params.textDocument.uri);
+      if (document === undefined) return [];
+      const sourceActions = await findSourceActions(session, document, params);
+      return [...(wantedKinds(params.context.only).quickFix ? await findQuickFixes(session, document, params) : []), ...sourceActions];
+    }),
+  );
+
+  handleRequest(context, unownedFieldsRequest, { problem: "The fields could not be listed. See the log" }, async (session, params) => {
+    const { uri, position, ticked } = params;
+    const document = documents.get(uri);
+    if (ticked === undefined) await session.settled(uri);
+    const removal = document && (await session.unownedFieldsOf(uri, { offset: position && document.offsetAt(position), ticked }));
+    if (document === undefined || removal === undefined) return { problem: "Open a manifest first" };
+    return hasRemovable(removal) ? toPreview(document, removal) : { problem: oneLine(explainNothingToRemove(removal)) };
+  });
+}
+
+function titleOf({ isExport }: UnownedRemoval): string {
+  return isExport ? "Turn into a manifest" : "Remove fields I don't own";
+}
+
+function hasRemovable({ fields }: UnownedRemoval): boolean {
+  return fields.some(({ state }) => state !== "locked");
+}
+
+function explainNothingToRemove({ fields, problems: [problem] }: UnownedRemoval): string {
+  if (problem !== undefined) return problem;
+  if (fields.length === 0) return "Nothing to remove: no field here belongs only to another manager";
+  return `Cannot remove ${listed(fields.map(({ name, reason }) => `${name} (${reason})`))}`;
+}
+
+function toPreview(document: TextDocument, removal: UnownedRemoval): UnownedPreview {
+  const { version, fields, problems } = removal;
+  return {
+    uri: document.uri,
+    version,
+    title: titleOf(removal),
+    edits: editsOf(document, removal),
+    summary: oneLine(`${[describeNewCluster(fields), ...problems.slice(0, 1)].join(". ")}.`),
+    fields: fields.map(({ id, cause, state, object, name, reason }) => ({
+      id,
+      cause,
+      state,
+      object: oneLine(object),
+      name: oneLine(name),
+      reason: oneLine(reason),
+    })),
+  };
+}

@@ -1,0 +1,16 @@
+import type { TextEdit } from "./model.ts";
+
+/** Edits in text order. An insertion comes before a replacement that starts at the same offset. */
+export function sortEdits(edits: readonly TextEdit[]): readonly TextEdit[] {
+  return edits.toSorted((a, b) => a.range.start - b.range.start || a.range.end - b.range.end);
+}
+
+/** The text after edits that do not overlap. */
+export function applyEdits(text: string, edits: readonly TextEdit[]): string {
+  let [result, done] = ["", 0];
+  for (const { range, newText } of sortEdits(edits)) {
+    result += text.slice(done, range.start) + newText;
+    done = range.end;
+  }
+  return result + text.slice(done);
+}
