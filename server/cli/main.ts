@@ -1,8 +1,10 @@
 /** Entry of the command line: ties `run` to the process. Installed on PATH as kubectl-ownership, kubectl finds it as `kubectl ownership`. */
+
 import { readFileSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { setFlagsFromString } from "node:v8";
 import type { Cluster } from "../cluster/ports.ts";
+import { cleanUpOnSignals } from "../common/exitHandlers.ts";
 import { cannotRead, noSuchFile, readStream } from "./inputs.ts";
 import { type Environment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
@@ -12,6 +14,8 @@ import { run } from "./run.ts";
 setFlagsFromString("--heap-growing-percent=50");
 // New objects are looked through in small portions, as in the language server.
 setFlagsFromString("--semi-space-growth-factor=1");
+
+cleanUpOnSignals();
 
 // A closed pipe (`… | head`) or a full disk: part of the output is lost.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => process.exit(exitCodes.unwritten));

@@ -1,40 +1,65 @@
-/** Where a program is: a path as it is, a bare name by PATH. Counterpart in Go: os/exec.LookPath. */
-import { accessSync, constants, statSync } from "node:fs";
+/** Finds a program: a path as it is, a bare name on PATH. Counterpart in Go: os/exec.LookPath. */
+import { accessSync, constants, existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "./findFiles.ts";
 
-export function findProgram(command: string, env: NodeJS.ProcessEnv): { readonly value: string } | { readonly problem: string } {
-  if (path.isAbsolute(command)) {
-    if (runs(command)) return { value: command };
-    return { problem: exists(command) ? "is not executable" : "does not exist: install it, or correct exec.command in the kubeconfig" };
+/** The operating system, injected so that the Windows rules can be tested anywhere. */
+export interface Host {
+  readonly platform: NodeJS.Platform;
+  isExecutable(file: string): boolean;
+}
+
+const currentHost: Host = { platform: process.platform, isExecutable };
+
+export function findProgram(
+  command: string,
+  env: NodeJS.ProcessEnv,
+  host: Host = currentHost,
+): { readonly value: string } | { readonly problem: string } {
+  const paths = host.platform === "win32" ? path.win32 : path.posix;
+  const names = host.platform === "win32" ? addExtensions(command, env) : [command];
+  if (paths.isAbsolute(command)) {
+    const value = names.find(host.isExecutable);
+    if (value !== undefined) return { value };
+    return { problem: existsSync(command) ? "is not executable" : "does not exist: install it, or correct exec.command in the kubeconfig" };
   }
-  const searched = (env.PATH ?? env.Path ?? "").split(path.delimiter);
-  const endings = process.platform === "win32" ? ["", ...(env.PATHEXT ?? ".EXE").split(";")] : [""];
-  for (const folder of searched) {
-    // Like Go, never from the working directory.
-    if (!path.isAbsolute(folder)) continue;
-    const found = endings.map((ending) => path.join(folder, command + ending)).find(runs);
-    if (found !== undefined) return { value: found };
-  }
-  const list = searched.join(path.delimiter);
+  const folders = listSearchPath(env, host.platform);
+  const value = folders.flatMap((folder) => names.map((name) => paths.join(folder, name))).find(host.isExecutable);
+  if (value !== undefined) return { value };
+  const list = folders.join(paths.delimiter);
   return {
     problem: `was not found in PATH (${list.length > 300 ? `${list.slice(0, 300)}…` : list}): install it, or give its full path in the kubeconfig; an editor that was not started from a terminal may lack the shell's PATH`,
   };
 }
 
-/** The program of this computer, never one of the workspace. */
+/** Finds a program of this machine, never one of the workspace. */
 export function findProgramOutside(command: string, roots: readonly string[], env: NodeJS.ProcessEnv): string | undefined {
-  const folders = (env.PATH ?? env.Path ?? "").split(path.delimiter);
-  const outside = folders.filter((folder) => !roots.some((root) => isWithin(path.resolve(folder), root)));
-  const found = findProgram(command, { ...env, PATH: outside.join(path.delimiter) });
+  const found = findProgram(command, { ...env, PATH: filterSearchPath(roots, env) });
   return "problem" in found || roots.some((root) => isWithin(found.value, root)) ? undefined : found.value;
 }
 
-function exists(file: string): boolean {
-  return statSync(file, { throwIfNoEntry: false }) !== undefined;
+/** PATH without the folders of the workspace. */
+export function filterSearchPath(roots: readonly string[], env: NodeJS.ProcessEnv): string {
+  const folders = listSearchPath(env, process.platform);
+  return folders.filter((folder) => !roots.some((root) => isWithin(path.resolve(folder), root))).join(path.delimiter);
 }
 
-function runs(file: string): boolean {
+/** As in Go, relative entries are ignored: they would search the working directory. */
+function listSearchPath(env: NodeJS.ProcessEnv, platform: NodeJS.Platform): readonly string[] {
+  const list = env.PATH ?? env.Path ?? "";
+  return platform === "win32"
+    ? list.replaceAll('"', "").split(";").filter(path.win32.isAbsolute)
+    : list.split(":").filter(path.posix.isAbsolute);
+}
+
+/** A file without an extension does not run on Windows: `az` and `gcloud` install a shell script beside their `.cmd`. */
+function addExtensions(command: string, env: NodeJS.ProcessEnv): readonly string[] {
+  const extensions = (env.PATHEXT || ".com;.exe;.bat;.cmd").toLowerCase().split(";");
+  const extended = extensions.filter((extension) => extension !== "").map((extension) => command + extension);
+  return path.win32.extname(command) === "" ? extended : [command, ...extended];
+}
+
+function isExecutable(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);
     return statSync(file).isFile();

@@ -1,6 +1,8 @@
 /** Entry of the server bundle: one process, one editor, over stdio or Node's IPC as the arguments say. */
+
 import { setFlagsFromString } from "node:v8";
 import { createConnection } from "vscode-languageserver/node";
+import { cleanUpOnSignals } from "../common/exitHandlers.ts";
 import { safeStack } from "../common/safeStack.ts";
 import { logTo } from "./log.ts";
 import { serve } from "./serve.ts";
@@ -8,6 +10,8 @@ import { serve } from "./serve.ts";
 // Parsing a long file makes much garbage at once. V8 would answer by growing its young generation to 130 MB and keep it. So it stays as large
 // as it was at the start: see `serverFlags`.
 setFlagsFromString("--semi-space-growth-factor=1");
+
+cleanUpOnSignals();
 
 const connection = createConnection();
 

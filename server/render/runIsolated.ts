@@ -1,18 +1,20 @@
-/**
- * Runs a program of the user's on copies of ours in a private folder. It finds no other program, no kubeconfig and no network, and has limits of time,
- * memory and output.
- */
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+/** Runs the user's kubectl or helm on copies in a private folder, without credentials or network, within limits of time, memory and output. */
+import { readdir } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
+import { createSemaphore } from "../common/semaphore.ts";
+import type { Tool, ToolSearch } from "../files/findTool.ts";
 import { codeOf } from "../files/regularFile.ts";
-import { type ProgramEnd, runProgram } from "../files/runProgram.ts";
+import { hasSucceeded, notStarted, type ProgramEnd, type ProgramRun, runProgram } from "../files/runProgram.ts";
+import { withTemporaryFolder, writeFiles } from "../files/temporaryFolder.ts";
+import { createIsolatedEnvironment, createWrapperEnvironment } from "./isolatedEnvironment.ts";
 
-export interface IsolationOptions {
-  /** Folders of the workspace, whose programs are never run. */
-  readonly roots: readonly string[];
-  readonly env?: NodeJS.ProcessEnv;
+export interface IsolationOptions extends Pick<ToolSearch, "roots" | "env">, Pick<ProgramRun, "signal"> {
   readonly maxMs?: number;
+}
+
+interface RunOptions extends Pick<ProgramRun, "signal" | "input"> {
+  readonly maxMs?: number | undefined;
 }
 
 const defaultMaxMs = 60_000;
@@ -22,55 +24,64 @@ const maxMemory = 3 * 1024 * 1024;
 /** Of CPU time, which a busy machine does not change. */
 const maxSeconds = 10;
 
-/** Works in a folder with these files, which is gone afterwards; `unusable`: why there is none. */
+/** One limit for kustomize and Helm together. */
+const processSlots = createSemaphore(os.availableParallelism());
+/** The next renders' copies are written while others run, but not those of a whole monorepo. */
+const folderSlots = createSemaphore(4 * os.availableParallelism());
+/** Whether a tool is a wrapper that cannot start without the user's PATH or home folder. Probed after its first failure. */
+const wrappers = new WeakMap<Tool, Promise<boolean>>();
+
+/** Runs `work` in a temporary folder with these files. Calls must not nest. */
 export async function inPrivateFolder<T>(
   files: ReadonlyMap<string, string | Buffer>,
   work: (folder: string) => Promise<T>,
 ): Promise<T | { readonly unusable: string }> {
-  let folder: string | undefined;
   try {
-    folder = await mkdtemp(path.join(os.tmpdir(), "field-ownership-"));
-    await write(files, folder);
-    return await work(folder);
+    return await folderSlots.run(() => withTemporaryFolder((folder) => writeFiles(files, folder).then(() => work(folder))));
   } catch (error) {
     return { unusable: `the folder for temporary files cannot be used (${codeOf(error)})` };
-  } finally {
-    if (folder !== undefined) await rm(folder, { recursive: true, force: true }).catch(() => undefined);
   }
 }
 
-async function write(files: ReadonlyMap<string, string | Buffer>, folder: string): Promise<void> {
-  for (const name of new Set([...files.keys()].map((file) => path.dirname(file))))
-    await mkdir(path.join(folder, name), { recursive: true });
-  await Promise.all([...files].map(([name, content]) => writeFile(path.join(folder, name), content, { mode: 0o600 })));
+/** Waits for a free core first. After an abort the result's `failure` is `ABORT_ERR`. */
+export async function runIsolated(tool: Tool, args: readonly string[], folder: string, options: RunOptions = {}): Promise<ProgramEnd> {
+  const release = await processSlots.take(options.signal);
+  if (release === undefined) return notStarted("ABORT_ERR");
+  try {
+    if (!(await wrappers.get(tool))) {
+      const result = await runLimited(tool, args, folder, createIsolatedEnvironment(folder), options);
+      if (result.exitCode === 0 || result.failure !== undefined) return result;
+      if (!wrappers.has(tool)) wrappers.set(tool, probeWrapper(tool));
+      if (!(await wrappers.get(tool))) return result;
+    }
+    // A wrapper may call a version manager, which would obey configuration copied from the workspace.
+    if ((await readdir(folder)).some((name) => /^\.(?:tool-versions|prototools|config)$|^\.?(?:mise|aqua)\b/i.test(name)))
+      return notStarted("EPERM");
+    return await runLimited(tool, args, folder, createWrapperEnvironment(folder, tool.env), options);
+  } finally {
+    release();
+  }
 }
 
-export function runIsolated(program: string, args: readonly string[], folder: string, maxMs: number = defaultMaxMs): Promise<ProgramEnd> {
-  return runProgram(...limited(program, args), { cwd: folder, env: alone(folder), maxMs, maxBytes });
+/** The probe has no input from the workspace, so a failing render cannot earn itself the wider environment. */
+function probeWrapper(tool: Tool): Promise<boolean> {
+  const args = tool.name === "kubectl" ? ["version", "--client"] : ["version"];
+  return withTemporaryFolder(async (folder) => {
+    const result = await runLimited(tool, args, folder, createIsolatedEnvironment(folder), {});
+    return result.failure === undefined && !hasSucceeded(result);
+  });
 }
 
-/** Where there is a shell that can, it limits CPU time and memory too: a few lines can ask for any amount. That of macOS knows no limit of memory. */
+function runLimited(tool: Tool, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv, options: RunOptions): Promise<ProgramEnd> {
+  const { maxMs = defaultMaxMs, signal, input } = options;
+  return runProgram(...limited(tool.path, args), { cwd, env, maxMs, maxBytes, signal, input });
+}
+
+/** Limits CPU time and memory through the shell, since a few template lines can use any amount. macOS has no memory limit. */
 function limited(program: string, args: readonly string[]): [string, readonly string[]] {
   if (process.platform === "win32") return [program, args];
   const memory = process.platform === "linux" ? `ulimit -v ${maxMemory} && ` : "";
   return ["/bin/sh", ["-c", `${memory}ulimit -t ${maxSeconds} && exec "$0" "$@"`, program, ...args]];
-}
-
-function alone(folder: string): NodeJS.ProcessEnv {
-  const proxy = "http://127.0.0.1:9";
-  const proxies = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY"].flatMap((name) => [name, name.toLowerCase()]);
-  return {
-    PATH: "",
-    HOME: folder,
-    TMPDIR: folder,
-    KUBECONFIG: os.devNull,
-    KUBERC: "off",
-    // These programs live for a moment. Clearing their memory less often makes them a third faster.
-    GOGC: "400",
-    // Windows starts nothing without these.
-    ...(process.env.SystemRoot !== undefined && { SystemRoot: process.env.SystemRoot, TEMP: folder, TMP: folder, USERPROFILE: folder }),
-    ...Object.fromEntries(proxies.map((name) => [name, proxy])),
-  };
 }
 
 /** Why a program did not run to its end; undefined where it did. */
@@ -80,10 +91,10 @@ export function whatHappened(failure: string | undefined, maxMs: number = defaul
   return failure === "EFBIG" ? "printed more than 64 MiB" : `did not run to its end (${failure})`;
 }
 
-/** The innermost reason, which such programs print last. Nobody knows our private folder. */
-export function lastError(said: string): string {
+/** The innermost reason, which such programs print last. Paths of the private folder are removed. */
+export function lastError(stderr: string): string {
   const line =
-    said
+    stderr
       .trim()
       .split("\n")
       .findLast((one) => one.trim() !== "") ?? "";

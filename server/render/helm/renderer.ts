@@ -10,7 +10,7 @@ import { bundledVersion } from "../../../shared/schema/bundled.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { createLatestResultCache } from "../../common/lruCache.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
-import { findProgramOutside } from "../../files/findProgram.ts";
+import { findTool } from "../../files/findTool.ts";
 import type { DeployerObject } from "../../files/gitOps.ts";
 import type { ReadOptions } from "../kustomize/layers.ts";
 import { documentsIn, fieldsOf, itemsOf, type LocatedValue, wholeFile } from "../locatedValues.ts";
@@ -259,10 +259,10 @@ function chartsAbove(name: string): readonly string[] {
 async function runHelm(
   { flags, name, namespace, values, written = [] }: Release,
   files: ReadonlyMap<string, string | Buffer>,
-  { roots, env = process.env, maxMs }: ChartOptions,
+  options: ChartOptions,
 ): Promise<Printed> {
-  const program = findProgramOutside("helm", roots, env);
-  if (program === undefined) return { problem: "helm was not found in PATH", said: "", isMissing: true };
+  const tool = await findTool("helm", options);
+  if ("problem" in tool) return { problem: tool.problem, said: "", isMissing: true };
   const args = [
     ...[
       "template",
@@ -278,9 +278,9 @@ async function runHelm(
   ];
   return turns.run(async () => {
     const made = await inPrivateFolder(files, async (folder): Promise<Printed> => {
-      const { output, said, exitCode, failure } = await runIsolated(program, args, folder, maxMs);
+      const { output, stderr: said, exitCode, failure } = await runIsolated(tool, args, folder, options);
       if (exitCode === 0 && failure === undefined) return { text: output.toString("utf8") };
-      return { problem: whatHelmSays(failure, said, maxMs), said, isMissing: failure !== undefined };
+      return { problem: whatHelmSays(failure, said, options.maxMs), said, isMissing: failure !== undefined };
     });
     return "unusable" in made ? { problem: made.unusable, said: "", isMissing: true } : made;
   });

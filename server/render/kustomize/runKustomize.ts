@@ -1,8 +1,7 @@
 /** The user's own `kubectl kustomize`, or `kustomize`, on copies of ours. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { createSemaphore } from "../../common/semaphore.ts";
-import { findProgramOutside } from "../../files/findProgram.ts";
+import { findTool, type ToolName, toolVariables } from "../../files/findTool.ts";
 import { type IsolationOptions, inPrivateFolder, lastError, runIsolated, whatHappened } from "../runIsolated.ts";
 import type { Copy } from "./copies.ts";
 
@@ -13,33 +12,35 @@ export interface Kustomize {
   build(copy: Copy): Promise<Built>;
 }
 
-/** Both copies of a kustomization at once. */
-const turns = createSemaphore(2);
-
-const programs: readonly (readonly [program: string, command: string])[] = [
-  ["kubectl", "kustomize"],
-  ["kustomize", "build"],
-];
-
-export function createKustomize({ roots, env = process.env, maxMs }: IsolationOptions): Kustomize {
+export function createKustomize(options: IsolationOptions): Kustomize {
+  const { env = process.env, maxMs } = options;
+  const names: readonly ToolName[] = env[toolVariables.kustomize] ? ["kustomize"] : ["kubectl", "kustomize"];
   return {
-    build: (copy) =>
-      turns.run(async () => {
-        const built = await inPrivateFolder(copy.files, (folder) => run(folder, copy.folder));
-        return "unusable" in built ? { problem: built.unusable, isMissing: true } : built;
-      }),
+    async build(copy) {
+      const built = await inPrivateFolder(copy.files, (folder) => run(folder, copy.folder));
+      return "unusable" in built ? { problem: built.unusable, isMissing: true } : built;
+    },
   };
 
   async function run(folder: string, layer: string): Promise<Built> {
-    let last: Built = { problem: "neither kubectl nor kustomize was found in PATH", isMissing: true };
-    for (const [name, command] of programs) {
-      const program = findProgramOutside(name, roots, env);
-      if (program === undefined) continue;
-      const { output, said, exitCode, failure } = await runIsolated(program, [command, layer], folder, maxMs);
+    const advice = `install one, or name it in ${toolVariables.kubectl} or the setting fieldOwnership.tools.kubectl`;
+    let last: Built = { problem: `neither kubectl nor kustomize was found in PATH: ${advice}`, isMissing: true };
+    for (const name of names) {
+      const tool = await findTool(name, options);
+      if ("problem" in tool) {
+        if (tool.isConfigured) return { problem: tool.problem, isMissing: true };
+        continue;
+      }
+      const { output, stderr, exitCode, failure } = await runIsolated(
+        tool,
+        [name === "kubectl" ? "kustomize" : "build", layer],
+        folder,
+        options,
+      );
       if (exitCode === 0 && failure === undefined) return { objects: documentsAsKubectl(output.toString("utf8")).documents };
-      // A program that does not know kustomizations says so at once; one that does may be right about this one.
-      last = { problem: `${name} ${whatHappened(failure, maxMs) ?? lastError(said)}`, isMissing: failure !== undefined };
-      if (failure === undefined && /\berror: |^Error: /im.test(said) && !/unknown command/.test(said)) return last;
+      last = { problem: `${name} ${whatHappened(failure, maxMs) ?? lastError(stderr)}`, isMissing: failure !== undefined };
+      // An error about the kustomization itself would be the same with the other program.
+      if (failure === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr)) return last;
     }
     return last;
   }

@@ -80,7 +80,12 @@ test("what Helm makes anew each time has no value", async () => {
 const web = { "shop/templates/web.yaml": deployment };
 test.each<[name: string, message: string, files: Readonly<Record<string, string>>, given?: Given]>([
   ["no chart", "broken: Not checked: none is not there", web, { release: { chart: "/none" } }],
-  ["no Helm", "kubectl: Not checked: helm was not found in PATH", web, { env: { PATH: "" } }],
+  [
+    "no Helm",
+    "kubectl: Not checked: helm was not found in PATH: install it, or name it in KUBECTL_OWNERSHIP_HELM or the setting fieldOwnership.tools.helm",
+    web,
+    { env: { PATH: "" } },
+  ],
   ["an untrusted workspace", "kubectl: Not checked: a chart needs helm, which runs in trusted workspaces only", web, { trusted: false }],
   [
     "what Helm says",

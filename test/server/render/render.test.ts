@@ -213,7 +213,11 @@ test("a component that nobody uses can't be built alone", async () => {
 });
 
 test.each([
-  ["is missing", undefined, "kubectl: Not checked: neither kubectl nor kustomize was found in PATH"],
+  [
+    "is missing",
+    undefined,
+    "kubectl: Not checked: neither kubectl nor kustomize was found in PATH: install one, or name it in KUBECTL_OWNERSHIP_KUBECTL or the setting fieldOwnership.tools.kubectl",
+  ],
   ["hangs", "exec /bin/sleep 1000", "kubectl: Not checked: kubectl did not end within 0.5 s"],
   ["says what is wrong", "echo 'error: no such patch' >&2; exit 1", "failed: Not checked: kubectl says: no such patch"],
   ["prints without end", "exec /bin/cat /dev/zero", "kubectl: Not checked: kubectl printed more than 64 MiB"],

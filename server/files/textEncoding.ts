@@ -1,0 +1,22 @@
+/** Text files are UTF-8, or UTF-16 with a byte order mark as Windows PowerShell writes them. kubectl reads both. */
+
+type Encoding = "utf-8" | "utf-16le" | "utf-16be";
+
+/** The text without its byte order mark. With `fatal`, invalid bytes throw instead of becoming U+FFFD. */
+export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolean } = {}): string {
+  return new TextDecoder(detectEncoding(bytes), options).decode(bytes);
+}
+
+/** Encodes an edited text with the encoding and byte order mark of the original file. */
+export function encodeLike(original: Uint8Array, text: string): Buffer {
+  const encoding = detectEncoding(original);
+  const withMark = `\ufeff${text}`;
+  if (encoding === "utf-8") return Buffer.from(original[0] === 0xef && original[1] === 0xbb && original[2] === 0xbf ? withMark : text);
+  const littleEndian = Buffer.from(withMark, "utf16le");
+  return encoding === "utf-16le" ? littleEndian : littleEndian.swap16();
+}
+
+function detectEncoding([first, second]: Uint8Array): Encoding {
+  if (first === 0xff && second === 0xfe) return "utf-16le";
+  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
+}
