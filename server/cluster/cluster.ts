@@ -1,4 +1,5 @@
 /** The clusters of the kubeconfig behind the port: one connection per cluster and user, reads only, states instead of exceptions. */
+
 import { bundledKind } from "../../shared/schema/bundled.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { createSemaphore, type Semaphore } from "../common/semaphore.ts";
@@ -13,6 +14,7 @@ import { defaultLimits, type Limits, type OrProblem } from "./model.ts";
 import { abandoned, type Place, placeOf } from "./objectPlace.ts";
 import { createOpenApi, type OpenApi } from "./openapi.ts";
 import type { Cluster, ClusterAnswer, ClusterKind, ClusterTarget, Log, ObjectKey } from "./ports.ts";
+import { createReleaseObjectFinder, type ReleaseObjectFinder } from "./releaseObjects.ts";
 import { withRequestLog } from "./requestLog.ts";
 import type { SchemaFiles } from "./schemaFiles.ts";
 import { type SingleFlightCache, singleFlightCache } from "./singleFlightCache.ts";
@@ -25,6 +27,7 @@ interface ClusterLink {
   readonly objects: LiveObjects;
   readonly watching: Watching;
   readonly dryRuns: DryRuns;
+  readonly releaseObjects: ReleaseObjectFinder;
 }
 
 /** More contexts than anybody works with at a time; a kubeconfig that is rewritten with new tokens must not pile up connections. */
@@ -133,6 +136,10 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
       const { link, resolved } = opened.value;
       return helmReleases(link.connection, resolved.namespace, signal);
     },
+    async releaseObjects(target, release, namespaces, signal) {
+      const opened = open(target);
+      return "problem" in opened ? opened : opened.value.link.releaseObjects.find(release, namespaces, signal);
+    },
     async releasedManifest(target, release, signal) {
       const opened = open(target);
       if ("problem" in opened) return opened;
@@ -143,6 +150,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
         link.connection.retry();
         link.discovery.forget();
         link.openApi.refresh();
+        link.releaseObjects.clear();
       }
     },
     dispose() {
@@ -176,6 +184,7 @@ function linkTo(target: UsableTarget, { env, limits, log, schemas }: ClusterOpti
       openApi,
       objects,
       watching: createWatching(connection, objects, slots),
+      releaseObjects: createReleaseObjectFinder(connection, discovery),
       dryRuns: createDryRuns(connection, openApi),
     },
   };

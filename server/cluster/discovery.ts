@@ -26,10 +26,14 @@ export interface Resource {
 
 export type FoundResource = { readonly state: "found"; readonly resource: Resource } | NotOk;
 
+export type ListableKind = KindName & Resource;
+
 export interface Discovery {
   find(apiVersion: string, kind: string, signal: AbortSignal): Promise<FoundResource | undefined>;
   /** The kind that people call so; undefined where the server has none, or does not tell of all. */
   called(name: string, signal: AbortSignal): Promise<KindName | undefined>;
+  /** Each kind that can be listed and deleted, at its preferred version. Undefined where the server has no aggregated discovery. */
+  listableKinds(signal: AbortSignal): Promise<readonly ListableKind[] | undefined>;
   /** The next question asks the server. */
   forget(): void;
 }
@@ -89,6 +93,20 @@ export function createDiscovery(connection: Connection): Discovery {
         }
       }
       return undefined;
+    },
+    async listableKinds(signal) {
+      const roots = await Promise.all(
+        ["/api", "/apis"].map((root) => lists.get(root, signal, (flight) => listAll(connection, root, flight))),
+      );
+      if (!roots.every((root) => root?.state === "ok")) return undefined;
+      const found = new Map<string, ListableKind>();
+      for (const [apiVersion, kinds] of roots.flatMap(({ versions }) => [...versions])) {
+        for (const [kind, resource] of kinds === "stale" ? [] : kinds) {
+          const id = `${groupOf(apiVersion)}/${kind}`;
+          if (!found.has(id)) found.set(id, { apiVersion, kind, ...resource });
+        }
+      }
+      return [...found.values()].filter(({ verbs }) => verbs.includes("list") && verbs.includes("delete"));
     },
     forget: lists.forgetAll,
   };

@@ -1,5 +1,5 @@
 /**
- * Which releases of Helm there are, and what it deployed last with one: the manifest, from the Secret in which Helm keeps the release.
+ * Which releases of Helm there are, and what it deployed last with one: the manifest and apply method, from the Secret in which Helm keeps the release.
  * Invariant: nothing else of that Secret leaves this file, neither values nor notes, and no text of a server that may quote them.
  * Counterpart in Go: Helm's storage/driver.
  */
@@ -10,7 +10,7 @@ import { isList, listAt, stringAt, type Value, valueAt } from "../../shared/fiel
 import type { Connection } from "./connection.ts";
 import type { NotOk, Size } from "./model.ts";
 import { withoutDetails } from "./objectPlace.ts";
-import type { HelmRelease, ReleaseAnswer, SeenRelease } from "./ports.ts";
+import type { HelmRelease, ReleaseAnswer, SeenRelease, StoredRelease } from "./ports.ts";
 
 const maxListed = 500;
 
@@ -55,8 +55,7 @@ export async function releasedManifest(
     if (got.state !== "ok") return { problem: whyNot(got, release) };
     const newest = newestOf(got.body);
     if (newest === undefined) continue;
-    const manifest = await manifestIn(newest, max);
-    return manifest === undefined ? { problem: `the Secret of release ${name} holds nothing that Helm wrote, or too much` } : { manifest };
+    return (await decodeRelease(newest, max)) ?? { problem: `the Secret of release ${name} holds nothing that Helm wrote, or too much` };
   }
   return { problem: `namespace ${namespace} has no Secret of a release ${name}: Helm may keep it elsewhere (HELM_DRIVER)` };
 }
@@ -74,8 +73,10 @@ function newestOf(list: Value): Value | undefined {
 }
 
 /** Kubernetes' base64 around Helm's own, and in that JSON, packed since Helm 2. A few KB can unpack to gigabytes: those are not read. */
-async function manifestIn(secret: Value, { bytes, values }: Size): Promise<string | undefined> {
+async function decodeRelease(secret: Value, { bytes, values }: Size): Promise<StoredRelease | undefined> {
   const packed = Buffer.from(Buffer.from(stringAt(secret, "data", "release") ?? "", "base64").toString("latin1"), "base64");
   const text = await promisify(gunzip)(packed, { maxOutputLength: bytes }).catch(() => undefined);
-  return text && stringAt(parseJson(text.toString(), "copies", values).value, "manifest");
+  const release = text && parseJson(text.toString(), "copies", values).value;
+  const manifest = stringAt(release, "manifest");
+  return manifest === undefined ? undefined : { manifest, ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }) };
 }

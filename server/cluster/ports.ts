@@ -133,7 +133,18 @@ export interface SeenRelease extends HelmRelease {
 }
 
 /** What Helm deployed last with a release, the values of Secrets included; or why nobody can tell, with what to do. */
-export type ReleaseAnswer = { readonly manifest: string } | { readonly problem: string };
+export type ReleaseAnswer = StoredRelease | { readonly problem: string };
+
+export interface StoredRelease {
+  readonly manifest: string;
+  /** Its `apply_method` is `ssa`. Helm 3 writes none. */
+  readonly isServerSide?: true;
+}
+
+/** The live objects that carry a release's annotations, and the kinds that could not be searched. */
+export type ReleaseObjects =
+  | { readonly objects: readonly ObjectKey[]; readonly unlistedKinds: readonly string[] }
+  | { readonly problem: string };
 
 /**
  * A line for the log, where a user finds out what was asked of a cluster, what failed and why something is not checked.
@@ -164,7 +175,9 @@ export interface Cluster {
   dryRun(target: ClusterTarget, key: ObjectKey, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
   /** The releases that Deployments are marked with, in all namespaces that the user may list; only where a user wants to choose one. */
   helmReleases(target: ClusterTarget, signal: AbortSignal): Promise<readonly SeenRelease[]>;
-  /** Reads the Secret of a Helm release. Only where a user asks for it. */
+  /** Lists metadata only. `namespaces`: those of the release's objects. */
+  releaseObjects(target: ClusterTarget, release: HelmRelease, namespaces: readonly string[], signal: AbortSignal): Promise<ReleaseObjects>;
+  /** Reads the Secret of a Helm release, in `release.namespace`. Only where a user asks for it. */
   releasedManifest(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<ReleaseAnswer>;
   /** Kinds may have come, gone or changed: the next question about one asks the server. */
   refresh(): void;

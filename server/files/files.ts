@@ -12,7 +12,7 @@ import { createKustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import { type ChartRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
 import { inTime, type OnUnread, readRegularFile } from "./regularFile.ts";
-import { createSavedObjects, type SavedObject, type SavedQuery } from "./savedObjects.ts";
+import { createSavedObjects, type SavedObject, type SavedObjects, type SavedQuery } from "./savedObjects.ts";
 
 /** Why a file is not compared with live objects as it stands. */
 export type FileRole =
@@ -48,6 +48,7 @@ export interface Files {
   /** Reads saved objects and what lies around these files; true where a saved object changed. Later questions about either need no disk. */
   refresh(around?: readonly string[]): Promise<boolean>;
   saved(query: SavedQuery): SavedObject | undefined;
+  readonly savedMentioning: SavedObjects["mentioning"];
   /** Looks for definitions of kinds, which takes a while in a large workspace, or in these files only; true where any changed. */
   refreshCustomKinds(changed?: readonly string[]): Promise<boolean>;
   customKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
@@ -155,6 +156,7 @@ export function createFiles(initial: FilesOptions): Files {
       readFolders = folders;
       return changed;
     },
+    savedMentioning: saved.mentioning,
     saved: (query) => saved.find(query),
     refreshCustomKinds: async (changed) =>
       options.definitions === undefined && customKinds.refresh(options.roots, await reallyWithin(), changed),

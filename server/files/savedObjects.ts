@@ -33,9 +33,12 @@ export interface SavedObjects {
   /** Reads what changed on disk; true where anything did. `within`: the folders that they must lie in. */
   refresh(globs: readonly string[], roots: readonly string[], within: readonly string[] | undefined): Promise<boolean>;
   find(query: SavedQuery): SavedObject | undefined;
+  /** The objects of all documents that contain this text; only those are parsed. */
+  mentioning(text: string): readonly Value[];
 }
 
 interface Chunk {
+  readonly text: string;
   readonly names: ReadonlySet<string>;
   readonly objects: () => readonly Value[];
 }
@@ -55,6 +58,8 @@ export function createSavedObjects(onUnread: OnUnread): SavedObjects {
       if (changed) mentions = mentionsIn(files.all());
       return changed;
     },
+    mentioning: (text) =>
+      [...files.all()].flatMap(([, { parsed }]) => (parsed ?? []).flatMap((chunk) => (chunk.text.includes(text) ? chunk.objects() : []))),
     find: (query) => best(candidates(mentions.get(query.name) ?? [], roots, query), query),
   };
 }
@@ -95,7 +100,7 @@ function chunkOf(text: string): Chunk {
     parsed = new WeakRef(fresh);
     return fresh;
   };
-  return { names, objects };
+  return { text, names, objects };
 }
 
 interface Candidate extends SavedObject {

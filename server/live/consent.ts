@@ -113,6 +113,10 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
         const { target } = checked(cluster, asked);
         return target === undefined ? [] : cluster.helmReleases(target, signal);
       },
+      async releaseObjects(asked, release, namespaces, signal) {
+        const { target, refusal } = checked(cluster, asked);
+        return target === undefined ? { problem: refusal.message } : cluster.releaseObjects(target, release, namespaces, signal);
+      },
       async releasedManifest(asked, release, signal) {
         const { target, refusal } = checked(cluster, asked);
         return target === undefined ? { problem: refusal.message } : cluster.releasedManifest(target, release, signal);

@@ -1,4 +1,5 @@
 /** What is known of live objects: saved files first, then the cluster. Answers are looked up at once; only `ask` reaches out. */
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, type Graph, isSameText } from "../common/graph.ts";
@@ -17,6 +18,8 @@ export interface LiveStore {
   absentFrom(target: ClusterTarget, key: ObjectKey): string | undefined;
   /** What the answer is made from: the same thing as long as it says the same, and small. */
   known(target: ClusterTarget, key: ObjectKey): Known;
+  /** The saved objects that contain a text and pass a test. Only keys are returned: the values are not redacted yet. */
+  findSaved(target: ClusterTarget, text: string, accepts: (object: Value) => boolean): readonly ObjectKey[];
   /** When a live object was last known to be the newest. */
   readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
   /** Whether asking could bring more than is known. */
@@ -103,6 +106,10 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
       return answer;
     },
     known: (target, key) => objectOf(target, key).known.get(),
+    findSaved(target, text, accepts) {
+      disk.read();
+      return target.insteadOf === undefined ? files.savedMentioning(text).filter(accepts).map(readObjectKey) : [];
+    },
     readAt: (target, key) => savedOf(target, key)?.readAt ?? reads.readAt(idIn(target, key)),
     absentFrom(target, key) {
       if (savedOf(target, key) !== undefined) return undefined;
@@ -128,6 +135,11 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
       void cluster?.then((room) => room.dispose()).catch(() => undefined);
     },
   };
+}
+
+export function readObjectKey(object: Value): ObjectKey {
+  const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(object, "metadata", key));
+  return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "", namespace, name };
 }
 
 function isSameKnown(before: Known, after: Known): boolean {

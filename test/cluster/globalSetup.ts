@@ -8,7 +8,8 @@ import { startServer } from "./server.ts";
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   execFileSync(process.execPath, [join(import.meta.dirname, "..", "..", "esbuild.mjs")], { stdio: "inherit" });
   project.provide("deployers", buildDeployers());
-  const { stop, folder, url, kubeconfig, kubectlPath, authority } = await startServer();
+  // A folder with kube-apiserver, etcd and kubectl of another version.
+  const { stop, folder, url, kubeconfig, kubectlPath, authority } = await startServer(process.env.TEST_KUBERNETES_BIN);
   project.provide("clusterAddress", { folder, url, kubeconfig, kubectlPath, authority });
   return stop;
 }
