@@ -1,13 +1,10 @@
-/**
- * `npm run demo` shows in the terminal what this project does: who sets what, why an apply will fail, and the files as one would commit them,
- * on the manifests and saved live objects of examples/. It needs no cluster and no build.
- */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { diff, stripVTControlCharacters, styleText } from "node:util";
-import { openSession } from "../server/cli/openSession.ts";
 import { run } from "../server/cli/run.ts";
+import { toWorkspaceOptions } from "../server/cli/workspaceOptions.ts";
 import type { LocatedFix, Session } from "../server/model/session.ts";
+import { openSession } from "../server/service/factory.ts";
 import { lineIndex } from "../shared/manifest/lineIndex.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
@@ -67,19 +64,21 @@ then run "Field Ownership: Open Sample"`);
 
 function open(contents: ReadonlyMap<string, string>): Session {
   const opened = openSession(
-    {
-      live: "examples/live",
-      recursive: false,
-      context: undefined,
-      useFileContext: false,
-      namespace: undefined,
-      kubeconfig: undefined,
-      fieldManager: undefined,
-      applyWith: undefined,
-      forceConflicts: false,
-    },
-    { roots: [root], liveGlobs: ["examples/live/*.yaml"] },
-    { now: Date.now, cluster: () => Promise.reject(new Error("the demo asks no cluster")) },
+    toWorkspaceOptions(
+      {
+        live: "examples/live",
+        recursive: false,
+        context: undefined,
+        useFileContext: false,
+        namespace: undefined,
+        kubeconfig: undefined,
+        fieldManager: undefined,
+        applyWith: undefined,
+        forceConflicts: false,
+      },
+      { roots: [root], liveGlobs: ["examples/live/*.yaml"] },
+      { variables: {}, now: Date.now, cluster: () => Promise.reject(new Error("the demo asks no cluster")) },
+    ),
   );
   for (const [file, text] of contents) opened.open({ uri: file, path: path.join(root, file), text, version: 1 });
   opened.setVisible([...contents.keys()]);

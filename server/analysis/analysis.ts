@@ -4,9 +4,10 @@
  * What all documents together say, a folder's vote and what is applied together, is published once each was looked at: computed when somebody
  * asks, it would keep a hover waiting for all of a long file. Work is done in slices, so that other questions are answered in between.
  */
+
 import type { Finding } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { type Outcome, outcomeOf } from "../../shared/ownership/outcome.ts";
+import { outcomeOf } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameInNamespace } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
@@ -16,6 +17,7 @@ import { isCompared, longText, maxParsed } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { holdsDespiteGaps } from "../documents/unfinished.ts";
 import { type ObjectStatus, objectStatus } from "../features/objectStatus.ts";
+import type { ObjectOutcome } from "../model/plan.ts";
 import { check } from "../rules/check.ts";
 import { sameObjectTwice } from "../rules/sameObjectTwice.ts";
 import {
@@ -28,13 +30,14 @@ import {
   namedTogether,
   type Place,
 } from "./applySet.ts";
+import { summarizeOutcome } from "./objectOutcome.ts";
 import { type Facts, factsOf, isSameFacts, type SnapshotSources, snapshotOf, whoApplies } from "./snapshots.ts";
 
 /** What was found in a document, relative to its own text. */
 export interface PartAnalysis {
   readonly findings: readonly PartFinding[];
-  /** By the object's index in the document; undefined where there is nothing to compare with. */
-  readonly verdicts: readonly (Outcome["verdict"] | undefined)[];
+  /** By the object's index in the document; undefined for a saved live object. */
+  readonly outcomes: readonly (ObjectOutcome | undefined)[];
   /** The same in words, by the same index; undefined while the document has gaps. */
   readonly statuses: readonly (ObjectStatus | undefined)[];
   /** The cluster has none of its objects. */
@@ -179,7 +182,8 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
       return snapshot && objectStatus(snapshot);
     });
     const isAbsent = all.every((snapshot) => snapshot?.live.state === "absent");
-    const found = { findings, verdicts: whole.map(verdictOf), statuses, isAbsent };
+    const outcomes = all.map((snapshot) => snapshot && summarizeOutcome(snapshot, gaps === undefined));
+    const found = { findings, outcomes, statuses, isAbsent };
     snapshotsOf.set(found, all);
     return found;
   }
@@ -274,12 +278,6 @@ function partFinding(finding: Finding, file: OpenFile, item: number, duplicate: 
   if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, item };
   const { first } = duplicate;
   return { finding, item, elsewhere: [{ place: first, message: "the first one", ...(first.file !== file && { uri: first.file.uri }) }] };
-}
-
-/** Where there is no live object to compare with, only that the apply is refused may be known. */
-function verdictOf(snapshot: Snapshot | undefined): Outcome["verdict"] | undefined {
-  const verdict = snapshot && outcomeOf(snapshot).verdict;
-  return verdict === "refused" || snapshot?.live.state === "live" || snapshot?.live.state === "absent" ? verdict : undefined;
 }
 
 /** Until nobody typed for a while. */

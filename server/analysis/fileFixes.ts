@@ -14,7 +14,7 @@ const maxAsked = 50;
 
 /** Whether an apply of the file would be refused for what others have set: then there may be a command to copy that names the file. */
 export function holdsConflict(analysis: Analysis, file: OpenFile): boolean {
-  return analysis.of(file).some(({ verdicts }) => verdicts.includes("conflict"));
+  return analysis.of(file).some(({ outcomes }) => outcomes.some((outcome) => outcome?.verdict === "conflict"));
 }
 
 /** The fixes of the findings in a range, each once. `saved`: what a command can name, where the text is what is saved there. */

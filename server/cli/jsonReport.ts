@@ -4,12 +4,13 @@
  */
 import type { Certainty, ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import type { LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Applier, ApplyWith, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { DecidingRelease, LocatedFinding, ObjectReport, VerifyReport } from "../model/session.ts";
-import { type CheckedFile, type CheckedObject, type Tally, tally } from "./model.ts";
+import type { ApplyUnit, NotChecked, SourceLocation } from "../deployers/applyUnit.ts";
+import type { DecidingRelease, Plan, PlanAction, PlannedFinding, VerifyReport } from "../model/plan.ts";
+import { type ActionCounts, countActions, listFindings, listSentObjects, listSkipped, type SentObject } from "../plan/summary.ts";
+import { type PlanRun, type Tally, tally } from "./model.ts";
 
 /** The JSON document. */
 export interface JsonReport {
@@ -17,12 +18,25 @@ export interface JsonReport {
   readonly objects: readonly JsonObjectReport[];
   /** Documents that are not checked, and why. */
   readonly leftOut: readonly JsonLeftOut[];
+  readonly units: readonly JsonUnit[];
   readonly summary: Tally;
 }
 
-export interface JsonLeftOut {
+/** One apply and what it does to each object. */
+export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonLocation {
+  readonly source: ApplyUnit["source"]["kind"];
+  readonly objects: readonly (JsonLocation & Partial<NotChecked> & { readonly object: ObjectKey; readonly action: PlanAction })[];
+  /** What the apply does beyond `objects` and was not looked at. */
+  readonly notChecked: readonly (JsonLocation & NotChecked)[];
+  readonly summary: ActionCounts;
+}
+
+export interface JsonLocation {
   readonly file: string;
   readonly line: number;
+}
+
+export interface JsonLeftOut extends JsonLocation {
   readonly reason: string;
 }
 
@@ -30,6 +44,9 @@ export interface JsonFinding {
   readonly code: string;
   readonly severity: Severity;
   readonly message: string;
+  readonly advice: string | undefined;
+  /** The id of the unit. */
+  readonly unit: string;
   readonly file: string;
   readonly range: { readonly start: JsonPosition; readonly end: JsonPosition };
   readonly path: string;
@@ -62,7 +79,7 @@ export interface JsonObjectReport {
     readonly evidence: string;
   };
   readonly live: LiveAnswer["state"];
-  readonly verdict: Exclude<ObjectReport["verdict"], undefined> | null;
+  readonly verdict: Exclude<SentObject["verdict"], undefined> | null;
   /** What the API server answers where it refuses. */
   readonly message: string | null;
   /** Why nobody can say what an apply would do; absent where the verdict says it. */
@@ -74,24 +91,49 @@ export interface JsonObjectReport {
 }
 
 /** All findings, hints included, and with whom each object was compared. */
-export function jsonReport(files: readonly CheckedFile[]): JsonReport {
+export function jsonReport(run: PlanRun): JsonReport {
+  const { plans, nameOf } = run;
   return {
-    findings: files.flatMap((file) => file.findings.map((finding) => jsonFinding(file, finding))),
-    objects: files.flatMap((file) => file.objects.map((report) => jsonObject(file.name, report))),
-    leftOut: files.flatMap(({ name, lines, skipped }) =>
-      skipped.map(({ range, reason }) => ({ file: name, line: jsonPosition(lines, range.start).line, reason })),
-    ),
-    summary: tally(files),
+    findings: plans.flatMap((plan) => listFindings([plan]).map((finding) => jsonFinding(run, plan, finding))),
+    objects: listSentObjects(plans).map((object) => jsonObject(nameOf(object.file), object)),
+    leftOut: plans.flatMap((plan) => listSkipped(plan).map((one) => ({ ...jsonLocation(run, plan, one), reason: one.reason }))),
+    units: plans.map((plan) => jsonUnit(run, plan)),
+    summary: tally(run),
   };
 }
 
-function jsonFinding(file: CheckedFile, finding: LocatedFinding): JsonFinding {
+function jsonUnit(run: PlanRun, plan: Plan): JsonUnit {
+  const { id, name, tool, source, declaredAt } = plan.unit;
+  return {
+    id,
+    name,
+    tool,
+    source: source.kind,
+    ...jsonLocation(run, plan, declaredAt),
+    objects: plan.objects.map((one) => ({
+      object: jsonKey(one.object),
+      action: one.action,
+      ...jsonLocation(run, plan, one),
+      ...one.notChecked,
+    })),
+    notChecked: plan.gaps.map(({ file, range, ...why }) => ({ ...jsonLocation(run, plan, { file, range }), ...why })),
+    summary: countActions([plan]),
+  };
+}
+
+function jsonLocation({ nameOf }: PlanRun, plan: Plan, { file, range }: SourceLocation): JsonLocation {
+  return { file: nameOf(file), line: jsonPosition(plan, file, range.start).line };
+}
+
+function jsonFinding({ nameOf }: PlanRun, plan: Plan, finding: PlannedFinding): JsonFinding {
   return {
     code: finding.code,
     severity: finding.severity,
     message: finding.message,
-    file: file.name,
-    range: { start: jsonPosition(file.lines, finding.range.start), end: jsonPosition(file.lines, finding.range.end) },
+    advice: finding.advice,
+    unit: plan.unit.id,
+    file: nameOf(finding.file),
+    range: { start: jsonPosition(plan, finding.file, finding.range.start), end: jsonPosition(plan, finding.file, finding.range.end) },
     path: printPath(finding.path),
     object: jsonKey(finding.object),
     managers: finding.managers.map(jsonManager),
@@ -103,12 +145,12 @@ export function jsonManager({ manager, operation, apiVersion, subresource, time 
   return { manager, operation, apiVersion, subresource, time };
 }
 
-function jsonPosition(lines: LineIndex, offset: number): JsonPosition {
-  const { line, column } = lines.positionAt(offset);
+function jsonPosition({ texts }: Plan, file: string, offset: number): JsonPosition {
+  const { line, column } = texts.positionAt(file, offset);
   return { line: line + 1, column: column + 1 };
 }
 
-function jsonObject(file: string, report: CheckedObject): JsonObjectReport {
+function jsonObject(file: string, report: SentObject): JsonObjectReport {
   const { object, applier, live, verdict, serverMessage, notJudged, release, verified } = report;
   return {
     object: jsonKey(object),

@@ -23,6 +23,7 @@ for (const stream of [process.stdout, process.stderr]) stream.on("error", () => 
 const environment: Omit<Environment, "cwd"> = {
   variables: process.env,
   terminal: process.stdout.isTTY === true,
+  stderrTerminal: process.stderr.isTTY === true,
   stdout: (text) => process.stdout.write(text),
   stderr: (text) => process.stderr.write(text),
   stdin: () => readStream(process.stdin),

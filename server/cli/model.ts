@@ -1,8 +1,11 @@
 /** What the files of the command line share: its surroundings, what the shell is told, and what a check found. */
-import type { LineIndex } from "../../shared/manifest/lineIndex.ts";
+
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Cluster } from "../cluster/ports.ts";
-import type { LocatedFinding, ObjectReport, SkippedDocument, VerifyReport } from "../model/session.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { Plan } from "../model/plan.ts";
+import { listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
+import type { Inputs } from "./inputs.ts";
 
 /** What a command may touch of the world; a test gives its own. */
 export interface Environment {
@@ -10,6 +13,7 @@ export interface Environment {
   readonly variables: Readonly<Record<string, string | undefined>>;
   /** Whether stdout is a terminal. */
   readonly terminal: boolean;
+  readonly stderrTerminal?: boolean;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
@@ -33,22 +37,22 @@ export const exitCodes = {
   unwritten: 74,
 } as const;
 
-/** What a check found in one input; findings in the order of the text. */
-export interface CheckedFile {
-  /** The name that messages use: the path as it was given, or `<stdin>`. */
-  readonly name: string;
-  /** Without the values of Secrets. */
-  readonly lines: LineIndex;
-  readonly findings: readonly LocatedFinding[];
-  readonly objects: readonly CheckedObject[];
-  readonly skipped: readonly SkippedDocument[];
-  /** What its `.field-ownership.yaml` says in vain. */
-  readonly warnings: readonly string[];
+/** The files that a command line names. */
+export interface Subject extends Inputs {
+  /** The unit that `-k` or `--helm` names. */
+  readonly unit?: ApplyUnit;
+  /** The release is named after its chart's folder, for lack of a flag or a configuration. */
+  readonly isReleaseGuessed?: boolean;
 }
 
-export interface CheckedObject extends ObjectReport {
-  /** What the server said to a dry run, where it was asked. */
-  readonly verified?: VerifyReport;
+/** The plans of one command line. */
+export interface PlanRun {
+  readonly plans: readonly Plan[];
+  /** A file's name in messages: as it was given, or relative to the current folder. */
+  nameOf(file: string): string;
+  readonly fileCount: number;
+  /** False where some input could not be read. */
+  readonly isComplete: boolean;
 }
 
 /** A check in numbers. */
@@ -65,30 +69,15 @@ export interface Tally {
   readonly hints: number;
 }
 
-/** The objects whose apply will fail. */
-export function failingObjects(files: readonly CheckedFile[]): readonly CheckedObject[] {
-  return files.flatMap(({ objects }) => objects.filter(({ verdict }) => verdict === "conflict" || verdict === "refused"));
-}
-
-/** Why nobody can say what an apply would do: one reason for each such object, or document whose objects are not known. */
-export function reasonsNotChecked(files: readonly CheckedFile[]): readonly string[] {
-  return files.flatMap(({ objects, skipped }) => [
-    ...objects.flatMap(({ notJudged }) => notJudged.slice(0, 1)),
-    ...skipped.flatMap(({ reason, isApplied }) => (isApplied ? reason : [])),
-  ]);
-}
-
-/** Counts a check's results. */
-export function tally(files: readonly CheckedFile[]): Tally {
-  const objects = files.flatMap((file) => file.objects);
-  const findings = files.flatMap((file) => file.findings);
+export function tally({ plans, fileCount }: PlanRun): Tally {
+  const objects = listSentObjects(plans);
+  const findings = listFindings(plans);
   const count = (severity: Severity): number => findings.filter((finding) => finding.severity === severity).length;
   return {
-    // One that several overlays use is there once for each.
-    files: new Set(files.map(({ name }) => name)).size,
+    files: fileCount,
     objects: objects.length,
     compared: objects.filter(({ live }) => live.state === "live" || live.state === "absent").length,
-    notJudged: reasonsNotChecked(files).length,
+    notJudged: listReasonsNotChecked(plans).length,
     errors: count("error"),
     warnings: count("warning"),
     information: count("information"),

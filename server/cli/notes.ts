@@ -1,20 +1,25 @@
 /** What a check says on stderr, beside its findings: as whom it looked, and what it could not look at. One line per distinct thing. */
-import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
+
+import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { keyName, likelyApplier } from "../../shared/ownership/words.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { applyText } from "../features/objectStatus.ts";
-import type { CheckedFile, CheckedObject } from "./model.ts";
+import type { LiveStatus, Plan } from "../model/plan.ts";
+import { listSentObjects, listSkipped, type SentObject } from "../plan/summary.ts";
+import type { PlanRun } from "./model.ts";
 
 /** All notes, in the order of the files. `saved`: where the live objects were looked for, if not in a cluster. */
-export function notes(files: readonly CheckedFile[], saved: string | undefined): string[] {
-  const reports = files.flatMap((file) => file.objects);
+export function notes({ plans, nameOf }: PlanRun, saved: string | undefined): string[] {
+  const reports = listSentObjects(plans);
+  const broken = plans.flatMap(({ leftOut }) => leftOut.filter((one) => one.broken));
   return [
-    ...files.flatMap((file) => file.skipped.filter(({ broken }) => broken).map(({ reason }) => `error: ${file.name}: ${reason}`)),
-    ...new Set(files.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
+    ...new Set(broken.map(({ file, reason }) => `error: ${nameOf(file)}: ${reason}`)),
+    ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
     ...gathered(reports.flatMap(({ object, applier, live }) => (live.state === "live" ? applierNote(keyName(object), applier) : []))),
     ...gathered(reports.flatMap(releaseNote)),
     ...gathered(reports.flatMap(schemaNote)),
     ...gathered(reports.flatMap(({ object, live }) => liveNote(keyName(object), live, saved))),
-    ...gathered(files.flatMap(leftOut)),
+    ...gathered(plans.flatMap((plan) => skippedNotes(plan, nameOf))),
   ];
 }
 
@@ -26,15 +31,8 @@ interface Note {
 }
 
 function gathered(all: readonly Note[]): string[] {
-  const groups = new Map<string, { readonly first: Note; count: number }>();
-  for (const note of all) {
-    const group = groups.get(note.group);
-    if (group === undefined) groups.set(note.group, { first: note, count: 1 });
-    else group.count++;
-  }
-  return [...groups.values()].map(({ first: { subject, text }, count }) =>
-    text(count === 1 ? subject : `${subject} and ${count - 1} more`),
-  );
+  const groups = [...groupBy(all, ({ group }) => group).values()];
+  return groups.map(([{ subject, text }, ...others]) => text(others.length === 0 ? subject : `${subject} and ${others.length} more`));
 }
 
 /** The user knows a manager that a flag or a comment names. */
@@ -54,7 +52,7 @@ function applierNote(subject: string, as: Applier): Note[] {
 }
 
 /** Helm removes what it sent last, which the live object doesn't tell. */
-function releaseNote({ object, release }: CheckedObject): Note[] {
+function releaseNote({ object, release }: SentObject): Note[] {
   if (release === undefined || release.isKnown) return [];
   const { mayReset } = release;
   const text = (of: string): string =>
@@ -65,18 +63,18 @@ function releaseNote({ object, release }: CheckedObject): Note[] {
 }
 
 /** Where nobody knows how lists merge, conflicts in them are not foreseen. */
-function schemaNote({ object, live, schemaSource }: CheckedObject): Note[] {
+function schemaNote({ object, live, schemaSource }: SentObject): Note[] {
   if (live.state !== "live" || schemaSource !== "deduced") return [];
   const text = (of: string): string => `lists not checked: ${of}; no schema found, give the CustomResourceDefinition with --crds FILE`;
   return [{ group: "schema", subject: keyName(object), text }];
 }
 
-function liveNote(subject: string, live: LiveAnswer, saved: string | undefined): Note[] {
+function liveNote(subject: string, live: LiveStatus, saved: string | undefined): Note[] {
   const reason = whyNotChecked(live, saved);
   return reason === undefined ? [] : [{ group: reason, subject, text: (of) => `not checked: ${of}; ${reason}` }];
 }
 
-function whyNotChecked(live: LiveAnswer, saved: string | undefined): string | undefined {
+function whyNotChecked(live: LiveStatus, saved: string | undefined): string | undefined {
   switch (live.state) {
     case "live":
     case "absent":
@@ -92,11 +90,12 @@ function whyNotChecked(live: LiveAnswer, saved: string | undefined): string | un
   }
 }
 
-function leftOut(file: CheckedFile): Note[] {
-  return file.skipped
-    .filter(({ broken }) => !broken)
-    .map(({ range, reason }) => {
-      const subject = `${file.name}:${file.lines.positionAt(range.start).line + 1}`;
-      return { group: reason, subject, text: (of) => `not checked: ${of}; ${reason}` };
-    });
+function skippedNotes(plan: Plan, nameOf: PlanRun["nameOf"]): Note[] {
+  return listSkipped(plan)
+    .filter(({ broken }) => broken !== true)
+    .map(({ file, range, reason, nextStep }) => ({
+      group: reason,
+      subject: `${nameOf(file)}:${plan.texts.positionAt(file, range.start).line + 1}`,
+      text: (of) => `not checked: ${of}; ${reason}${nextStep === undefined ? "" : `. ${nextStep}`}`,
+    }));
 }

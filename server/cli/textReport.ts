@@ -2,84 +2,108 @@
 import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
+import { composeHeadline } from "../../shared/ownership/finding.ts";
 import { commonest, counted, keyName } from "../../shared/ownership/words.ts";
-import type { LocatedFinding, ObjectReport } from "../model/session.ts";
+import { groupBy } from "../common/groupBy.ts";
+import type { SourceLocation } from "../deployers/applyUnit.ts";
+import type { Plan, PlannedFinding, PlannedObject } from "../model/plan.ts";
+import { countActions, describeActions, listFindings, listReasonsNotChecked } from "../plan/summary.ts";
 import { codeFrame } from "./codeFrame.ts";
-import { type CheckedFile, type CheckedObject, failingObjects, reasonsNotChecked, tally } from "./model.ts";
+import { type PlanRun, tally } from "./model.ts";
 import { printable } from "./printable.ts";
 
-/** The whole output. Hints are for editors and machines: people see what is above them. */
-export function textReport(files: readonly CheckedFile[], colored: boolean): string {
+interface Occurrence {
+  readonly plan: Plan;
+  readonly finding: PlannedFinding;
+}
+
+/** How many further occurrences of a finding are listed; JSON has all. */
+const maxRepeats = 10;
+
+/** Each object's findings, then the API server's answer to it. Equal findings are printed once, and hints not at all. */
+export function textReport(run: PlanRun, colored: boolean): string {
   const paint = paintFor(colored);
-  const byName = new Map(files.map((file) => [file.name, file]));
-  const blocks = files.flatMap((file) => fileBlocks(file, byName, paint));
-  return `${[...blocks, summaryLine(files, paint)].join("\n\n")}\n`;
-}
-
-/** Each object's findings in the order of the text, then what the API server would answer to it. */
-function fileBlocks(file: CheckedFile, byName: ReadonlyMap<string, CheckedFile>, paint: Paint): string[] {
-  const shown = file.findings.filter(({ severity }) => severity !== "hint");
-  const answered = file.objects.filter(({ serverMessage }) => serverMessage !== undefined);
-  const verified = file.objects.filter((object) => object.verified !== undefined);
-  return [
-    ...shown.map((finding) => ({ at: finding.range.start, text: findingText(file, finding, byName, paint) })),
-    ...answered.map((report) => ({ at: report.range.end, text: answerText(report) })),
-    ...verified.map((report) => ({ at: report.range.end, text: verifiedText(report) })),
-  ]
-    .sort((a, b) => a.at - b.at)
-    .map(({ text }) => text);
-}
-
-function answerText({ object, serverMessage = "" }: ObjectReport): string {
-  const lines = serverMessage.split("\n").map((line) => `  ${printable(line)}`);
-  return [`${printable(keyName(object))}: kubectl will answer:`, ...lines].join("\n");
-}
-
-function verifiedText({ object, verified }: CheckedObject): string {
-  const lines = (verified?.details ?? []).map((line) => `  ${printable(line)}`);
-  return [`${printable(keyName(object))}: ${printable(verified?.summary ?? "")}`, ...lines].join("\n");
-}
-
-function findingText(file: CheckedFile, finding: LocatedFinding, byName: ReadonlyMap<string, CheckedFile>, paint: Paint): string {
-  const { code, severity, message, range } = finding;
-  const head = `${paint.strong(`${place(file, range.start)}:`)} ${paint.severity(severity, `${severity}:`)}`;
-  const frame = codeFrame(file.lines, range, { gutter: paint.faint, squiggle: (text) => paint.severity(severity, text) });
-  const notes = finding.related.map(({ uri, range: at, message: note }) => {
-    const where = (uri === undefined ? undefined : byName.get(uri)) ?? file;
-    return `${place(where, at.start)}: note: ${printable(note)}`;
-  });
-  const subject = printable(`${keyName(finding.object)} ${printPath(finding.path)}`);
-  return [`${head} ${paint.strong(printable(message))} ${paint.faint(`[${code}]`)}`, paint.faint(`  ${subject}`), ...frame, ...notes].join(
-    "\n",
+  const shown = run.plans.flatMap((plan) =>
+    listFindings([plan]).flatMap((finding) => (finding.severity === "hint" ? [] : { plan, finding })),
   );
+  const groups = groupBy(shown, ({ finding: { code, severity, verdict, detail, advice } }) =>
+    [code, severity, verdict, detail, advice].join("\n"),
+  );
+  const byFirst = new Map([...groups.values()].map((group) => [group[0].finding, group]));
+  const answers = new Set<string>();
+  const blocks: string[] = [];
+  for (const { findings, object, serverMessage, verified } of run.plans.flatMap(({ objects }) => objects)) {
+    const own = findings.flatMap((finding) => {
+      const group = byFirst.get(finding);
+      return group === undefined ? [] : formatGroup(run, group, paint);
+    });
+    blocks.push(...own);
+    if (serverMessage !== undefined && (own.length > 0 || !answers.has(serverMessage))) {
+      answers.add(serverMessage);
+      blocks.push(formatAnswer(object, "kubectl will answer:", serverMessage.split("\n")));
+    }
+    if (verified !== undefined) blocks.push(formatAnswer(object, verified.summary, verified.details));
+  }
+  return `${[...blocks, formatSummary(run, paint)].join("\n\n")}\n`;
 }
 
-function place(file: CheckedFile, offset: number): string {
-  const { line, column } = file.lines.positionAt(offset);
-  return `${printable(file.name)}:${line + 1}:${column + 1}`;
+function formatAnswer(object: PlannedObject["object"], head: string, lines: readonly string[]): string {
+  return [`${keyName(object)}: ${head}`, ...lines.map((line) => `  ${line}`)].map(printable).join("\n");
 }
 
-function summaryLine(files: readonly CheckedFile[], paint: Paint): string {
-  const { files: count, objects, errors, warnings, information } = tally(files);
-  const failing = failingObjects(files).length;
-  const found = [
+function formatGroup(run: PlanRun, [{ plan, finding }, ...repeats]: readonly [Occurrence, ...Occurrence[]], paint: Paint): string {
+  const { code, severity, advice, file, range } = finding;
+  const head = `${paint.strong(`${formatLocation(run, plan, finding)}:`)} ${paint.severity(severity, `${severity}:`)}`;
+  const formatRepeat = (other: Occurrence): string => {
+    const unit = other.plan === plan || other.finding.unitName === undefined ? "" : ` of ${other.finding.unitName}`;
+    return `${formatLocation(run, other.plan, other.finding)}: note: the same for ${printable(keyName(other.finding.object) + unit)}`;
+  };
+  return [
+    `${head} ${paint.strong(printable(composeHeadline(finding)))} ${paint.faint(`[${code}]`)}`,
+    paint.faint(`  ${printable(`${keyName(finding.object)} ${printPath(finding.path)}`)}`),
+    ...codeFrame(plan.texts.redactedLines(file), range, { gutter: paint.faint, squiggle: (text) => paint.severity(severity, text) }),
+    ...(advice === undefined ? [] : [`  ${paint.strong("help:")} ${printable(advice)}`]),
+    ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${printable(note.message)}`),
+    ...repeats.slice(0, maxRepeats).map(formatRepeat),
+    ...(repeats.length > maxRepeats ? [`  and for ${repeats.length - maxRepeats} more; -o json lists all`] : []),
+  ].join("\n");
+}
+
+function formatLocation({ nameOf }: PlanRun, { texts }: Plan, { file, range }: SourceLocation): string {
+  const { line, column } = texts.positionAt(file, range.start);
+  return `${printable(nameOf(file))}:${line + 1}:${column + 1}`;
+}
+
+/** "no findings" is said only where there are objects, none fails and all were checked. */
+function formatSummary(run: PlanRun, paint: Paint): string {
+  const { files, errors, warnings, information } = tally(run);
+  const counts = countActions(run.plans);
+  const total = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
+  const outcome = describeActions({ ...counts, fail: 0 }) + formatReasons(run.plans);
+  const findings = [
     errors > 0 ? paint.severity("error", counted(errors, "error")) : [],
     warnings > 0 ? paint.severity("warning", counted(warnings, "warning")) : [],
     information > 0 ? paint.severity("information", counted(information, "note")) : [],
-    notJudgedText(files),
-  ].flat();
-  const fails = objects === 1 ? "Apply will fail" : `Apply will fail for ${failing} of ${objects} objects`;
-  const head = failing === 0 ? `${counted(objects, "object")} in ${counted(count, "file")}` : fails;
-  return `${head}: ${found.join(", ") || "no findings"}`;
+  ]
+    .flat()
+    .join(", ");
+  const join = (separator: string, ...parts: readonly string[]): string => parts.filter((part) => part !== "").join(separator);
+  if (counts.fail > 0)
+    return join(
+      ": ",
+      total === 1 ? "Apply will fail" : `Apply will fail for ${counts.fail} of ${total} objects`,
+      join("; ", findings, outcome),
+    );
+  const allClear = total > 0 && counts.notChecked === 0 && run.isComplete ? "no findings" : "";
+  return `${counted(total, "object")} in ${counted(files, "file")}: ${join("; ", outcome, findings || allClear) || "nothing was checked"}`;
 }
 
-/** How many objects could not be checked, and why; the commonest reason stands for all. */
-function notJudgedText(files: readonly CheckedFile[]): string[] {
-  const reasons = reasonsNotChecked(files);
-  const { text: first, count } = commonest(reasons);
-  if (count === 0) return [];
+/** The most common reason for "not checked" stands for all. */
+function formatReasons(plans: readonly Plan[]): string {
+  const reasons = listReasonsNotChecked(plans);
+  const { text, count } = commonest(reasons);
   const others = reasons.length - count;
-  return [printable(`${reasons.length} not checked (${first}${others === 0 ? "" : `; ${others} for other reasons`})`)];
+  return count === 0 ? "" : printable(` (${text}${others === 0 ? "" : `; ${others} for other reasons`})`);
 }
 
 /** Colours of the text output; without colour each returns its text. */

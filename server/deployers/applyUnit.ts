@@ -37,3 +37,9 @@ export interface SourceLocation {
   /** Offsets in the file's text. */
   readonly range: Range;
 }
+
+/** The unit of `kubectl apply -f`. `name` is relative to the repository. */
+export function createFilesUnit(files: readonly string[], name: string): ApplyUnit {
+  const declaredAt = { file: files[0] ?? name, range: { start: 0, end: 0 } };
+  return { id: `files:${name}`, name, tool: "kubectl", source: { kind: "files", files }, declaredAt };
+}

@@ -13,6 +13,8 @@ export interface OpenFiles {
   all(): readonly OpenFile[];
   /** `role`: not what the disk says; then it is applied as `applied` says. */
   add(source: SourceFile, role?: FileRole, applied?: () => AppliedAs | undefined): OpenFile;
+  /** A file that is not open, so that edits of it can be computed. */
+  createDetached(path: string, text: string): OpenFile;
   remove(uri: string): void;
   clear(): void;
   /** What lies around them was read again. */
@@ -88,6 +90,12 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
       listChanged();
       return file;
     },
+    createDetached: (path, text) =>
+      new OpenFile(
+        graph,
+        { uri: path, path, text, version: 0 },
+        graph.derived(() => surroundingsOf(path)),
+      ),
     remove(uri) {
       const file = open.get(uri);
       if (file === undefined) return;

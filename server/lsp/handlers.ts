@@ -220,7 +220,7 @@ export function handle(
   );
   connection.onRequest<MigrateFilesAnswer, void>(migrateFilesRequest, (params: MigrateFilesParams, token: CancellationToken) =>
     answer<MigrateFilesAnswer>(token, { problem: noAnswer }, async (session) =>
-      (await import("./migration.ts")).migrateFiles(session, params, rootsOf(folders), { token, log }),
+      (await import("./migration.ts")).migrateFiles(session, params, { token, log }),
     ),
   );
   connection.onRequest<readonly SeenHelmRelease[], void>(

@@ -1,19 +1,20 @@
 /** The move of all objects of many files to server-side apply, for the editor: to be compared, and as a script with the commands. Loaded when asked for. */
+
 import path from "node:path";
 import type { CancellationToken } from "vscode-languageserver";
-import type { MigrateFilesAnswer, MigrateFilesParams } from "../../shared/messages.ts";
+import type { MigrateFilesAnswer, MigrateFilesParams, NoLiveObject } from "../../shared/messages.ts";
 import { migrationOf } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { visible } from "../../shared/ownership/words.ts";
-import { createRenderings } from "../catalog/renderings.ts";
 import type { Log } from "../cluster/ports.ts";
 import { moveDocuments } from "../features/migration.ts";
-import { createFiles } from "../files/files.ts";
 import { codeOf, readRegularFile } from "../files/regularFile.ts";
 import { writeUndo } from "../migrate/commands.ts";
-import { combined, type MigrationPlan, planFile, planText, undoText, verdictOn } from "../migrate/plan.ts";
+import { combined, type MigrationPlan, planMigration, planText, undoText, verdictOn } from "../migrate/plan.ts";
+import type { NamedText } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
-import { type NamedText, queryInBatches } from "../service/batch.ts";
+import { listSentObjects } from "../plan/summary.ts";
+import { explainNoLiveObject } from "../queries/liveDocuments.ts";
 import { pathOf } from "./editorSettings.ts";
 
 type States = Extract<MigrateFilesAnswer, { readonly states: unknown }>["states"][number];
@@ -23,17 +24,15 @@ const maxStates = 100;
 /** Larger than any manifest. */
 const maxBytes = 10 * 1024 * 1024;
 
-/** `roots`: the folders of the workspace. */
 export async function migrateFiles(
   session: Session,
   { uris, folder: folderUri, writesCommands }: MigrateFilesParams,
-  roots: readonly string[],
   { token, log }: { readonly token: CancellationToken; readonly log: Log },
 ): Promise<MigrateFilesAnswer> {
   const folder = pathOf(folderUri) ?? "";
-  const files = createFiles({ roots, liveGlobs: [] });
-  const fork = session.fork({ files, renderings: createRenderings(files) });
-  const stopping = token.onCancellationRequested(() => fork.dispose());
+  const service = session.createService();
+  const abort = new AbortController();
+  const stopping = token.onCancellationRequested(() => abort.abort());
   const states: States[] = [];
   try {
     const inputs = await manifestsIn(
@@ -41,23 +40,31 @@ export async function migrateFiles(
       folder,
       log,
     );
-    const planning = { folder, isForced: false, planned: new Set<string>() };
-    const plans = await queryInBatches(fork, inputs, ({ name }) =>
-      planFile(fork, name, planning, (file, snapshots) => {
-        for (const snapshot of snapshots) if (states.length < maxStates) states.push(...statesOf(file, snapshot));
-      }),
-    );
+    const units = await service.findUnits(inputs, { whole: true });
+    const nameOf = (file: string): string => path.relative(folder, file);
+    const plans: MigrationPlan[] = [];
+    let unread: NoLiveObject | undefined;
+    for await (const unitPlan of service.analyze(units, { snapshots: true, signal: abort.signal })) {
+      plans.push(planMigration(unitPlan, { folder, isForced: false, nameOf }));
+      for (const { file, snapshot } of listSentObjects([unitPlan])) {
+        if (snapshot === undefined) continue;
+        if (states.length < maxStates) states.push(...statesOf(nameOf(file), snapshot));
+        const { live, object } = snapshot;
+        if (!("live" in live) && live.state !== "absent") unread ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
+      }
+    }
+    if (abort.signal.aborted) return { problem: "Cancelled" };
     const plan = combined(plans);
-    if (plan.objects.length === 0) return await whyNothing(fork, inputs, plan);
+    if (plan.objects.length === 0) return unread ?? { problem: planText(plan) };
     const hasCommands = plan.commands.length > 0;
     const summary = visible(verdictOn(plan.objects));
     if (!writesCommands || !hasCommands) return { summary, states, hasCommands };
     const undo = await writeUndo(plan, { cwd: folder, name: undefined });
-    // Who can't go back is not sent off.
+    // No commands are shown unless the undo file was written.
     return "problem" in undo ? undo : { summary, states, hasCommands, script: scriptOf(plan, folder, undo.name) };
   } finally {
     stopping.dispose();
-    fork.dispose();
+    service.dispose();
   }
 }
 
@@ -80,16 +87,6 @@ function statesOf(file: string, snapshot: Snapshot): readonly States[] {
   if (move === undefined || "problem" in move || move.removed.length + move.changed.length + move.conflicts.length === 0) return [];
   const documents = moveDocuments(snapshot);
   return "problem" in documents ? [] : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];
-}
-
-/** Why the first unread object can't be compared, and what to do about it. Where all were read, there is nothing to move. */
-async function whyNothing(session: Session, inputs: readonly NamedText[], plan: MigrationPlan): Promise<MigrateFilesAnswer> {
-  for (const { name } of plan.unread === 0 ? [] : inputs) {
-    const unread = (await session.objectsOf(name)).find(({ live }) => live.state !== "live" && live.state !== "absent");
-    const why = unread && (await session.migrationAt(name, unread.range.start));
-    if (why !== undefined && "problem" in why) return why;
-  }
-  return { problem: planText(plan) };
 }
 
 /** To be read, then run in a terminal: all but the commands is comments. */

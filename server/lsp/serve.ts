@@ -2,6 +2,7 @@
  * The language server on one connection. `initialize` is answered before anything heavy is loaded; what the editor sends meanwhile
  * waits in order.
  */
+
 import {
   type Connection,
   DidChangeWatchedFilesNotification,
@@ -65,29 +66,22 @@ async function startSession(
   log: Log,
 ): Promise<Session> {
   await new Promise((resolve) => setImmediate(resolve));
-  const [{ createSession }, { createFiles }, { createRenderings }, { withReleases }] = await Promise.all([
-    import("../service/session.ts"),
-    import("../files/files.ts"),
-    import("../catalog/renderings.ts"),
-    import("../catalog/releases.ts"),
-  ]);
+  const { openSession } = await import("../service/factory.ts");
   const { trusted = false, connected, contexts, settings: sent } = (params.initializationOptions ?? {}) as Partial<InitializationOptions>;
   // Before anything is asked it must be known of whom: a folder may mean another cluster than the window.
   const roots = rootsOf(params.workspaceFolders);
   const { settings, folders } = (await asked) ?? sameForAll(readSettings(sent), roots);
-  const files = createFiles({
-    roots,
-    liveGlobs: settings["live.files"],
-    onUnread: (file, code) => log("info", `${file} cannot be read (${code})`),
-  });
-  return createSession({
+  return openSession({
+    disk: {
+      roots,
+      liveGlobs: settings["live.files"],
+      onUnread: (file, code) => log("info", `${file} cannot be read (${code})`),
+    },
     settings,
     folders,
     trusted,
     ...(connected && { connected }),
     ...(contexts && { contexts }),
-    files,
-    renderings: withReleases(files, createRenderings(files)),
     cluster: () =>
       ports.loadCluster(log).catch((error: unknown) => {
         log("error", `No cluster can be asked. ${safeStack(error)}`);

@@ -2,6 +2,7 @@
  * The move of many objects to server-side apply: what will happen to them, and the commands that move them and that bring back who set what. Nothing
  * is run.
  */
+
 import path from "node:path";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { commandLine } from "../../shared/ownership/kubectlCommands.ts";
@@ -10,8 +11,10 @@ import { outcomeOf } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, keyName, oneLine, plural } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { migrationTexts } from "../features/migration.ts";
-import type { Session } from "../model/session.ts";
+import type { Plan } from "../model/plan.ts";
+import { listSentObjects, type SentObject } from "../plan/summary.ts";
 import { chartSource, type MigrationSource, migrationCommands, undoCommand, wayBack } from "./commands.ts";
 
 /** Holds no live objects: there may be thousands. */
@@ -48,29 +51,36 @@ export interface MovingObject {
   readonly changed: readonly string[];
 }
 
-export interface PlanOptions {
+export interface MigrationOptions {
   /** Where the commands are to be run. */
   readonly folder: string;
   /** The user forces what conflicts. */
   readonly isForced: boolean;
-  /** Kustomizations and releases that were planned for already: several files may be parts of one. */
-  readonly planned: Set<string>;
+  /** A file's name in messages and commands. */
+  readonly nameOf: (file: string) => string;
 }
 
-/** The move of an open file, or of the whole kustomization or release that it is a part of. `look`: is given all that is known of the objects, which is not kept. */
-export async function planFile(
-  session: Session,
-  uri: string,
-  { folder, isForced, planned }: PlanOptions,
-  look: (name: string, snapshots: readonly Snapshot[]) => void = () => undefined,
-): Promise<MigrationPlan> {
-  const { whole, snapshots } = await session.appliedWith(uri);
-  // A chart may be planned for anew under the name that its release turned out to have.
-  const id = whole && JSON.stringify([whole.path, whole.release?.name]);
-  if (id !== undefined && planned.has(id)) return combined([]);
-  if (id !== undefined) planned.add(id);
-  const name = whole === undefined ? uri : path.relative(folder, path.dirname(whole.path)) || ".";
-  look(name, snapshots);
+/** The migration of a unit that was planned with snapshots. A kustomization or release migrates as one, plain files one by one. */
+export function planMigration(plan: Plan, { folder, isForced, nameOf }: MigrationOptions): MigrationPlan {
+  const { unit, release } = plan;
+  const objects = listSentObjects([plan]);
+  const snapshotsOf = (some: readonly SentObject[]): readonly Snapshot[] => some.flatMap(({ snapshot }) => snapshot ?? []);
+  const root = release?.chart ?? (unit.source.kind === "kustomization" ? unit.source.folder : undefined);
+  const isRendered = unit.deployer === undefined || objects.some(({ snapshot }) => snapshot?.rendered !== undefined);
+  const applies: MigrationPlan[] = [];
+  if (root !== undefined && isRendered) {
+    const name = path.relative(folder, root) || ".";
+    applies.push(planApply(name, release ? chartSource(release, folder) : ["-k", name], snapshotsOf(objects), isForced));
+  } else {
+    for (const [name, ofFile] of groupBy(objects, ({ file }) => nameOf(file)))
+      applies.push(planApply(name, ["-f", name === "<stdin>" ? "-" : name], snapshotsOf(ofFile), isForced));
+  }
+  const all = combined(applies);
+  // A unit that could not be rendered must not end in "Nothing to move".
+  return objects.length === 0 ? { ...all, unread: plan.gaps.length } : all;
+}
+
+function planApply(name: string, source: MigrationSource, snapshots: readonly Snapshot[], isForced: boolean): MigrationPlan {
   const found = snapshots.flatMap((snapshot) => {
     const move = migrationOf(snapshot);
     return move === undefined ? [] : [{ snapshot, move: isForced && !("problem" in move) ? forced(move) : move }];
@@ -80,8 +90,6 @@ export async function planFile(
   // What doesn't move is applied by the same command, and nothing may be taken there.
   const isCalm = snapshots.every((snapshot) => found.some((one) => one.snapshot === snapshot) || isWithoutConflict(snapshot));
   const undo = found.flatMap(({ snapshot }) => undoCommand(snapshot) ?? []);
-  const source: MigrationSource =
-    whole === undefined ? ["-f", uri === "<stdin>" ? "-" : uri] : ((whole.release && chartSource(whole.release, folder)) ?? ["-k", name]);
   // Without a way back for each of them there are no commands either.
   const commands =
     undo.length < found.length

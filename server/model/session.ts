@@ -14,15 +14,18 @@ import type {
 } from "../../shared/messages.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { WriteRequest } from "../../shared/ownership/predictWrite.ts";
-import type { Applier, KindInfo, LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { Verification } from "../../shared/ownership/verification.ts";
+import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
+import type { UnitCatalog } from "../catalog/model.ts";
 import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
 import type { Cluster, HelmRelease, Log, ObjectKey, SeenRelease } from "../cluster/ports.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
 import type { Files } from "../files/files.ts";
+import type { RenderedObject } from "../render/model.ts";
+import type { DecidingRelease, ObjectOutcome, OwnershipService, Plan, PlanOptions, VerifyReport } from "./plan.ts";
 import type { UnownedOptions, UnownedRemoval } from "./unowned.ts";
 
 /** A file as it is opened: its text is taken for saved. */
@@ -58,7 +61,9 @@ export interface SessionOptions {
   readonly contexts?: Readonly<Record<string, string>>;
   readonly files: Files;
   /** What kustomizations make of the files; absent: such files are not checked. */
-  readonly renderings?: Renderings;
+  readonly renderings?: Renderings & Partial<Pick<UnitCatalog, "findUnitsDeclaredIn">>;
+  /** Makes the service of `Session.createService`, given the session's current options. */
+  readonly openService?: (options: SessionOptions) => OwnershipService;
   /** Loads the cluster room, once, at the first request that needs it. Absent: offline. */
   readonly cluster?: () => Promise<Cluster>;
   /** Where a user finds out what failed and why something is not checked. Absent: nowhere. */
@@ -97,30 +102,14 @@ export interface LocatedFinding extends Finding {
   readonly item: number;
 }
 
-/** One object of a file: with whom it was compared and what an apply would do. */
-export interface ObjectReport {
+/** One object of a file, with its live object. */
+export interface ObjectReport extends ObjectOutcome {
   readonly object: ObjectKey;
-  /** The object's place in the file. */
   readonly range: Range;
-  readonly applier: Applier;
   readonly live: LiveAnswer;
-  /** Where the schema is from that it was judged by. */
-  readonly schemaSource: KindInfo["schemaSource"];
-  /** Undefined where there is nothing to compare with. */
-  readonly verdict: "unchanged" | "changes" | "creates" | "conflict" | "refused" | "undecided" | undefined;
-  /** What the API server answers where it refuses, byte for byte; undefined where it does not, or where that cannot be foreseen. */
-  readonly serverMessage: string | undefined;
-  /** Why nobody can say what an apply would do; empty where the verdict says it. */
-  readonly notJudged: readonly string[];
-  /** The release of Helm 3 whose last manifest decides what an apply removes. Where that is not known, it is guessed. */
-  readonly release?: DecidingRelease;
 }
 
-export interface DecidingRelease extends HelmRelease {
-  readonly isKnown: boolean;
-  /** What the apply does too if that manifest set the replicas: "cut replicas from 5 to 1, the default". */
-  readonly mayReset?: string;
-}
+export type { DecidingRelease, VerifyReport };
 
 /** A document that is not checked, and why, in one sentence. */
 export interface SkippedDocument {
@@ -140,13 +129,6 @@ export interface LocatedSnapshot {
 
 /** A release of a Helm chart, as Helm is told of it. */
 export type AppliedRelease = NonNullable<RenderedUnit["release"]>;
-
-/** What one command applies. */
-export interface AppliedTogether {
-  /** The kustomization or release as part of which the file is applied; absent where it is applied as it stands. */
-  readonly whole?: Pick<RenderedUnit, "path" | "release">;
-  readonly snapshots: readonly Snapshot[];
-}
 
 export interface LocatedOwners extends FieldOwners {
   readonly offset: number;
@@ -198,11 +180,10 @@ export interface Session {
   chooseContexts(contexts: Readonly<Record<string, string>>): void;
   /** Files changed on disk, these or any: saved live objects, kustomizations, `.field-ownership.yaml` and definitions are read again. */
   filesChanged(changed?: readonly string[]): void;
-  /**
-   * A session for other files that nobody looks at, which goes by all that this one was told, connections included. Whoever asked for it ends it.
-   * `around`: what lies around those files; a session's own is about its open files only.
-   */
-  fork(around: Required<Pick<SessionOptions, "files" | "renderings">>): Session;
+  /** A service for files that are not open, with this session's settings and connections. The caller disposes it. */
+  createService(): OwnershipService;
+  /** Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are analyzed. */
+  openRendered(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): string;
   /** Nothing that is remembered counts any more: objects, kinds and files are read again. */
   refresh(): void;
 
@@ -210,8 +191,10 @@ export interface Session {
   objectsOf(uri: string): Promise<readonly ObjectReport[]>;
   skippedOf(uri: string): Promise<readonly SkippedDocument[]>;
   snapshotsOf(uri: string): Promise<readonly LocatedSnapshot[]>;
-  /** All objects that are applied with a file: its own, or those of the kustomization that it is a part of. */
-  appliedWith(uri: string): Promise<AppliedTogether>;
+  /** The plans of the units that a file is part of or declares; of a shared base, one for each overlay that may be meant. */
+  plansOf(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
+  /** The plan of a unit that consists of these open files and renderings. */
+  planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan>;
   /** Waits at most 250 ms for a live object that was not read yet. */
   hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
   /** The field managers of the lines in a range, at most one entry per line. */
@@ -225,8 +208,6 @@ export interface Session {
   ruleWarningsOf(uri: string): readonly string[];
   /** What is wrong with a `.field-ownership.yaml`, in its newest text; nothing for other files. */
   rulesProblemsOf(uri: string): Promise<readonly RulesProblem[]>;
-  /** Where a file may be applied as part of several things, and nobody said which is meant: all of them. */
-  overlaysOf(uri: string): Promise<readonly string[]>;
   /** What stands above each object that is compared with a live object. */
   lensesOf(uri: string): Promise<readonly LocatedLens[]>;
   /** What a dry run of the object at an offset would send, and where to; said before it is sent. */
@@ -241,6 +222,8 @@ export interface Session {
   helmReleasesFor(uri: string): Promise<readonly SeenRelease[]>;
   /** Reads the Secret in which Helm keeps the release of the object at an offset. Why it can't be read, if so. */
   readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
+  /** The same for a named release in the cluster of a file. */
+  readRelease(uri: string, release: HelmRelease): Promise<string | undefined>;
   /** What a write would do to the live object of the object at an offset; sends nothing. */
   explainWriteAt(uri: string, offset: number, write: GivenWrite): Promise<ExplainedWrite>;
   /** Undefined where the file holds nothing of ours. */
@@ -279,17 +262,6 @@ export interface GivenWrite extends Omit<WriteRequest, "body"> {
 
 /** What a write would do, and to what; or why nobody can say. */
 export type ExplainedWrite = { readonly snapshot: Snapshot; readonly explanation: WriteExplanation } | NoLiveObject;
-
-/** How a verification came out, in words. */
-export interface VerifyReport {
-  /** `failed`: there was no answer to compare. */
-  readonly outcome: Verification["outcome"] | "failed";
-  /** Whether the server would take the apply; undefined where it was not asked. */
-  readonly accepted: boolean | undefined;
-  readonly summary: string;
-  /** One finished sentence per difference. */
-  readonly details: readonly string[];
-}
 
 /** What would be sent where, to be said to a user before it is; or why nothing can be. */
 export type VerifyPlan = PlannedDryRun | { readonly problem: string };

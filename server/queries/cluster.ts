@@ -10,7 +10,15 @@ import { explainGivenWrite } from "./writes.ts";
 
 export type ClusterQueries = Pick<
   Session,
-  "liveObjectOf" | "migrationAt" | "helmReleasesFor" | "readReleaseAt" | "explainWriteAt" | "verifyPlanAt" | "verifyAt" | "targetOf"
+  | "liveObjectOf"
+  | "migrationAt"
+  | "helmReleasesFor"
+  | "readReleaseAt"
+  | "readRelease"
+  | "explainWriteAt"
+  | "verifyPlanAt"
+  | "verifyAt"
+  | "targetOf"
 >;
 
 export function createClusterQueries(context: QueryContext): ClusterQueries {
@@ -28,6 +36,7 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
     migrationAt: (uri, offset) =>
       ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),
     helmReleasesFor: (uri) => ofFile(uri, [], (file) => releases.all(file.target)),
+    readRelease: (uri, release) => ofFile<string | undefined>(uri, noObjectHere, (file) => releases.read(file.target, release)),
     readReleaseAt: (uri, offset) =>
       ofObjectAt<string | undefined>(uri, offset, noObjectHere, (object) => {
         const snapshot = analysis.snapshot(object);

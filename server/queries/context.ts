@@ -1,6 +1,7 @@
 /** What all queries share: bringing a file up to date, and finding the object at an offset. */
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Analysis, PartFinding } from "../analysis/analysis.ts";
+import type { ChangeEvents } from "../analysis/changeEvents.ts";
 import { objectAt } from "../analysis/fileObjects.ts";
 import { touches } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
@@ -10,7 +11,6 @@ import { isAboutForm } from "../documents/unfinished.ts";
 import type { Files } from "../files/files.ts";
 import type { Clusters } from "../live/clusters.ts";
 import type { Releases } from "../live/releases.ts";
-import type { ChangeEvents } from "../service/changeEvents.ts";
 import type { Build, Builds } from "../units/builds.ts";
 import { type BuiltPlace, builtAt } from "../units/sourceHover.ts";
 import { findingsFrom } from "../units/sourceLocations.ts";

@@ -12,10 +12,10 @@ import { type Hover, hover, hoverLive } from "../features/hover.ts";
 import { escaped } from "../features/markdown.ts";
 import { showsOwnManagedFields } from "../live/dumps.ts";
 import type { LocatedFix, LocatedHover, Session, VerifyReport } from "../model/session.ts";
+import { notChecked, roleReason } from "../plan/skipping.ts";
 import { hoverFrom, replacedAt } from "../units/sourceHover.ts";
 import { isBuilt, type QueryContext } from "./context.ts";
 import { builtFixes } from "./fixes.ts";
-import { notChecked, roleReason } from "./skipping.ts";
 
 /** The longest that a hover waits for a live object. */
 const hoverWaitMs = 250;

@@ -15,7 +15,7 @@ import { type KnownLiveObject, liveDocument } from "../features/liveObject.ts";
 import { moveDocuments } from "../features/migration.ts";
 import { showsOwnManagedFields } from "../live/dumps.ts";
 import { savedAnswer, type WithObject } from "../live/liveAnswers.ts";
-import { notChecked, roleReason } from "./skipping.ts";
+import { notChecked, roleReason } from "../plan/skipping.ts";
 
 /** `offset`: in the object's document; the field there is shown first. Waits for a live object that was not read yet. */
 export async function liveDocumentOf(
@@ -84,7 +84,11 @@ export async function comparedSnapshot(
   if (snapshot === undefined) return { problem: notChecked(roleReason(file.role) ?? summary.nameless ?? "it has no name") };
   const { live } = snapshot;
   if ("live" in live || live.state === "absent") return snapshot;
-  const problem = whyNone(live, titleOf(placed));
+  return explainNoLiveObject(live, titleOf(placed));
+}
+
+export function explainNoLiveObject(live: Exclude<LiveAnswer, { readonly live: unknown }>, title: string): NoLiveObject {
+  const problem = whyNone(live, title);
   if (live.state === "untrusted" || live.state === "pending") return { problem };
   return { problem, next: live.state === "off" && live.connect !== undefined ? "connect" : "chooseCluster" };
 }

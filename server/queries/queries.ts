@@ -6,11 +6,13 @@ import { createDiagnosticQueries, type DiagnosticQueries } from "./diagnostics.t
 import { createFixQueries, type FixQueries } from "./fixes.ts";
 import { createHoverQueries, type HoverQueries } from "./hover.ts";
 import { createOwnerQueries, type OwnerQueries } from "./owners.ts";
+import { createPlanQueries, type PlanQueries } from "./plans.ts";
 import { createReportQueries, type ReportQueries } from "./reports.ts";
 import { createStatusQueries, type StatusQueries } from "./status.ts";
 import { createUnownedQueries, type UnownedQueries } from "./unowned.ts";
 
-type Queries = DiagnosticQueries &
+type Queries = PlanQueries &
+  DiagnosticQueries &
   FixQueries &
   UnownedQueries &
   HoverQueries &
@@ -28,6 +30,7 @@ export function createQueries(options: QueriesOptions): Queries {
     ...createHoverQueries(context),
     ...createOwnerQueries(context),
     ...createStatusQueries(context),
+    ...createPlanQueries(context),
     ...createReportQueries(context),
     ...createClusterQueries(context),
   };

@@ -1,20 +1,16 @@
-/** What an apply would do to the objects of an open file. */
-import { perhapsReset, removalTexts } from "../../shared/ownership/droppedFields.ts";
-import { outcomeOf } from "../../shared/ownership/outcome.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { moved } from "../analysis/locations.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import { decidingRelease } from "../live/releases.ts";
-import type { AppliedTogether, LocatedSnapshot, ObjectReport, Session } from "../model/session.ts";
+import type { LocatedSnapshot, ObjectReport, Session } from "../model/session.ts";
+import { skippedIn } from "../plan/skipping.ts";
 import { leftOutIn, locateIn, partsFrom } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
-import { skippedIn } from "./skipping.ts";
 
-export type ReportQueries = Pick<Session, "objectsOf" | "skippedOf" | "snapshotsOf" | "appliedWith" | "overlaysOf">;
+export type ReportQueries = Pick<Session, "objectsOf" | "skippedOf" | "snapshotsOf">;
 
 export function createReportQueries(context: QueryContext): ReportQueries {
-  const { analysis, builds, sources, files, ofFile } = context;
+  const { analysis, builds, sources, ofFile } = context;
 
   return {
     objectsOf: (uri) =>
@@ -32,38 +28,17 @@ export function createReportQueries(context: QueryContext): ReportQueries {
         return build === undefined ? skipped : [...locateIn(build, file, skipped), ...leftOutIn(build, file)];
       }),
     snapshotsOf: (uri) => ofFile(uri, [], (file) => snapshotsIn(analysis, file)),
-    appliedWith: (uri) =>
-      ofFile<AppliedTogether>(uri, { snapshots: [] }, (file) => {
-        const build = builds.of(file);
-        const snapshots = snapshotsIn(analysis, build?.file ?? file).map(({ snapshot }) => snapshot);
-        return { snapshots, ...(build && { whole: build }) };
-      }),
-    overlaysOf: (uri) =>
-      ofFile(uri, [], (file) => {
-        const isSaid = file.path !== undefined && files.rulesOf(file.path)?.overlay !== undefined;
-        const folders = builds.foldersOf(file);
-        return isSaid || builds.of(file) !== undefined || folders.length < 2 ? [] : folders;
-      }),
   };
 }
 
 function reportsOf(analysis: Analysis, file: OpenFile, parts = file.parts): readonly ObjectReport[] {
-  const verdicts = analysis.of(file).flatMap((found) => found.verdicts);
-  const wanted = new Set(parts);
-  return listObjects(analysis, file).flatMap((object, index) => {
-    const snapshot = wanted.has(object.part) ? analysis.snapshot(object) : undefined;
-    if (snapshot === undefined) return [];
-    const { part, summary } = object;
-    const verdict = verdicts[index];
-    const { serverMessage, uncertain } = outcomeOf(snapshot);
-    const notJudged = verdict === undefined || verdict === "undecided" ? uncertain : [];
-    const { applier, live, kind } = snapshot;
-    const range = moved(object.range, part.start);
-    const release = decidingRelease(snapshot);
-    const [mayReset] = removalTexts(snapshot, perhapsReset(snapshot));
-    const known = { object: summary.key, range, applier, live, schemaSource: kind.schemaSource, verdict, serverMessage, notJudged };
-    return [{ ...known, ...(release && { release: { ...release, ...(mayReset !== undefined && { mayReset }) } }) }];
-  });
+  return parts
+    .flatMap((part) => analysis.objects(file, part))
+    .flatMap((object) => {
+      const { part, item, summary, range } = object;
+      const [snapshot, outcome] = [analysis.snapshot(object), analysis.ofPart(file, part).outcomes[item]];
+      return snapshot && outcome ? { ...outcome, object: summary.key, range: moved(range, part.start), live: snapshot.live } : [];
+    });
 }
 
 function snapshotsIn(analysis: Analysis, file: OpenFile): readonly LocatedSnapshot[] {

@@ -20,8 +20,8 @@ import { isReadOnlyView } from "../live/dumps.ts";
 import type { LiveStore } from "../live/liveStore.ts";
 import { decidingRelease } from "../live/releases.ts";
 import type { LocatedMenu } from "../model/session.ts";
+import { notChecked, skippedIn } from "../plan/skipping.ts";
 import type { Builds } from "../units/builds.ts";
-import { notChecked, skippedIn } from "./skipping.ts";
 
 export interface StatusItems {
   /** Undefined where the file holds nothing of ours. */

@@ -6,6 +6,7 @@
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { createAnalysis } from "../analysis/analysis.ts";
 import { createAppliers } from "../analysis/appliers.ts";
+import { createChangeEvents } from "../analysis/changeEvents.ts";
 import { createPruning } from "../analysis/pruning.ts";
 import { createGraph, isSameText } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
@@ -24,7 +25,6 @@ import type { Session, SessionOptions } from "../model/session.ts";
 import { createQueries } from "../queries/queries.ts";
 import { createVerifications } from "../queries/verifications.ts";
 import { createBuilds, withBuilds } from "../units/builds.ts";
-import { createChangeEvents } from "./changeEvents.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
 /** How often the cluster is asked whether the kinds in view are still what they were. */
@@ -309,22 +309,24 @@ export function createSession(options: SessionOptions): Session {
       diskScanner.look();
       definitions.filesChanged(changed);
     },
-    fork(around) {
+    openRendered(rendered, isWanted) {
+      const { uri } = builds.pin(rendered, isWanted);
+      diskScanner.look([]);
+      return uri;
+    },
+    createService() {
       const { settings, contexts, ...now } = configured();
-      const { connected: _, cluster: __, ...others } = options;
+      const { connected: _, cluster: __, renderings: ___, openService, ...others } = options;
+      if (openService === undefined) throw new Error("Only a session from openSession can create a service");
       const { load } = clusters;
-      return createSession({
+      return openService({
         ...others,
         ...now,
-        ...around,
         // What may be asked is decided here: its clusters are those behind the lock.
         settings: { ...settings, "cluster.connect": settings["cluster.connect"] === "off" ? "off" : "auto" },
         contexts: Object.fromEntries(contexts),
         ...(load && { cluster: async () => ({ ...(await load()), dispose: () => undefined }) }),
         together: "found",
-        keepsFresh: false,
-        debounceMs: 0,
-        objectsPerFile: Number.POSITIVE_INFINITY,
       });
     },
     async settled(uri) {

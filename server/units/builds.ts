@@ -2,23 +2,32 @@
  * Kustomizations as what they make. One that was built is an open file that nobody sees: its text is what kustomize made, so all rules look at what
  * is really applied. `builtPlaces.ts` shows what is found there where it is written.
  */
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
+import { listAt } from "../../shared/fieldpath/value.ts";
 import { readTrees, splitDocuments } from "../../shared/manifest/documents.ts";
 import { directivesOf } from "../../shared/manifest/parseDocument.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
-import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
 import { areSame, type Graph, isSameText } from "../common/graph.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { AppliedAs, OpenFiles } from "../documents/openFiles.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
+import type { SessionOptions } from "../model/session.ts";
 import { isSetIn, type RenderedObject, type Rendering } from "../render/model.ts";
 import { withText } from "../render/typing.ts";
 import { chosenByCluster } from "./chooseOverlay.ts";
 
 export interface Builds {
+  /** Opens a unit that the caller rendered. Its build has only the wanted objects; `appliedBy` answers with all. */
+  pin(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
+  pinnedAs(file: OpenFile): Build | undefined;
+  /** The units that a file declares, whether they are rendered or not. */
+  declaredIn(file: OpenFile): readonly ApplyUnit[];
   /** Builds what the open files are applied as part of, where anything of it is another. Answers whether there are builds that were not. */
   refresh(): Promise<boolean>;
   /** Lays the new text of a file over what was built last. */
@@ -64,7 +73,7 @@ interface Unbuilt {
 }
 
 export interface BuildsOptions {
-  readonly renderings: Renderings | undefined;
+  readonly renderings: SessionOptions["renderings"];
   /** A build is there that was not, or says something else. */
   readonly opened: (file: OpenFile) => void;
   /** A build is no more. */
@@ -88,6 +97,10 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
 
   const set = graph.table<readonly Build[]>(areSameBuilds);
   const setIn = ({ uri, path = "" }: OpenFile): readonly Build[] => (uri.startsWith(prefix) ? [] : (set.get(path) ?? []));
+
+  const declared = graph.table<readonly ApplyUnit[]>(isSameText);
+  const declaredIn = ({ uri }: OpenFile): readonly ApplyUnit[] => declared.get(uri) ?? noUnits;
+  let pinned: { readonly build: Build; readonly complete: RenderedUnit } | undefined;
 
   const allOf = (file: OpenFile): readonly Build[] => [...buildsIn(knownOf(file)), ...setIn(file)];
   /** The same thing until anything changes, here or on disk. */
@@ -136,6 +149,14 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
 
   return {
     partsOf,
+    declaredIn,
+    pin(complete, isWanted) {
+      const wanted = { ...complete, rendering: { ...complete.rendering, objects: complete.rendering.objects.filter(isWanted) } };
+      const file = openBuilt(`${prefix}${complete.unit.id}`, wanted);
+      pinned = { complete, build: { ...wanted, file, uriOf } };
+      return file;
+    },
+    pinnedAs: (file) => (pinned?.build.file === file ? pinned.build : undefined),
     inOrder(file) {
       const shown = partsOf(file).filter(({ role }) => role.kind === "overlayInput");
       const build = shown.flatMap(allOf).find((one) => one.file === file);
@@ -163,10 +184,16 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     },
     isBuilt: (file) => allOf(file).length > 0 || "problem" in knownOf(file),
     async refresh() {
+      if (renderings === undefined) return false;
+      for (const { uri, path = "", text, role } of written()) {
+        const units = role.kind === "savedLive" ? [] : ((await renderings.findUnitsDeclaredIn?.(path, text)) ?? []);
+        if (units.length === 0) declared.delete(uri);
+        else declared.set(uri, units);
+      }
       const wasUnfinished = new Set(written().filter(isUnfinished));
-      const found = await renderings?.of(textsOf(open.all().filter(isPart)));
+      const found = await renderings.of(textsOf(open.all().filter(isPart)));
       const visible = written();
-      const setBelow = await renderings?.setIn?.(textsOf(visible));
+      const setBelow = await renderings.setIn?.(textsOf(visible));
       const before = new Set(open.all());
       const current = new Map<string, Pick<Build, "rendering" | "file">>();
       const built = (whole: RenderedUnit, uri: string): Build => {
@@ -213,6 +240,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     of: buildOf,
     setIn,
     async appliedBy(deployer) {
+      if (pinned !== undefined) return isComplete(pinned.complete) ? pinned.complete : undefined;
       openTexts ??= textsOf(written());
       return (await renderings?.appliedBy?.(deployer, openTexts)) ?? (written().some(isUnfinished) ? "unfinished" : undefined);
     },
@@ -231,6 +259,13 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
       return "problem" in found && buildOf(file) === undefined ? found.problem : undefined;
     },
   };
+}
+
+const noUnits: readonly ApplyUnit[] = [];
+
+/** Whether a rendering has all objects that its deployer applies: an Application with several sources has one unit for each. */
+function isComplete({ by, rendering: { leftOut, isUnsure } }: RenderedUnit): boolean {
+  return leftOut === undefined && isUnsure !== true && listAt(by?.value, "spec", "sources").length <= 1;
 }
 
 function buildsIn(known: Known): readonly Build[] {
@@ -299,6 +334,7 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): An
       return [
         analysis.dependencies(file),
         builds.problemOf(file),
+        builds.declaredIn(file),
         ...all.flatMap((build) => [build.rendering, analysis.dependencies(build.file)]),
       ];
     }, areSame),

@@ -10,8 +10,10 @@ import { partsOf, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { findingsIn, moved } from "../analysis/locations.ts";
 import { reasonOf } from "../catalog/renderings.ts";
+import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import { type OpenFile, partAt, type YamlDocument } from "../documents/openFile.ts";
+import type { PlannedFinding } from "../model/plan.ts";
 import type { LocatedFinding, LocatedLens, LocatedNote, SkippedDocument } from "../model/session.ts";
 import { isSetIn, type RenderedObject, type Source, sourceAt } from "../render/model.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
@@ -31,24 +33,51 @@ interface Pair {
 export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly Pair[] {
   return build.file.parts.flatMap((part, index) => {
     const object = build.rendering.objects[index];
-    if (!isSetIn(object, file.path ?? "")) return [];
+    if (object === undefined || !(isSetIn(object, file.path ?? "") || locateOrigin(build, index).file === file.path)) return [];
     return findingsIn(analysis.ofPart(build.file, part), part, index).flatMap((finding) => {
       if (finding.code === namespaceMissing.code && isElsewhere(analysis, build)) return [];
+      const { file: path, related, ...located } = locateFinding(analysis, build, finding);
       const type = analysis.snapshots(build.file, part)[finding.item]?.kind.type;
-      const source = object && type && nearestSource(object, finding.path, type);
-      const shown = source && type && (isOutside(build, source) ? nearestShown(build, object, finding.path, type) : source);
-      const range =
-        shown !== undefined && shown.file === file.path
-          ? (shown.key ?? shown.value)
-          : object && type && takenOutOf(file, object, finding.path, type);
-      if (object === undefined || source === undefined || range === undefined) return [];
-      const line = file.text.slice(range.start, range.end).search(/\r?\n|$/);
-      const placed = { start: range.start, end: range.start + line };
-      const notes = [...describeSetter(build, source), ...describeOtherUnits(build)];
-      const restated = restate(finding, { unitName: build.name, notes, ...adaptRemoval(finding, object, source) });
-      return [{ built: finding, here: { ...restated, range: placed, related: isOutside(build, source) ? [] : notesOf(source, build) } }];
+      const range = path === file.path ? located.range : type && takenOutOf(file, object, finding.path, type);
+      if (range === undefined) return [];
+      const notes = related.flatMap(({ file: other, ...note }): readonly LocatedNote[] => {
+        const uri = build.uriOf(other);
+        return uri === undefined ? [] : [{ ...note, uri }];
+      });
+      return [{ built: finding, here: { ...finding, ...located, range: firstLineOf(file.text, range), related: notes } }];
     });
   });
+}
+
+/** Moves a finding from the rendered text to the user's files. Without a source it stands where the unit is declared. */
+export function locateFinding(analysis: Analysis, build: Build, finding: LocatedFinding): PlannedFinding {
+  const [part, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
+  const type = part && analysis.snapshots(build.file, part)[finding.item]?.kind.type;
+  const source = object && type && nearestSource(object, finding.path, type);
+  const shown = source && type && (isOutside(build, source) ? nearestShown(build, object, finding.path, type) : source);
+  const { file, range } = shown ? toLocation(shown) : locateOrigin(build, finding.document);
+  const notes = [...(source ? describeSetter(build, source) : []), ...describeOtherUnits(build)];
+  const writtenBy = source && !isOutside(build, source) ? source.writtenBy : undefined;
+  return {
+    ...restate(finding, { unitName: build.name, notes, ...(source && adaptRemoval(finding, object, source)) }),
+    file,
+    range: firstLineOf(build.rendering.files.get(file) ?? "", range),
+    related: writtenBy === undefined ? [] : [{ message: "it is filled in here", ...toLocation(writtenBy) }],
+  };
+}
+
+/** Where the object with this index begins, or else where the unit is declared. */
+export function locateOrigin({ rendering, unit }: Build, index: number): SourceLocation {
+  const source = rendering.objects[index]?.sources.get("");
+  return source === undefined ? unit.declaredAt : { file: source.file, range: source.value };
+}
+
+function toLocation({ file, key, value }: Pick<Source, "file" | "key" | "value">): SourceLocation {
+  return { file, range: key ?? value };
+}
+
+function firstLineOf(text: string, { start, end }: Range): Range {
+  return { start, end: start + text.slice(start, end).search(/\r?\n|$/) };
 }
 
 /** Where the user has just taken a field out of this file, which the object lacks now: the key around it. The build has that from any file. */
@@ -140,20 +169,6 @@ function placeIn(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, 
   const part = written && partAt(file, written.value.start);
   const range = part && documentCache.summary(part).ranges[0];
   return range ? moved(range, part.start) : written?.value;
-}
-
-/** Where a chart writes the value, or a variable stands for it. */
-function notesOf({ writtenBy }: Source, build: Build): readonly LocatedNote[] {
-  const uri = writtenBy && build.uriOf(writtenBy.file);
-  return writtenBy === undefined || uri === undefined
-    ? []
-    : [
-        {
-          message: "it is filled in here",
-          range: writtenBy.key ?? writtenBy.value,
-          uri,
-        },
-      ];
 }
 
 /** "Apply of overlays/prod would change 2 fields" */

@@ -1,4 +1,5 @@
 /** `explain-write`: what a request that somebody may send would do to a live object, and to who sets what in it. */
+
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { managerOfUserAgent, type WriteRequest } from "../../../shared/ownership/predictWrite.ts";
@@ -6,14 +7,15 @@ import { kindsOfCrd } from "../../../shared/schema/fromCrd.ts";
 import { bundledKindCalled, isCalled, type NamedKind } from "../../../shared/schema/kindNames.ts";
 import type { Cluster, KindName } from "../../cluster/ports.ts";
 import { bodyIn } from "../../queries/writes.ts";
+import { openSession } from "../../service/factory.ts";
 import type { CheckOptions, ClusterOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flagGroups.ts";
 import { combineFlags, type ParsedFlags, UsageError } from "../flags.ts";
 import { givenDefinitions, readInputs } from "../inputs.ts";
 import { type Environment, exitCodes } from "../model.ts";
-import { openSession, savedFiles } from "../openSession.ts";
 import { printLine } from "../printable.ts";
+import { savedFiles, toWorkspaceOptions } from "../workspaceOptions.ts";
 import { writeReport } from "../writeReport.ts";
 
 /** What `explain-write` was asked for: a request that somebody may send. */
@@ -107,7 +109,9 @@ async function explainWrite(options: WriteOptions, environment: Environment): Pr
   if ("problem" in manifest) return fail(manifest.problem, exitCodes.usage);
 
   const asked = { ...options, recursive: false, fieldManager: undefined, applyWith: undefined, forceConflicts: false };
-  const session = openSession(asked, { ...(await savedFiles(asked, environment.cwd)), definitions }, { ...environment, cluster });
+  const session = openSession(
+    toWorkspaceOptions(asked, { ...(await savedFiles(asked, environment.cwd)), definitions }, { ...environment, cluster }),
+  );
   try {
     const uri = "object";
     session.open({ uri, path: undefined, text: JSON.stringify(manifest), version: 1 });

@@ -1,36 +1,40 @@
 /** `migrate`: what the move to server-side apply will do to the objects of these files, and the commands that move them. */
+
+import { keyName } from "../../../shared/ownership/words.ts";
 import { writeUndo } from "../../migrate/commands.ts";
-import { combined, isHarmed, type MigrationPlan, type MovingObject, planFile, planText, undoText } from "../../migrate/plan.ts";
+import { combined, isHarmed, type MigrationPlan, type MovingObject, planMigration, planText, undoText } from "../../migrate/plan.ts";
+import type { Plan } from "../../model/plan.ts";
 import type { MigrateOptions } from "../arguments.ts";
-import { type CheckedFile, type Environment, exitCodes } from "../model.ts";
+import { chooseExitCode } from "../exitCode.ts";
+import { type Environment, exitCodes } from "../model.ts";
+import { planInputs } from "../planInputs.ts";
 import { printable, printableJson, printLine } from "../printable.ts";
-import { checkFiles, exitCodeOf } from "./check.ts";
 
 /** Tells, and returns the exit code. */
 export async function migrate(options: MigrateOptions, environment: Environment): Promise<number> {
-  const planning = { folder: environment.cwd, isForced: options.forceConflicts, planned: new Set<string>() };
-  // Several files may be parts of one kustomization or release, which is planned for with the first of them.
-  const moving = new Set<string>();
-  const checked = await checkFiles(options, environment, async (session, file) => {
-    const plan = await planFile(session, file.name, planning);
-    for (const { object } of plan.objects) moving.add(JSON.stringify(object));
-    return withPlan(file, plan, moving);
+  const migrations: MigrationPlan[] = [];
+  const run = await planInputs(options, environment, {
+    whole: true,
+    snapshots: true,
+    reduce(unitPlan, nameOf) {
+      const migration = planMigration(unitPlan, { folder: environment.cwd, isForced: options.forceConflicts, nameOf });
+      migrations.push(migration);
+      return withoutMigrated(unitPlan, migration);
+    },
   });
-  if (checked === undefined) return exitCodes.usage;
-  const { files, isComplete } = checked;
-  const plan = combined(files.map((file) => file.plan));
+  if (run === undefined) return exitCodes.usage;
+  const plan = combined(migrations);
   const { objects, commands } = plan;
   const written = commands.length > 0 ? await writeUndo(plan, { cwd: environment.cwd, name: options.undo }) : undefined;
   if (written !== undefined && "problem" in written) {
-    // Who can't go back is not sent off.
+    // No commands are printed unless the undo file was written.
     printLine(environment.stderr, `error: ${written.problem}`);
     return exitCodes.usage;
   }
   const report: MigrationReport = { objects, undo: written?.name ?? null, commands };
   environment.stdout(options.output === "json" ? `${printableJson(report)}\n` : textOf(plan, written?.name));
-  if (!isComplete) return exitCodes.usage;
-  return exitCodeOf(
-    files,
+  return chooseExitCode(
+    run,
     options,
     objects.some((object) => isHarmed(object) || (options.strict && object.notPredicted !== undefined)),
   );
@@ -45,13 +49,13 @@ interface MigrationReport {
   readonly commands: readonly string[];
 }
 
-interface PlannedFile extends CheckedFile {
-  readonly plan: MigrationPlan;
-}
-
-/** Who applied the objects so far is no news: the answer says who does next. */
-function withPlan(file: CheckedFile, plan: MigrationPlan, moving: ReadonlySet<string>): PlannedFile {
-  return { ...file, objects: file.objects.filter(({ object }) => !moving.has(JSON.stringify(object))), plan };
+/** The report covers the migrated objects, so the notes on stderr are about the others only. Snapshots are too large to keep. */
+function withoutMigrated(plan: Plan, { objects }: MigrationPlan): Plan {
+  const migrated = new Set(objects.map(({ object }) => keyName(object)));
+  return {
+    ...plan,
+    objects: plan.objects.flatMap(({ snapshot: _, ...planned }) => (migrated.has(keyName(planned.object)) ? [] : planned)),
+  };
 }
 
 /** The answer first, then what to do. */

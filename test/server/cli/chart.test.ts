@@ -38,8 +38,8 @@ spec:
 `,
 };
 
-async function check(flags: string, what = "--helm shop"): Promise<{ readonly code: number; readonly said: string }> {
-  const { root } = folderWith(chart);
+async function check(flags: string, what = "--helm shop", files = {}): Promise<{ readonly code: number; readonly said: string }> {
+  const { root } = folderWith({ ...chart, ...files });
   const out: string[] = [];
   const print = (text: string): void => void out.push(text);
   const code = await run(["check", ...what.split(" "), ...flags.split(" ")], {
@@ -75,10 +75,16 @@ test("no value of a Secret is printed either where .field-ownership.yaml names t
 });
 
 test("where nothing of the release is there, its name may be another", async () => {
-  const { said } = await check("--field-manager ci");
+  const { said } = await check("--field-manager ci", "--helm shop", { ".field-ownership.yaml": "paths: []\n" });
   expect(said).toContain("nothing of a release shop is in the cluster; if it has another name, say --release NAME");
 });
 
 test("a chart that can't be rendered is an error", async () => {
   expect(await check("--values none.yaml")).toEqual({ code: 2, said: "error: cannot read none.yaml: no such file or folder\n" });
+});
+
+test("--helm takes the release from .field-ownership.yaml where no flag names it", async () => {
+  const { code, said } = await check("--live live.yaml --field-manager ci");
+  expect(said).toContain("Apply of store will fail: the autoscaler sets replicas");
+  expect(code).toBe(1);
 });

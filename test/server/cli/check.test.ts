@@ -47,7 +47,7 @@ describe("the examples", () => {
     expect(stdout).toMatch(
       /^examples[\\/]shop[\\/]storefront\.yaml:11:3: error: .*autoscaler.* \[apply-conflict\]\n {2}Deployment shop\/storefront \.spec\.replicas\n {2}10 \| spec:\n> 11 \| {3}replicas: 2 # before the autoscaler came\n {5}\| {3}\^{8}\n/m,
     );
-    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors\n$/);
+    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n$/);
     expect(stderr).toMatch(/^applies server-side as team-cd: .*storefront and 4 more/);
   });
 
@@ -65,13 +65,13 @@ describe("the examples", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).not.toContain("kubectl will answer");
     expect(stdout).toMatch(/warning: Each apply will cut replicas .*autoscaler/);
-    expect(stdout).toMatch(/\n5 objects in 4 files: \d+ warnings\n$/);
+    expect(stdout).toMatch(/\n5 objects in 4 files: 4 to update, 1 unchanged; \d+ warnings\n$/);
   });
 
   test("a saved live object among the manifests is none of them", async () => {
     const { code, stdout, stderr } = await cli("check -R -f examples --live examples/live");
     expect(code).toBe(1);
-    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors\n$/);
+    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n$/);
     expect(stderr).toMatch(/^not checked: examples[\\/]live[\\/]configmap\.yaml:1 and 4 more; .*live object/m);
   });
 });
@@ -145,7 +145,10 @@ describe("exit codes", () => {
     ["other YAML", { "mkdocs.yaml": "site_name: shop\n" }, 0],
   ])("what is left out counts too, if its apply might conflict: %s", async (_, tree, code) => {
     const strict = await cli(`check -R -f ${folderWith(tree).root} --live examples/live --strict`);
-    expect(strict).toMatchObject({ code, stdout: expect.stringContaining(code === 0 ? "no findings" : "1 not checked (") });
+    expect(strict).toMatchObject({
+      code,
+      stdout: expect.stringMatching(code === 0 ? /1 to create; no findings|nothing was checked/ : /1 not checked \(/),
+    });
   });
 
   test("saved live objects that cannot be read are told where an object was not found", async () => {

@@ -49,8 +49,9 @@ test("a finding is told once for each overlay that has it", async () => {
   expect(code).toBe(1);
 });
 
-test("an overlay that is chosen is the only one", async () => {
+test("a base is checked as part of the chosen overlay only, and a named overlay in any case", async () => {
   const { root } = folderWith({ ...tree, "repository/.field-ownership.yaml": 'paths: [{ path: "base/**", overlay: test }]\n' });
-  const { stdout } = await cli(check, { cwd: root });
-  expect(stdout).toBe("1 object in 6 files: no findings\n");
+  const { stdout } = await cli(check.replace("repository", "repository/base"), { cwd: root });
+  expect(stdout).toBe("1 object in 2 files: 1 unchanged; no findings\n");
+  expect((await cli(check.replace("repository", "repository/prod"), { cwd: root })).code).toBe(1);
 });

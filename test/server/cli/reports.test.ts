@@ -1,13 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { jsonReport } from "../../../server/cli/jsonReport.ts";
-import type { CheckedFile } from "../../../server/cli/model.ts";
+import type { PlanRun } from "../../../server/cli/model.ts";
 import { notes } from "../../../server/cli/notes.ts";
 import { textReport } from "../../../server/cli/textReport.ts";
-import type { LocatedFinding, ObjectReport } from "../../../server/model/session.ts";
-import { lineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { createFilesUnit } from "../../../server/deployers/applyUnit.ts";
+import type { PlannedFinding, PlannedObject } from "../../../server/model/plan.ts";
+import { assemblePlan } from "../../../server/plan/fragment.ts";
 import type { Applier, LiveAnswer } from "../../../shared/ownership/snapshot.ts";
 
-const text = "# 😀\nspec: {replicas: 2}\n";
+const text = "# 😀\nspec: {replicas: 2}\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";
 const object = { apiVersion: "apps/v1", kind: "Deployment", namespace: "shop", name: "web" };
 const decided: Applier = {
   decided: true,
@@ -33,7 +34,7 @@ const live: LiveAnswer = {
   readAt: 0,
 };
 
-const conflict: LocatedFinding = {
+const conflict: PlannedFinding = {
   code: "apply-conflict",
   severity: "error",
   path: [
@@ -45,26 +46,28 @@ const conflict: LocatedFinding = {
   detail: "held by kube-controller-manager",
   message: "held by kube-controller-manager",
   range: { start: 12, end: 20 },
-  related: [{ message: "the anchor", range: { start: 5, end: 9 } }],
+  related: [{ message: "the anchor", file: "a.yaml", range: { start: 5, end: 9 } }],
   managers: [
     { manager: "kube-controller-manager", operation: "Update", apiVersion: "apps/v1", subresource: "scale", time: undefined },
     { manager: "team-ui", operation: "Apply", apiVersion: "apps/v1", subresource: "", time: "2026-11-03T08:14:51Z" },
   ],
   certainty: { kind: "serverDecides", reason: "admission" },
   object,
-  document: 0,
-  item: 0,
+  file: "a.yaml",
 };
-const hint: LocatedFinding = { ...conflict, code: "some-hint", severity: "hint" };
+const hint: PlannedFinding = { ...conflict, code: "some-hint", severity: "hint" };
 
-function open(...notJudged: readonly string[]): ObjectReport {
-  return { ...report(undecided, live), verdict: "undecided", notJudged };
+function open(reason: string): PlannedObject {
+  return { ...report(undecided, live), verdict: "undecided", action: "notChecked", notChecked: { reason }, notJudged: [reason] };
 }
 
-function report(applier: Applier, answer: LiveAnswer, name = "web"): ObjectReport {
+function report(applier: Applier, answer: LiveAnswer, name = "web"): PlannedObject {
   return {
     object: { ...object, name },
     range: { start: 0, end: 9 },
+    file: "a.yaml",
+    action: "fail",
+    findings: [],
     applier,
     live: answer,
     schemaSource: "bundled",
@@ -74,28 +77,34 @@ function report(applier: Applier, answer: LiveAnswer, name = "web"): ObjectRepor
   };
 }
 
-const fine: ObjectReport = { ...report(decided, live), verdict: "unchanged" };
+const fine: PlannedObject = { ...report(decided, live), verdict: "unchanged", action: "unchanged" };
 
-function checked(parts: Partial<CheckedFile>): CheckedFile {
-  return {
-    name: "a.yaml",
-    lines: lineIndex(text),
-    findings: [],
-    objects: [report(decided, live)],
-    skipped: [],
-    warnings: [],
-    ...parts,
+interface CheckedFile {
+  name: string;
+  findings: PlannedFinding[];
+  objects: PlannedObject[];
+  skipped: { range: { start: number; end: number }; reason: string; broken: boolean }[];
+}
+
+/** A run of one file; the findings belong to its first object. */
+function checked({ name = "a.yaml", findings = [], objects = [report(decided, live)], skipped = [] }: Partial<CheckedFile>): PlanRun {
+  const fragment = {
+    objects: objects.map((one, index) => (index === 0 ? { ...one, findings } : one)),
+    leftOut: skipped.map((one) => ({ ...one, file: "a.yaml" })),
+    texts: new Map([["a.yaml", text]]),
   };
+  return { plans: [assemblePlan(createFilesUnit(["a.yaml"], "a.yaml"), [fragment])], nameOf: () => name, fileCount: 1, isComplete: true };
 }
 
 describe("textReport", () => {
   test("prints place, severity, message and code, a frame, notes and a sum; no hints", () => {
-    expect(textReport([checked({ findings: [conflict, hint] })], false)).toBe(
+    expect(textReport(checked({ findings: [conflict, hint] }), false)).toBe(
       `a.yaml:2:8: error: held by kube-controller-manager [apply-conflict]
   Deployment shop/web .spec.replicas
   1 | # 😀
 > 2 | spec: {replicas: 2}
     |        ^^^^^^^^
+  3 | apiVersion: apps/v1
 a.yaml:2:1: note: the anchor
 
 Apply will fail: 1 error
@@ -106,43 +115,43 @@ Apply will fail: 1 error
   test("after the findings of an object stands what the API server answers, lines and all", () => {
     const refused = { ...report(decided, live), range: { start: 7, end: 28 }, serverMessage: "Apply failed:\n- .a\n- .b\u001b" };
     const accepted = { ...fine, range: { start: 0, end: 6 } };
-    const lines = textReport([checked({ findings: [conflict], objects: [accepted, refused] })], false).split("\n");
-    expect(lines.slice(6)).toEqual([
+    const lines = textReport(checked({ findings: [conflict], objects: [accepted, refused] }), false).split("\n");
+    expect(lines.slice(7)).toEqual([
       "",
       "Deployment shop/web: kubectl will answer:",
       "  Apply failed:",
       "  - .a",
       "  - .b\ufffd",
       "",
-      "Apply will fail for 1 of 2 objects: 1 error",
+      "Apply will fail for 1 of 2 objects: 1 error; 1 unchanged",
       "",
     ]);
   });
 
   test.each<[Partial<CheckedFile>, string]>([
-    [{ objects: [fine] }, "1 object in 1 file: no findings\n"],
-    [{ objects: [] }, "0 objects in 1 file: no findings\n"],
+    [{ objects: [fine] }, "1 object in 1 file: 1 unchanged; no findings\n"],
+    [{ objects: [] }, "0 objects in 1 file: nothing was checked\n"],
     [
       { objects: [fine, open("nobody knows who applies this file")] },
-      "2 objects in 1 file: 1 not checked (nobody knows who applies this file)\n",
+      "2 objects in 1 file: 1 unchanged, 1 not checked (nobody knows who applies this file)\n",
     ],
     [
       { findings: [hint], objects: [open("no context"), open("no schema"), open("no schema")] },
       "3 objects in 1 file: 3 not checked (no schema; 1 for other reasons)\n",
     ],
   ])("sums up %#", (parts, sum) => {
-    expect(textReport([checked(parts)], false)).toBe(sum);
+    expect(textReport(checked(parts), false)).toBe(sum);
   });
 
   test("colours only when asked to", () => {
     const esc = "\u001b[";
-    expect(textReport([checked({ findings: [conflict] })], true)).toContain(`${esc}1m${esc}31m^^^^^^^^`);
-    expect(textReport([checked({ findings: [conflict] })], false)).not.toContain(esc);
+    expect(textReport(checked({ findings: [conflict] }), true)).toContain(`${esc}1m${esc}31m^^^^^^^^`);
+    expect(textReport(checked({ findings: [conflict] }), false)).not.toContain(esc);
   });
 
   test("no control character of a message or file name reaches the terminal", () => {
-    const evil = checked({ name: "a\u001b.yaml", findings: [{ ...conflict, message: "live value \u001b[2J" }] });
-    expect(textReport([evil], false)).not.toContain("\u001b");
+    const evil = checked({ name: "a\u001b.yaml", findings: [{ ...conflict, detail: "live value \u001b[2J" }] });
+    expect(textReport(evil, false)).not.toContain("\u001b");
   });
 });
 
@@ -157,6 +166,7 @@ describe("jsonReport", () => {
       message: "held by kube-controller-manager",
       file: "a.yaml",
       range: { start: { line: 2, column: 8 }, end: { line: 2, column: 16 } },
+      unit: "files:a.yaml",
       path: ".spec.replicas",
       object,
       managers: [
@@ -166,7 +176,7 @@ describe("jsonReport", () => {
       certainty: { kind: "serverDecides", reason: "admission" },
     };
     const { decided: _, ...as } = decided;
-    expect(JSON.parse(JSON.stringify(jsonReport([file])))).toEqual({
+    expect(JSON.parse(JSON.stringify(jsonReport(file)))).toEqual({
       findings: [finding, { ...finding, severity: "hint", code: "some-hint" }],
       objects: [
         { object, file: "a.yaml", as, live: "live", verdict: "conflict", message: "Apply failed with 1 conflict: …" },
@@ -180,6 +190,19 @@ describe("jsonReport", () => {
         },
       ],
       leftOut: [{ file: "a.yaml", line: 1, reason: "encrypted with SOPS" }],
+      units: [
+        {
+          id: "files:a.yaml",
+          name: "a.yaml",
+          tool: "kubectl",
+          source: "files",
+          file: "a.yaml",
+          line: 1,
+          objects: Array(2).fill({ object, action: "fail", file: "a.yaml", line: 1 }),
+          notChecked: [],
+          summary: { fail: 2, create: 0, update: 0, replace: 0, delete: 0, unchanged: 0, notChecked: 0 },
+        },
+      ],
       summary: { files: 1, objects: 2, compared: 1, notJudged: 0, errors: 1, warnings: 0, information: 0, hints: 1 },
     });
   });
@@ -248,6 +271,6 @@ describe("notes", () => {
       ["error: a.yaml: line 2: a tab"],
     ],
   ])("tell %s", (_, parts, lines) => {
-    expect(notes([checked(parts)], "live")).toEqual(lines);
+    expect(notes(checked(parts), "live")).toEqual(lines);
   });
 });

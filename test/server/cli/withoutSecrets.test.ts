@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withoutSecrets } from "../../../server/cli/withoutSecrets.ts";
+import { withoutSecrets } from "../../../server/plan/redactSource.ts";
 
 test("of a Secret keys, names and marks are shown, each at its place", () => {
   const text = `# hunter2

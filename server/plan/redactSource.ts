@@ -12,7 +12,7 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { maskSecret, saysSecret } from "../../shared/ownership/secrets.ts";
 import { targetOf, type YamlNode } from "../../shared/yaml/node.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
-import type { LocatedFinding } from "../model/session.ts";
+import type { PlannedFinding } from "../model/plan.ts";
 
 export function withoutSecrets(text: string): string {
   const documents = splitDocuments(text).map((document) => document.text);
@@ -25,7 +25,7 @@ export function isValues(name: string, text: string): boolean {
 }
 
 /** Of values nobody knows which are secret: only lines are shown of which something was found, unless it is a Secret's. */
-export function foundLines(text: string, findings: readonly LocatedFinding[]): string {
+export function foundLines(text: string, findings: readonly PlannedFinding[]): string {
   const lines = lineIndex(text);
   const linesOf = (isSecret: boolean): ReadonlySet<number> =>
     new Set(

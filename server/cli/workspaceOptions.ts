@@ -1,46 +1,31 @@
-/** What the flags mean for a session, which lives for one run of a command: everything is asked at once, nothing waited for but answers. */
+/** Translates the flags into the options of a session or service. */
+
 import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import path from "node:path";
 import { settings } from "../../shared/settings.ts";
-import { withReleases } from "../catalog/releases.ts";
-import { createRenderings, type Renderings } from "../catalog/renderings.ts";
 import type { Cluster } from "../cluster/ports.ts";
-import { createFiles, type FilesOptions } from "../files/files.ts";
+import type { FilesOptions } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
-import type { Session } from "../model/session.ts";
-import { createSession } from "../service/session.ts";
+import type { WorkspaceOptions } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { extensions } from "./inputs.ts";
 import type { Environment } from "./model.ts";
 
-/**
- * With saved live objects no cluster is asked; without, `saved` holds no globs. `overlay`: see `createRenderings`; `release`: what Helm makes of a chart;
- * `released`: see `SessionOptions`.
- */
-export function openSession(
+/** With saved live objects no cluster is asked; without, `saved` holds no globs. */
+export function toWorkspaceOptions(
   options: Omit<
     CheckOptions,
     "inputs" | "kustomize" | "chart" | "output" | "color" | "crds" | "verify" | "strict" | "released" | "readRelease"
   >,
   saved: FilesOptions,
-  environment: Pick<Environment, "cluster" | "now">,
-  {
-    overlay,
-    release,
-    released,
-  }: {
-    readonly overlay?: Parameters<typeof createRenderings>[1];
-    readonly release?: Renderings | undefined;
-    readonly released?: string;
-  } = {},
-): Session {
+  environment: Pick<Environment, "cluster" | "now" | "variables">,
+): WorkspaceOptions {
   const cluster = async (): Promise<Cluster> => {
     const whole = await environment.cluster();
     return options.useFileContext ? whole : ownContextsOnly(whole);
   };
-  const files = createFiles(saved);
-  return createSession({
+  return {
     settings: {
       "apply.manager": options.fieldManager ?? settings["apply.manager"].default,
       "apply.with": options.applyWith ?? settings["apply.with"].default,
@@ -57,16 +42,14 @@ export function openSession(
     },
     flags: true,
     together: options.recursive ? "found" : "applied",
-    ...(released !== undefined && { released }),
     trusted: true,
-    files,
-    renderings: release ?? withReleases(files, createRenderings(files, overlay)),
-    anyNamespace: release !== undefined,
+    disk: saved,
+    catalog: { env: { ...process.env, ...environment.variables } },
     ...(options.live === undefined ? { cluster } : {}),
     now: environment.now,
     debounceMs: 0,
     objectsPerFile: Number.POSITIVE_INFINITY,
-  });
+  };
 }
 
 /** Credentials go to a context that a repository names only where the user said so. */

@@ -1,7 +1,8 @@
 /** Tells listeners which files have other answers now than those that were given last. */
-import type { Analysis } from "../analysis/analysis.ts";
+
 import type { Graph } from "../common/graph.ts";
 import type { OpenFile } from "../documents/openFile.ts";
+import type { Analysis } from "./analysis.ts";
 
 export interface ChangeEvents {
   listen(listener: (uris: readonly string[]) => void): () => void;

@@ -1,0 +1,71 @@
+/** What an apply does to one object, in a form small enough to keep for every object after its snapshot is dropped. */
+import { recreation } from "../../shared/ownership/deployers.ts";
+import { perhapsReset, removalTexts } from "../../shared/ownership/droppedFields.ts";
+import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
+import { outcomeOf } from "../../shared/ownership/outcome.ts";
+import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { NotChecked } from "../deployers/applyUnit.ts";
+import { decidingRelease } from "../live/releases.ts";
+import type { LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
+
+/** `isParsed`: false where parts of the document were skipped because they do not parse. */
+export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean): ObjectOutcome {
+  const { applier, live, kind } = snapshot;
+  const outcome = outcomeOf(snapshot);
+  // Without a live object to compare with, only a refusal can be known.
+  const isKnown = outcome.verdict === "refused" || live.state === "live" || live.state === "absent";
+  const verdict = isKnown && isParsed ? outcome.verdict : undefined;
+  const action = chooseAction(snapshot, verdict);
+  const release = decidingRelease(snapshot);
+  const [mayReset] = release === undefined ? [] : removalTexts(snapshot, perhapsReset(snapshot));
+  return {
+    action,
+    verdict,
+    applier,
+    live: toLiveStatus(live),
+    schemaSource: kind.schemaSource,
+    serverMessage: outcome.serverMessage,
+    notJudged: action === "notChecked" ? outcome.uncertain : [],
+    ...(action === "notChecked" && { notChecked: explainNotChecked(snapshot, outcome.uncertain) }),
+    ...(release && { release: { ...release, ...(mayReset !== undefined && { mayReset }) } }),
+  };
+}
+
+function toLiveStatus(answer: LiveAnswer): LiveStatus {
+  return "live" in answer ? { state: answer.state, source: answer.source } : answer;
+}
+
+function chooseAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): PlanAction {
+  switch (verdict) {
+    case "conflict":
+    case "refused":
+      return "fail";
+    case "creates":
+      return "create";
+    case "changes":
+      return isRecreated(snapshot) ? "replace" : "update";
+    case "unchanged":
+      return "unchanged";
+    default:
+      return "notChecked";
+  }
+}
+
+/** Whether the deployer deletes the object and creates it again, because an immutable field changes. */
+function isRecreated(snapshot: Snapshot): boolean {
+  const { applier, object, live, deployedBy } = snapshot;
+  if (live.state !== "live" || !applier.decided || recreation(applier, object.value, live.live.object, deployedBy) === undefined)
+    return false;
+  return findImmutableChanges(snapshot).length > 0;
+}
+
+function explainNotChecked({ live, applier, kind }: Snapshot, uncertain: readonly string[]): NotChecked {
+  const reason = uncertain[0] ?? "the result cannot be predicted";
+  if (live.state === "ownersUnknown") return { reason, nextStep: "Save the live object again with --show-managed-fields" };
+  if (live.state === "off" || live.state === "untrusted") return { reason, nextStep: "Connect to its cluster, or save its live object" };
+  if (live.state === "pending") return { reason: "its live object has not been read yet", nextStep: "Check it again" };
+  if ("message" in live) return { reason: live.message, nextStep: "Check that kubectl can get this object" };
+  if (!applier.decided) return { reason, nextStep: "Name the field manager that applies it" };
+  if (kind.schemaSource === "deduced") return { reason, nextStep: "Provide its CustomResourceDefinition" };
+  return { reason, nextStep: "Run a server-side dry run" };
+}

@@ -1,0 +1,29 @@
+/** The exit code of a command that planned its inputs. */
+import type { LiveStatus, Plan } from "../model/plan.ts";
+import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
+import type { CheckOptions } from "./arguments.ts";
+import { exitCodes, type PlanRun } from "./model.ts";
+
+/** `fails`: the apply, or whatever else the command predicts, will fail. */
+export function chooseExitCode(
+  { plans, isComplete }: PlanRun,
+  options: Pick<CheckOptions, "strict" | "live">,
+  fails: boolean = hasErrors(plans),
+): number {
+  if (!isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken))) return exitCodes.usage;
+  if (fails || (options.strict && countActions(plans).notChecked > 0)) return exitCodes.findings;
+  const objects = listSentObjects(plans);
+  const verified = objects.flatMap((object) => object.verified ?? []);
+  if (verified.some(({ accepted }) => accepted === false)) return exitCodes.findings;
+  // With saved objects no cluster was to be asked. Without them, a missing kubeconfig counts as unreachable too.
+  const unanswered = options.live === undefined && objects.some(({ live }) => isUnanswered(live));
+  return unanswered || verified.some(({ outcome }) => outcome === "failed") ? exitCodes.unreachable : exitCodes.clean;
+}
+
+function hasErrors(plans: readonly Plan[]): boolean {
+  return countActions(plans).fail > 0 || listFindings(plans).some(({ severity }) => severity === "error");
+}
+
+function isUnanswered({ state }: LiveStatus): boolean {
+  return ["denied", "signedOut", "unreachable", "slow", "pending", "off"].includes(state);
+}

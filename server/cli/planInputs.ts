@@ -1,0 +1,105 @@
+/** From the flags that name inputs to their plans. Every command that takes `-f`, `-k` or `--helm` starts here. */
+import path from "node:path";
+import { splitDocuments } from "../../shared/manifest/documents.ts";
+import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import { definitionsIn } from "../files/customKinds.ts";
+import { nameWithin } from "../files/findFiles.ts";
+import type { Plan, PlanOptions } from "../model/plan.ts";
+import { listSentObjects } from "../plan/summary.ts";
+import { openService } from "../service/factory.ts";
+import type { CheckOptions } from "./arguments.ts";
+import { findOtherRelease, noteMissingRelease } from "./chart.ts";
+import { cannotRead, cannotReadAll, givenDefinitions, type Input, readInputs } from "./inputs.ts";
+import type { Environment, PlanRun } from "./model.ts";
+import { notes } from "./notes.ts";
+import { printLine } from "./printable.ts";
+import { createProgress } from "./progress.ts";
+import { readSubject } from "./subject.ts";
+import { findRepositoryRoots, savedFiles, toWorkspaceOptions } from "./workspaceOptions.ts";
+
+export interface PlanRequest extends PlanOptions {
+  /** Plans all objects of a unit even where only one of its manifests is named. */
+  readonly whole?: boolean;
+  /** Sees each plan as it arrives, and returns what is to be kept of it. */
+  readonly reduce?: (plan: Plan, nameOf: PlanRun["nameOf"]) => Plan;
+}
+
+/** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
+export async function planInputs(options: CheckOptions, environment: Environment, request: PlanRequest = {}): Promise<PlanRun | undefined> {
+  const { cwd } = environment;
+  const progress = createProgress(environment);
+  const say = (line: string): void => {
+    progress.clear();
+    printLine(environment.stderr, line);
+  };
+  const reading = { ...environment, recursive: options.recursive };
+  const subject = await readSubject(options, environment);
+  const saved = await readInputs(options.live === undefined ? [] : [options.live], reading);
+  const crds = await givenDefinitions(options.crds, reading);
+  const released = await readInputs(options.released === undefined ? [] : [options.released], reading);
+  const fatal = [...saved.problems, ...crds.problems, ...released.problems];
+  for (const problem of [...subject.problems, ...fatal]) say(`error: ${problem}`);
+  const { inputs, unit } = subject;
+  if (fatal.length > 0 || (inputs.length === 0 && unit === undefined)) return undefined;
+
+  const repositoryRoots = findRepositoryRoots(unit ? [unit.declaredAt.file] : inputs.map((input) => input.path), cwd);
+  // A custom resource that is applied together with its CRD is judged by it.
+  const own = inputs.flatMap(({ text, name, path = name }) => definitionsIn(text, nameWithin(path, repositoryRoots)).definitions);
+  const disk = { ...(await savedFiles(options, cwd)), repositoryRoots, definitions: [...crds.definitions, ...own] };
+  const service = openService({
+    ...toWorkspaceOptions(options, disk, environment),
+    released: released.inputs.map(({ text }) => text).join("\n---\n"),
+  });
+  const names = new Map(inputs.map(({ name, path = name }) => [path, name]));
+  const nameOf = (file: string): string => names.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
+
+  const plans: Plan[] = [];
+  try {
+    const units = await service.findUnits(inputs, { only: unit, whole: request.whole === true });
+    const planOptions = { ...request, ...toClusterOptions(options, say), onProgress: progress.show };
+    for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
+      const isSubject = plan.unit === unit && options.chart !== undefined;
+      const [gap] = isSubject && plan.objects.length === 0 ? plan.gaps : [];
+      if (gap !== undefined) return void say(`error: ${cannotRead(options.chart?.folder ?? "", gap.reason)}`);
+      const release = isSubject && subject.isReleaseGuessed ? findOtherRelease(plan) : undefined;
+      if (release !== undefined && options.chart !== undefined)
+        return await planInputs({ ...options, chart: { ...options.chart, release } }, environment, request);
+      if (isSubject && subject.isReleaseGuessed) noteMissingRelease(plan).forEach(say);
+      plans.push(request.reduce?.(plan, nameOf) ?? plan);
+    }
+  } finally {
+    progress.clear();
+    service.dispose();
+  }
+  const malformed = findMalformedSaved(plans, saved.inputs);
+  const fileCount = new Set([...names.keys(), ...plans.flatMap(({ objects }) => objects.map(({ file }) => file))]).size;
+  const run = { plans, nameOf, fileCount, isComplete: subject.problems.length + malformed.length === 0 };
+  for (const line of [...malformed, ...notes(run, options.live)]) say(line);
+  return run;
+}
+
+/** `--verify` and `--read-release` announce each request before it is sent. */
+function toClusterOptions({ verify, readRelease }: CheckOptions, say: (line: string) => void): PlanOptions {
+  return {
+    ...(verify && {
+      onDryRun: ({ object, context, server, as }) => say(`dry run: sending ${object} to context ${context} (${server}), as ${as}`),
+    }),
+    ...(readRelease && {
+      readReleases: {
+        onRead: (release) => say(`reading the Secret of Helm's ${release}: only its manifest is used`),
+        onProblem: (problem) => say(`warning: ${problem}`),
+      },
+    }),
+  };
+}
+
+/** Whether all saved objects parse matters only where an object was not found among them. */
+function findMalformedSaved(plans: readonly Plan[], saved: readonly Input[]): readonly string[] {
+  if (!listSentObjects(plans).some(({ live }) => live.state === "off")) return [];
+  return saved.flatMap(({ name, text }) =>
+    splitDocuments(text)
+      .map((document) => parseDocument(document.text))
+      .filter(({ kind }) => kind === "broken")
+      .map(({ problems }) => `error: ${cannotReadAll(name, problems[0]?.message ?? "it does not parse")}`),
+  );
+}

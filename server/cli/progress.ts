@@ -1,0 +1,29 @@
+/** A progress line on stderr, only on a terminal and only for runs of several units. */
+import type { Environment } from "./model.ts";
+
+export interface Progress {
+  show(done: number, total: number): void;
+  /** Erases the line before other output. */
+  clear(): void;
+}
+
+const eraseLine = "\r\u001b[K";
+
+export function createProgress({
+  stderr,
+  stderrTerminal,
+  variables,
+}: Pick<Environment, "stderr" | "stderrTerminal" | "variables">): Progress {
+  let isShown = false;
+  return {
+    show(done, total) {
+      if (stderrTerminal !== true || variables.TERM === "dumb" || total < 2) return;
+      stderr(`${eraseLine}Checked ${done} of ${total} apply units`);
+      isShown = true;
+    },
+    clear() {
+      if (isShown) stderr(eraseLine);
+      isShown = false;
+    },
+  };
+}

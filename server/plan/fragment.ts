@@ -1,0 +1,52 @@
+/** The part of a plan that one file or one rendering contributes, and how the parts become a plan. */
+import type { Range } from "../../shared/manifest/model.ts";
+import type { Analysis } from "../analysis/analysis.ts";
+import type { SnapshotSources } from "../analysis/snapshots.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
+import type { Plan, PlannedFix, VerifyReport } from "../model/plan.ts";
+import type { LocatedFix } from "../model/session.ts";
+import type { Build } from "../units/builds.ts";
+import { createSourceTexts } from "./sourceTexts.ts";
+
+export interface PlanFragment extends Partial<Pick<Plan, "objects" | "gaps" | "leftOut" | "warnings">> {
+  /** The texts that the fragment's locations refer to, by file. */
+  readonly texts?: ReadonlyMap<string, string>;
+}
+
+/** What planning reads of a session. */
+export interface PlanContext {
+  readonly analysis: Analysis;
+  readonly sources: SnapshotSources;
+  /** The open file at a path, or else a detached one with this text. */
+  fileAt(path: string, text: string): OpenFile;
+  /** The quick fixes in a range of a file; `build`: the rendered unit that the file is an input of. */
+  fixesAt(file: OpenFile, range: Range, build?: Build): readonly LocatedFix[];
+  /** The name in a plan of the open file with this URI. */
+  pathOf(uri: string): string;
+  dryRunOf(object: LocatedObject): VerifyReport | undefined;
+}
+
+export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]): Plan {
+  const objects = fragments.flatMap(({ objects = [] }) => objects);
+  return {
+    unit,
+    objects,
+    gaps: fragments.flatMap(({ gaps = [] }) => gaps),
+    leftOut: fragments.flatMap(({ leftOut = [] }) => leftOut),
+    warnings: [...new Set(fragments.flatMap(({ warnings = [] }) => warnings))],
+    texts: createSourceTexts(new Map(fragments.flatMap(({ texts = [] }) => [...texts])), objects),
+  };
+}
+
+/** The name by which a plan refers to a file. */
+export function locationOf({ path, uri }: Pick<OpenFile, "path" | "uri">): string {
+  return path ?? uri;
+}
+
+/** Those of the fixes at a finding's range that resolve it: other findings may stand there too. */
+export function selectFixes(fixes: readonly LocatedFix[], code: string, file: string): readonly PlannedFix[] {
+  return fixes
+    .filter(({ findings }) => findings.length === 0 || findings.some((finding) => finding.code === code))
+    .map(({ findings: _findings, version: _version, ...fix }) => ({ file, ...fix }));
+}

@@ -1,0 +1,60 @@
+/** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import { reasonOf } from "../catalog/renderings.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { Plan, PlanOptions } from "../model/plan.ts";
+import { type Refusal, sourceAt } from "../render/model.ts";
+import type { Build } from "../units/builds.ts";
+import { locateFinding, locateOrigin } from "../units/sourceLocations.ts";
+import { type PlanContext, type PlanFragment, selectFixes } from "./fragment.ts";
+import { planFile } from "./planFile.ts";
+
+export function planBuild(context: PlanContext, build: Build, options: PlanOptions): PlanFragment {
+  const { objects, files } = build.rendering;
+  const fragment = planFile(context, build.file, options, {
+    texts: files,
+    locateObject: (document) => locateOrigin(build, document),
+    locateField(document, { kind }, path) {
+      const object = objects[document];
+      const source = object && sourceAt(object, path, kind.type);
+      return source && { file: source.file, range: source.key ?? source.value };
+    },
+    locateFinding: (finding) => locateFinding(context.analysis, build, finding),
+    listFixes({ file, range, code }) {
+      const text = files.get(file);
+      return text === undefined ? [] : selectFixes(context.fixesAt(context.fileAt(file, text), range, build), code, file);
+    },
+  });
+  return { ...fragment, gaps: [...(fragment.gaps ?? []), ...listRenderGaps(build)] };
+}
+
+/** What a unit applies that is missing from its rendering: all of it, or the parts that could not be rendered. */
+export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] {
+  if (unit.source.kind === "unavailable") return [describeUnrendered(unit)];
+  return [rendering.refusal ?? [], rendering.leftOut ?? []].flat().map((refusal) => ({
+    reason: reasonOf(refusal),
+    nextStep: nextSteps[refusal.code],
+    ...(/\.\w+$|Kustomization$/.test(refusal.file) ? { file: refusal.file, range: refusal.range } : unit.declaredAt),
+  }));
+}
+
+/** The gap of a unit that is declared and was not rendered. */
+export function describeUnrendered({ source, declaredAt, name }: ApplyUnit): Plan["gaps"][number] {
+  if (source.kind !== "unavailable")
+    return { reason: `the objects that ${name} applies are in other files`, nextStep: "Open them, or run Check Workspace", ...declaredAt };
+  return { reason: source.reason, nextStep: source.nextStep ?? renderYourself, ...declaredAt };
+}
+
+const renderYourself = "Render it yourself and pipe the result into: kubectl ownership check -f -";
+const correctInput = "Correct this and check again";
+
+const nextSteps: Readonly<Record<Refusal["code"], string>> = {
+  remote: renderYourself,
+  plugin: renderYourself,
+  helm: renderYourself,
+  outside: renderYourself,
+  tooLarge: renderYourself,
+  kubectl: "Make the program available and check again",
+  broken: correctInput,
+  failed: correctInput,
+};

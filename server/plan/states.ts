@@ -1,0 +1,35 @@
+/** An object before and after the apply, for diffs and ownership views. */
+import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { withDefaults } from "../../shared/ownership/defaults.ts";
+import { predict } from "../../shared/ownership/predict.ts";
+import { hiddenAsData } from "../../shared/ownership/secrets.ts";
+import { deployedObject } from "../../shared/ownership/sentObject.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { ObjectState, ObjectStates } from "../model/plan.ts";
+
+export function predictStates(snapshot: Snapshot, locate: ObjectStates["locate"]): ObjectStates {
+  const { live, kind, object, names } = snapshot;
+  const before = "live" in live ? live.live : undefined;
+  return {
+    before,
+    after: predictAfter(snapshot, before),
+    type: kind.type,
+    names,
+    isUnknown: (path) => touchesPlaceholder(object, path, kind.type),
+    locate,
+  };
+}
+
+function predictAfter(snapshot: Snapshot, before: ObjectState | undefined): ObjectState | undefined {
+  const { verdict, result, forced } = predict(snapshot);
+  const byForce = result === undefined ? forced?.() : undefined;
+  const state = byForce?.verdict === "accepted" ? byForce : result;
+  if (state === undefined) {
+    if (verdict === "unchanged") return before;
+    return snapshot.live.state === "absent" ? { object: hiddenAsData(deployedObject(snapshot)), managedFields: [] } : undefined;
+  }
+  const merged = hiddenAsData(state.object);
+  // The server fills defaults in again: without them a diff would show removals that never happen.
+  const object = before === undefined ? merged : withDefaults(snapshot, [], merged, before.object).value;
+  return { object, managedFields: state.managedFields };
+}

@@ -1,0 +1,58 @@
+/** Counts over plans. All surfaces count here, so that they show the same numbers. */
+import type { ObjectOutcome, Plan, PlanAction, PlannedFinding, PlannedObject } from "../model/plan.ts";
+
+export type ActionCounts = Readonly<Record<PlanAction, number>>;
+
+/** In the order of a summary. */
+const actionLabels: Readonly<Record<PlanAction, string>> = {
+  fail: "will fail",
+  create: "to create",
+  update: "to update",
+  replace: "to replace",
+  delete: "to delete",
+  unchanged: "unchanged",
+  notChecked: "not checked",
+};
+
+/** Gaps and documents that do not parse count as not checked. */
+export function countActions(plans: readonly Plan[]): ActionCounts {
+  const counts = { fail: 0, create: 0, update: 0, replace: 0, delete: 0, unchanged: 0, notChecked: 0 };
+  for (const { objects, gaps, leftOut } of plans) {
+    for (const { action } of objects) counts[action]++;
+    counts.notChecked += gaps.length + leftOut.filter(({ broken }) => broken).length;
+  }
+  return counts;
+}
+
+/** "2 to update, 1 to delete, 14 unchanged, 1 not checked"; empty where there is nothing. */
+export function describeActions(counts: ActionCounts): string {
+  const actions = Object.keys(actionLabels) as PlanAction[];
+  return actions.flatMap((action) => (counts[action] === 0 ? [] : `${counts[action]} ${actionLabels[action]}`)).join(", ");
+}
+
+export function listFindings(plans: readonly Plan[]): readonly PlannedFinding[] {
+  return plans.flatMap(({ objects }) => objects.flatMap(({ findings }) => findings));
+}
+
+/** An object that the apply sends under a known name, so that its live object was looked up. */
+export type SentObject = PlannedObject & ObjectOutcome;
+
+export function listSentObjects(plans: readonly Plan[]): readonly SentObject[] {
+  return plans.flatMap(({ objects }) => objects.filter((one): one is SentObject => one.live !== undefined && one.unnamed === undefined));
+}
+
+/** One reason for each object and each gap that was not checked. */
+export function listReasonsNotChecked(plans: readonly Plan[]): readonly string[] {
+  return plans.flatMap(({ objects, gaps }) =>
+    [...objects.flatMap(({ notChecked }) => notChecked ?? []), ...gaps].map(({ reason }) => reason),
+  );
+}
+
+/** Everything among a unit's inputs that was not compared with a live object, with the reason. */
+export function listSkipped({ gaps, leftOut, objects }: Plan): readonly (Plan["gaps"][number] & { readonly broken?: boolean })[] {
+  return [
+    ...gaps,
+    ...leftOut,
+    ...objects.flatMap(({ unnamed, file, range }) => (unnamed === undefined ? [] : { reason: unnamed, file, range })),
+  ];
+}

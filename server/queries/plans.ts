@@ -1,0 +1,99 @@
+/** The plans of open files. They are assembled from cached per-document results, so a keystroke still costs one document. */
+import { fixesOf } from "../analysis/fileFixes.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
+import { createFilesUnit } from "../deployers/applyUnit.ts";
+import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
+import type { Plan, PlanOptions, VerifyReport } from "../model/plan.ts";
+import type { Session } from "../model/session.ts";
+import { assemblePlan, locationOf, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
+import { describeUnrendered, planBuild } from "../plan/planBuild.ts";
+import { planDeletions } from "../plan/planDeletions.ts";
+import { planFile } from "../plan/planFile.ts";
+import type { Build } from "../units/builds.ts";
+import type { QueryContext } from "./context.ts";
+import { builtFixes } from "./fixes.ts";
+import { failed } from "./verifications.ts";
+
+export type PlanQueries = Pick<Session, "plansOf" | "planUnit">;
+
+export function createPlanQueries(context: QueryContext): PlanQueries {
+  const { analysis, builds, ofFile, upToDate } = context;
+  return {
+    plansOf: (uri, options = {}) =>
+      ofFile(uri, [], async (file) => {
+        for (const candidate of builds.candidatesOf(file)) await analysis.bringUpToDate(candidate.file);
+        return planOpenFile(context, file, options);
+      }),
+    async planUnit(unit, uris, options) {
+      const fragments: PlanFragment[] = [];
+      for (const uri of uris) {
+        const file = await upToDate(uri, true);
+        if (file === undefined) continue;
+        const reports = await runDryRuns(context, file, options);
+        const planning = {
+          ...createPlanContext(context),
+          dryRunOf: ({ part, item }: LocatedObject) => reports.get(`${part.start}/${item}`),
+        };
+        const build = builds.pinnedAs(file);
+        fragments.push(...(build === undefined ? [planFile(planning, file, options)] : planRendered(planning, build, options)));
+      }
+      return assemblePlan(unit, fragments);
+    },
+  };
+}
+
+/** The plans of an up-to-date file: its own unit, or one per overlay that may be meant; then the units that it declares. */
+export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}): readonly Plan[] {
+  const { builds } = context;
+  const planning = createPlanContext(context);
+  const texts = new Map([[locationOf(file), file.text]]);
+  const planOf = (build: Build): Plan => assemblePlan(build.unit, planRendered(planning, build, options));
+
+  function planAsWritten(): Plan {
+    const unit = createFilesUnit([locationOf(file)], locationOf(file).replace(/^.*[\\/]/, ""));
+    const reason = builds.problemOf(file);
+    if (reason !== undefined) return assemblePlan(unit, [{ gaps: [{ reason, ...unit.declaredAt }], texts }]);
+    return assemblePlan(unit, [planFile(planning, file, options), planDeletions(planning, file, texts, options)]);
+  }
+
+  const own = [builds.of(file) ?? builds.candidatesOf(file)].flat().map(planOf);
+  const plans = [...(own.length > 0 ? own : [planAsWritten()]), ...builds.setIn(file).map(planOf)];
+  const unrendered = builds.declaredIn(file).filter(({ id }) => !plans.some(({ unit }) => unit.id === id));
+  return [...plans, ...unrendered.map((unit) => assemblePlan(unit, [{ gaps: [describeUnrendered(unit)], texts }]))];
+}
+
+function planRendered(planning: PlanContext, build: Build, options: PlanOptions): readonly PlanFragment[] {
+  return [planBuild(planning, build, options), planDeletions(planning, build.file, build.rendering.files, options)];
+}
+
+function createPlanContext(context: QueryContext): PlanContext {
+  const { analysis, sources, open, verifications } = context;
+  return {
+    analysis,
+    sources,
+    fileAt: (path, text) => open.all().find((file) => file.path === path && file.text === text) ?? open.createDetached(path, text),
+    pathOf: (uri) => open.get(uri)?.path ?? uri,
+    fixesAt: (file, range, build) => (build ? builtFixes(context, build, file, range, false) : fixesOf(analysis, file, range, undefined)),
+    dryRunOf: verifications.reportOf,
+  };
+}
+
+/** The server's answers by the position of each object; none unless the caller asks for dry runs. */
+async function runDryRuns(
+  { analysis, verifications }: QueryContext,
+  file: OpenFile,
+  { onDryRun }: PlanOptions,
+): Promise<ReadonlyMap<string, VerifyReport>> {
+  const reports = new Map<string, VerifyReport>();
+  if (onDryRun === undefined) return reports;
+  for (const object of listObjects(analysis, file)) {
+    if (analysis.snapshot(object) === undefined) continue;
+    const request = await verifications.plan(object);
+    if (!("problem" in request)) onDryRun(request);
+    reports.set(
+      `${object.part.start}/${object.item}`,
+      "problem" in request ? failed(request.problem) : await verifications.run(object, request),
+    );
+  }
+  return reports;
+}

@@ -1,0 +1,112 @@
+/** Plans many units: the repository is indexed once, units render concurrently, and all share one connection to each cluster. */
+import { setMaxListeners } from "node:events";
+import { availableParallelism } from "node:os";
+import path from "node:path";
+import type { Cluster } from "../cluster/ports.ts";
+import { mapConcurrently } from "../common/mapConcurrently.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { NamedText, OwnershipService } from "../model/plan.ts";
+import type { SessionOptions } from "../model/session.ts";
+import { narrowByCluster } from "./narrowByCluster.ts";
+import { type Planner, planSelection } from "./planSelection.ts";
+import { type Selection, selectUnits, type Workspace } from "./selectUnits.ts";
+import { createSession } from "./session.ts";
+import { createUnitFiles } from "./unitFiles.ts";
+
+/** More than there are cores: a unit also waits for the cluster, and reads that are asked for together become one LIST. */
+const maxUnitsAtOnce = Math.min(64, 8 * availableParallelism());
+
+export function createOwnershipService(workspace: Workspace, options: Omit<SessionOptions, "files" | "renderings">): OwnershipService {
+  const { files, catalog } = workspace;
+  const selections = new Map<string, Selection>();
+  const inputs: NamedText[] = [];
+  const texts = new Map<string, string>();
+  const indexed = new Set<string>();
+  const filesFor = createUnitFiles(files, inputs);
+  const { cluster: loadCluster } = options;
+  let cluster: Promise<Cluster> | undefined;
+  let searched: Promise<unknown> | undefined;
+
+  const shareCluster =
+    loadCluster &&
+    (async (): Promise<Cluster> => {
+      cluster ??= loadCluster();
+      return { ...(await cluster), dispose: () => undefined };
+    });
+
+  const planner: Planner = {
+    ...workspace,
+    render: (unit, context) => catalog.render(unit, { ...context, open: texts }),
+    openSession: (rendered) =>
+      createSession({
+        ...options,
+        ...(shareCluster && { cluster: shareCluster }),
+        files: filesFor(rendered),
+        anyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
+        keepsFresh: false,
+        debounceMs: 0,
+        objectsPerFile: Number.POSITIVE_INFINITY,
+      }),
+  };
+
+  /** Reads what lies around these files, unless their folders are known already. */
+  async function index(paths: readonly string[]): Promise<void> {
+    const folders = new Set([...indexed].map((file) => path.dirname(file)));
+    const added = paths.filter((file) => path.isAbsolute(file) && !folders.has(path.dirname(file)));
+    if (searched !== undefined && added.length === 0) return;
+    searched ??= added.length === 0 ? Promise.resolve() : files.refreshGitOps();
+    await searched;
+    for (const file of added) indexed.add(file);
+    await files.refresh([...indexed]);
+  }
+
+  return {
+    async findUnits(named, { only, whole = false } = {}) {
+      for (const input of named) {
+        inputs.push(input);
+        texts.set(input.path ?? input.name, input.text);
+      }
+      await index([...texts.keys(), ...(only === undefined ? [] : entryFilesOf(only))]);
+      const selected = only
+        ? [{ unit: only, inputs: named, isWhole: true }]
+        : selectUnits(workspace, named, options.together === "applied");
+      await index(selected.flatMap(({ unit }) => entryFilesOf(unit)));
+      const narrowed = await narrowByCluster(planner, selected);
+      for (const selection of narrowed) selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
+      return narrowed.map(({ unit }) => unit);
+    },
+    async *analyze(units, planOptions = {}) {
+      const { signal, onProgress } = planOptions;
+      if (signal !== undefined) setMaxListeners(0, signal);
+      // A unit that was found and not passed here belongs to another shard, even if one of these declares it.
+      const seen = new Set([...selections.keys(), ...units.map(({ id }) => id)]);
+      let [done, total] = [0, units.length];
+      for (let level = units; level.length > 0; ) {
+        await index(level.flatMap(entryFilesOf));
+        const next: ApplyUnit[] = [];
+        const selected = level.map((unit) => selections.get(unit.id) ?? { unit, inputs: [], isWhole: true });
+        for await (const { plan, children } of mapConcurrently(selected, maxUnitsAtOnce, (one) =>
+          planSelection(planner, one, planOptions),
+        )) {
+          if (signal?.aborted) return;
+          for (const child of children) {
+            if (seen.has(child.id)) continue;
+            seen.add(child.id);
+            next.push(child);
+            total++;
+          }
+          onProgress?.(++done, total);
+          yield plan;
+        }
+        level = next;
+      }
+    },
+    dispose: () => void cluster?.then((loaded) => loaded.dispose()).catch(() => undefined),
+  };
+}
+
+/** The files by whose location `.field-ownership.yaml` configures a unit. */
+function entryFilesOf({ source, declaredAt }: ApplyUnit): readonly string[] {
+  if (source.kind === "kustomization") return [declaredAt.file, path.join(source.folder, "kustomization.yaml")];
+  return source.kind === "chart" ? [declaredAt.file, path.join(source.release.chart, "Chart.yaml")] : [declaredAt.file];
+}

@@ -1,0 +1,63 @@
+/** The view of the disk that the session of one unit gets. The service has read the disk once for all units, so nothing is read again. */
+import path from "node:path";
+import { printJson } from "../../shared/fieldpath/json.ts";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../shared/manifest/documents.ts";
+import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
+import type { CustomKind } from "../../shared/schema/fromCrd.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import { createCustomKinds, type Definition, definitionsIn, kindIn } from "../files/customKinds.ts";
+import type { Files } from "../files/files.ts";
+import type { NamedText } from "../model/plan.ts";
+
+/** `inputs`: the files that are checked together. A Namespace in any of them counts as created. */
+export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (rendered: RenderedUnit | undefined) => Files {
+  const namedNamespaces = memoize((all: readonly NamedText[]) => namespacesIn(all.flatMap(({ text }) => readNamespaces(text))));
+  const searchWorkspace = memoize((all: Files) => all.refreshCustomKinds());
+  // Flux and Argo CD apply CRDs and Namespaces by other units of the repository, whether those were named or not.
+  const repository = createCustomKinds(() => undefined);
+  const searchRepository = memoize((all: Files) => repository.refresh(all.reach().repositoryRoots, all.reach().repositoryRoots, undefined));
+
+  return (rendered) => {
+    const isDeployed = rendered?.unit.deployer !== undefined;
+    const namespaces = namespacesIn(rendered?.rendering.objects.map(({ value }) => value) ?? []);
+    const kinds = new Map<string, CustomKind | undefined>();
+    return {
+      ...files,
+      configure: () => undefined,
+      refresh: async () => false,
+      refreshGitOps: async () => false,
+      refreshCustomKinds: async () => (await Promise.all([searchWorkspace(files), isDeployed && searchRepository(files)])).includes(true),
+      customKind: async (apiVersion, kind) =>
+        (await files.customKind(apiVersion, kind)) ?? (isDeployed ? repository.find(apiVersion, kind) : undefined),
+      hasNamespace: (name) =>
+        namespaces.has(name) ||
+        files.hasNamespace(name) ||
+        namedNamespaces(inputs).has(name) ||
+        (isDeployed && repository.hasNamespace(name)),
+      givenKind(apiVersion, kind) {
+        const id = `${apiVersion} ${kind}`;
+        if (!kinds.has(id)) kinds.set(id, files.givenKind(apiVersion, kind) ?? (rendered && kindIn(listCrds(rendered), apiVersion, kind)));
+        return kinds.get(id);
+      },
+    };
+  };
+}
+
+/** The CRDs that a unit renders, and those in a chart's crds folder. */
+const listCrds = memoize(({ rendering }: RenderedUnit): readonly Definition[] => {
+  const rendered = rendering.objects.filter(({ value }) => stringAt(value, "kind") === "CustomResourceDefinition");
+  const packed = [...rendering.files].filter(([file]) => path.basename(path.dirname(file)) === "crds");
+  const texts = [...rendered.map(({ value }) => printJson(value)), ...packed.map(([, text]) => text)];
+  return texts.flatMap((text) => definitionsIn(text, undefined).definitions);
+});
+
+function readNamespaces(text: string): readonly Value[] {
+  const candidates = splitDocuments(text).filter((document) => /\bNamespace\b/.test(document.text));
+  return candidates.flatMap((document) => documentsAsKubectl(document.text).documents);
+}
+
+function namespacesIn(objects: readonly Value[]): ReadonlySet<string | undefined> {
+  return new Set(objects.filter((value) => stringAt(value, "kind") === "Namespace").map((value) => stringAt(value, "metadata", "name")));
+}
