@@ -4,7 +4,7 @@ import { isMap, listAt, stringAt, type Value, valueAt } from "../../shared/field
 import type { Files } from "../files/files.ts";
 import type { GitOpsObject } from "../files/gitOps.ts";
 import { readRegularFile } from "../files/regularFile.ts";
-import type { WrittenValues } from "../render/helm/chart.ts";
+import type { InlineValues } from "../render/helm/release.ts";
 import { argoSource, isSameObject, unreadWords } from "../render/kustomize/layers.ts";
 import { partOfRendered } from "../render/kustomize/sources.ts";
 import { documentsIn, fieldsAt, fieldsOf, type LocatedValue, textInside, wholeFile } from "../render/locatedValues.ts";
@@ -15,7 +15,7 @@ export interface AppliedRelease {
   /** The object as it is applied itself: an overlay may change it first. */
   readonly by: GitOpsObject;
   /** The last win. */
-  readonly values: readonly WrittenValues[];
+  readonly values: readonly InlineValues[];
 }
 
 export interface ReleaseReader {

@@ -6,7 +6,8 @@ import { releaseBy } from "../files/chartReleases.ts";
 import type { Files } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
 import type { ChartRelease } from "../files/projectConfig.ts";
-import { type ChartOptions, createChartRenderer, type Release } from "../render/helm/renderer.ts";
+import type { Release } from "../render/helm/release.ts";
+import { type ChartOptions, createChartRenderer } from "../render/helm/renderer.ts";
 import { isSetIn, Refused, type Rendering } from "../render/model.ts";
 import { readAppliedRelease } from "./releaseValues.ts";
 import { type PartOf, type Renderings, reasonOf } from "./renderings.ts";
@@ -21,7 +22,7 @@ export interface ReleaseRenderings extends Renderings {
 export function createReleaseRenderings(release: Release, options: ChartOptions): ReleaseRenderings {
   const renderer = createChartRenderer();
   const { by: _by, ...named } = release;
-  const unit = createReleaseUnit(named, [options.top]);
+  const unit = createReleaseUnit({ ...named, values: named.values.filter((one) => typeof one === "string") }, [options.top]);
   return {
     isPart: () => true,
     rendered: () => renderer.render(release, options),
@@ -64,7 +65,7 @@ export function withReleases(
         const applied = said.by && (await readAppliedRelease(said.by, { files, others, texts }));
         const { chart, name, values, flags = [], by, ...rest } = (applied && releaseBy(applied.by)) ?? said;
         const namespace = rest.namespace ?? files.rulesOf(path.join(chart, "Chart.yaml"))?.namespace ?? "default";
-        const release: Release = { chart, name, values, namespace, flags, ...(by && { by }), ...(applied && { written: applied.values }) };
+        const release: Release = { chart, name, values: [...values, ...(applied?.values ?? [])], namespace, flags, ...(by && { by }) };
         const options = { top: roots.find((root) => isWithin(chart, root)) ?? chart, open: texts, trusted, roots, env };
         return partOf(createReleaseUnit(said, roots), release, await renderer.render(release, options));
       } catch (error) {

@@ -10,7 +10,7 @@ import type { AppliedFolder } from "../files/appliedFolders.ts";
 import type { FileRole, Files } from "../files/files.ts";
 import { isWithin, nameWithin } from "../files/findFiles.ts";
 import { changesObjects, type DeployerObject, type GitOpsObject } from "../files/gitOps.ts";
-import type { Release } from "../render/helm/renderer.ts";
+import type { Release } from "../render/helm/release.ts";
 import { type ReadOptions, readLayers } from "../render/kustomize/layers.ts";
 import { createRenderer, standsAlone } from "../render/kustomize/renderer.ts";
 import { partOfRendered } from "../render/kustomize/sources.ts";

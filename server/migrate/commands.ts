@@ -33,7 +33,7 @@ interface ChartSource {
 }
 
 export function chartSource({ chart, values, flags }: AppliedRelease, folder: string): ChartSource {
-  const files = values.filter((file) => path.isAbsolute(file) && !file.startsWith("/dev/"));
+  const files = values.filter((source) => typeof source === "string").filter((file) => path.isAbsolute(file) && !file.startsWith("/dev/"));
   const relative = (file: string): string => path.relative(folder, file) || ".";
   const isShortened = files.length < values.length || flags.some((flag) => flag.startsWith("--set"));
   const name = relative(chart);

@@ -47,8 +47,8 @@ export interface UnknownInput {
   readonly name: string;
   /** The JSON pointers of the fields that depend on it, with everything below them. */
   readonly fields: readonly string[];
-  /** The keys that it may add to the object; `*` stands for any. */
-  readonly addedKeys: readonly string[];
+  /** Those of the maps and lists to which it may add keys or items. */
+  readonly incomplete: readonly string[];
 }
 
 export interface Source {
@@ -122,14 +122,15 @@ export interface Refusal {
   readonly file: string;
   /** In the text of the file. */
   readonly range: Range;
+  readonly nextStep?: string;
 }
 
-/** Thrown within this room, and caught by `render`. */
+/** Thrown within this module, and caught by `render`. */
 export class Refused extends Error {
   readonly refusal: Refusal;
 
-  constructor(code: Refusal["code"], message: string, file: string, range: Range = { start: 0, end: 0 }) {
+  constructor(code: Refusal["code"], message: string, file: string, range: Range = { start: 0, end: 0 }, nextStep?: string) {
     super(message);
-    this.refusal = { code, message, file, range };
+    this.refusal = { code, message, file, range, ...(nextStep !== undefined && { nextStep }) };
   }
 }

@@ -1,103 +1,180 @@
-/**
- * A Helm chart and its values as the files say it, for Helm to render copies of them. Nothing is fetched.
- * Invariant: only regular files are read whose real path lies in the repository; the texts of open files are taken as they are.
- */
-import { readdir, realpath, stat } from "node:fs/promises";
+/** Assembles a chart with its dependencies in memory, as `helm dependency build` would on disk. The user's folder is never written to. */
 import path from "node:path";
-import { printJson } from "../../../shared/fieldpath/json.ts";
-import { createSemaphore } from "../../common/semaphore.ts";
-import { isWithin } from "../../files/findFiles.ts";
-import { codeOf, inTime, readRegularFile } from "../../files/regularFile.ts";
-import { type ReadOptions, unreadWords } from "../kustomize/layers.ts";
-import type { LocatedValue } from "../locatedValues.ts";
-import { type Refusal, Refused } from "../model.ts";
+import type { LruCache } from "../../common/lruCache.ts";
+import type { RemoteSource } from "../../sources/model.ts";
+import { Refused } from "../model.ts";
+import type { RenderContext } from "../renderer.ts";
+import { type ChartFile, type ChartFiles, type ChartReader, createChartReader } from "./chartFiles.ts";
+import { type Dependency, isExactVersion, readMetadata } from "./dependencies.ts";
+import type { Declaration, Release } from "./release.ts";
 
-/** Values that are a part of a file. */
-export interface WrittenValues {
-  readonly part: LocatedValue;
-  /** All of the file. */
-  readonly text: string;
+export interface Chart {
+  readonly files: ChartFiles;
+  /** The chart itself and its subcharts, parents first. A subchart has one for each of its aliases. */
+  readonly scopes: readonly ChartScope[];
+  /** Where it was read, and the folder that its links and relative paths may not leave. */
+  readonly location: string;
+  readonly root: string;
+  readonly declaredAt: Declaration;
+  readonly notes: readonly string[];
 }
 
-export interface ChartInputs {
-  /** The chart's folder. */
-  readonly chart: string;
-  /** Files with values, the last of which wins. */
-  readonly values: readonly string[];
-  /** Values that are parts of files, which win over those. */
-  readonly written?: readonly WrittenValues[];
+export interface ChartScope {
+  /** Within `files`: empty, or ending with a slash. */
+  readonly folder: string;
+  /** The keys under which its values are in those of the release. */
+  readonly valuesPath: readonly string[];
+  /** It is packed or fetched, so findings stand at `declaredAt` instead. */
+  readonly isReadOnly: boolean;
+  readonly isOptional: boolean;
+  readonly declaredAt: Declaration;
 }
 
-export interface ChartFile {
-  /** The absolute path. */
-  readonly file: string;
-  readonly content: Buffer;
-  readonly within?: WrittenValues;
+export interface LoadOptions extends Pick<RenderContext, "sources" | "signal"> {
+  /** The repository's root. */
+  readonly top: string;
+  readonly reader: ChartReader;
+  /** Fetched charts do not change, so all releases of one share its files. */
+  readonly fetched: LruCache<string, Promise<ChartFiles>>;
 }
 
-const maxFiles = 10_000;
-const maxBytes = 32 * 1024 * 1024;
-const maxDepth = 16;
+interface ChartContents extends Pick<Chart, "files" | "location" | "root"> {
+  /** For a fetched chart, the user's line that names it. */
+  readonly fetchedFor: Declaration | undefined;
+}
 
-/** A schema of values says nothing of what is applied, and may name others to fetch. */
-const leftOut: ReadonlySet<string> = new Set([".git", "node_modules", "values.schema.json"]);
+const maxCharts = 500;
+const maxDepth = 10;
 
-/** The chart's files below `chart/`, and those with values by their places. In the order of names the last values win. Throws `Refused`. */
-export async function readChart(
-  { chart, values, written = [] }: ChartInputs,
-  { top, open = new Map() }: Pick<ReadOptions, "top" | "open">,
-): Promise<ReadonlyMap<string, ChartFile>> {
-  const realTop = await inTime(() => realpath(top)).catch(() => top);
-  const turns = createSemaphore(8);
-  const found = new Map<string, ChartFile>();
-  let [files, bytes] = [0, 0];
+/** Throws `Refused`. */
+export async function loadChart({ chart, remote }: Release, { top, reader, fetched, sources, signal }: LoadOptions): Promise<Chart> {
+  const files = new Map<string, ChartFile>();
+  const fetchedFolders = new Set<string>();
+  const notes: string[] = [];
+  let charts = 0;
 
-  async function visit(file: string, name: string, depth: number, mayLead: boolean): Promise<void> {
-    const typed = open.get(file);
-    if (typed !== undefined) return keep(file, name, Buffer.from(typed));
-    const there = async <T>(work: () => Promise<T>): Promise<T> =>
-      inTime(work).catch((error: unknown) =>
-        refuse("broken", file, codeOf(error) === "ENOTFILE" ? "is no regular file" : unreadWords(error)),
+  async function readRemote(source: RemoteSource, folder: string, at: Declaration): Promise<ChartContents> {
+    const name = source.kind === "chart" ? source.chart : folder || "the chart";
+    const found = await sources?.resolve(source, signal);
+    if (found === undefined) refuse(at, `${name} is not in the repository, and nothing is fetched`);
+    if (found.state === "missing") refuse(at, found.reason, found.nextStep);
+    if (source.kind === "chart" && !isExactVersion(source.version ?? ""))
+      notes.push(
+        `${name} ${source.version ?? "latest"} resolved to ${found.resolved} on ${new Date(found.fetchedAt).toISOString().slice(0, 10)}`,
       );
-    if (mayLead && !isWithin(await there(() => realpath(file)), realTop)) refuse("outside", file, "lies outside of the repository");
-    const stats = await there(() => stat(file));
-    if (!stats.isDirectory()) {
-      // Before it is read: together they may be more than there is memory.
-      count(stats.size);
-      return keep(file, name, await turns.run(() => there(() => readRegularFile(file, maxBytes))));
+    const location = path.join(found.path, folder);
+    const key = `${location}\n${found.fetchedAt}`;
+    const reading = fetched.get(key) ?? createChartReader().readChart(location, found.path);
+    fetched.set(key, reading);
+    reading.catch(() => fetched.delete(key));
+    return { files: await reportAt(at, reading), location, root: found.path, fetchedFor: at };
+  }
+
+  async function readDependency({ name, repository, version, declaredAt }: Dependency, parent: ChartContents): Promise<ChartContents> {
+    const at = parent.fetchedFor ?? declaredAt;
+    if (repository.startsWith("file://")) {
+      const location = path.resolve(parent.location, repository.slice("file://".length));
+      return { ...parent, location, files: await reportAt(at, reader.readChart(location, parent.root)) };
     }
-    if (depth > maxDepth) refuse("tooLarge", file, "lies too deep in the chart");
-    const entries = (await there(() => readdir(file, { withFileTypes: true }))).filter((entry) => !leftOut.has(entry.name));
-    await Promise.all(
-      entries.map((entry) => visit(path.join(file, entry.name), `${name}/${entry.name}`, depth + 1, entry.isSymbolicLink())),
+    if (repository === "" || sources === undefined)
+      refuse(at, `charts/ lacks ${name}, and nothing is fetched`, 'Run "helm dependency build" first');
+    return readRemote(
+      { kind: "chart", repository: repository.replace(/^(?:@|alias:)/, ""), chart: name, ...(version && { version }) },
+      "",
+      at,
     );
   }
 
-  function count(size: number): void {
-    files++;
-    bytes += size;
-    if (files > maxFiles || bytes > maxBytes) refuse("tooLarge", chart, "has too many or too large files");
+  /** `depth` is undefined for a published dependency, which brings its own dependencies. */
+  async function add(contents: ChartContents, folder: string, depth: number | undefined): Promise<void> {
+    for (const [name, file] of contents.files) files.set(folder + name, file);
+    if (contents.fetchedFor !== undefined) fetchedFolders.add(folder);
+    if (depth === undefined) return;
+    const vendored = findSubcharts(contents.files, "").flatMap((one) => readMetadata(contents.files, one) ?? []);
+    const missing = new Map<string, Dependency>();
+    for (const dependency of readMetadata(contents.files, "")?.dependencies ?? []) {
+      const { name, version, declaredAt } = dependency;
+      if (++charts > maxCharts || depth > maxDepth)
+        refuse(contents.fetchedFor ?? declaredAt, "the chart has too many or circular dependencies");
+      const versions = vendored.filter((one) => one.name === name).map((one) => one.version);
+      if (versions.length === 0) missing.set(`${name} ${version}`, dependency);
+      else if (contents.fetchedFor === undefined && isExactVersion(version) && !versions.includes(version))
+        notes.push(`Helm uses ${name} ${versions[0]} from charts/, not ${version}: run "helm dependency update"`);
+    }
+    // All at once, so that one question covers the hosts of all.
+    const read = await Promise.all([...missing.values()].map((one) => readDependency(one, contents)));
+    for (const [index, one] of read.entries())
+      await add(one, `${folder}charts/dependency${index}.tgz/`, one.root === contents.root ? depth + 1 : undefined);
   }
 
-  function keep(file: string, name: string, content: Buffer): void {
-    found.set(name, { file, content });
-  }
-
-  await visit(chart, "chart", 0, true);
-  if (!found.has("chart/Chart.yaml")) refuse("broken", chart, "has no Chart.yaml");
-  for (const [index, file] of values.entries()) await visit(file, valuesName(index), 0, true);
-  for (const [index, within] of written.entries()) {
-    const { value, text } = within.part;
-    found.set(valuesName(values.length + index), { file: text.file, content: Buffer.from(printJson(value)), within });
-  }
-  // However the disk answered, the same chart has the same order.
-  return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
+  const main =
+    remote === undefined
+      ? { files: await reader.readChart(chart, top), location: chart, root: top, fetchedFor: undefined }
+      : await readRemote(remote.source, chart, remote.declaredAt);
+  await add(main, "", 0);
+  const isReadOnly = (folder: string): boolean => fetchedFolders.has(folder) || files.get(`${folder}Chart.yaml`)?.isPacked === true;
+  const own = isReadOnly("") ? remote?.declaredAt : readMetadata(files, "")?.declaredAt;
+  const declaredAt = own ?? { file: chart, text: "", range: { start: 0, end: 0 } };
+  const scopes = listScopes(files, { folder: "", valuesPath: [], isReadOnly: isReadOnly(""), isOptional: false, declaredAt }, isReadOnly);
+  return { files, scopes, location: main.location, root: main.root, declaredAt, notes };
 }
 
-export function valuesName(index: number): string {
-  return `values${String(index).padStart(3, "0")}.yaml`;
+function listScopes(files: ChartFiles, root: ChartScope, isReadOnly: (folder: string) => boolean): readonly ChartScope[] {
+  const scopes = [root];
+  for (const parent of scopes) {
+    const metadata = readMetadata(files, parent.folder);
+    for (const folder of findSubcharts(files, parent.folder)) {
+      const name = readMetadata(files, folder)?.name ?? "";
+      const declared = metadata?.dependencies.filter((one) => one.name === name) ?? [];
+      for (const dependency of declared.length === 0 ? [undefined] : declared) {
+        if (scopes.length > maxCharts) refuse(root.declaredAt, "the chart has too many subcharts");
+        scopes.push({
+          folder,
+          valuesPath: [...parent.valuesPath, dependency?.alias ?? name],
+          isReadOnly: isReadOnly(folder) || parent.isReadOnly,
+          isOptional: parent.isOptional || dependency?.isOptional === true,
+          declaredAt: (parent.isReadOnly ? parent : (dependency ?? metadata ?? parent)).declaredAt,
+        });
+      }
+    }
+  }
+  return scopes;
 }
 
-function refuse(code: Refusal["code"], file: string, why: string): never {
-  throw new Refused(code, `Not checked: ${path.basename(file)} ${why}`, file);
+function findSubcharts(files: ChartFiles, folder: string): readonly string[] {
+  return [...files.keys()]
+    .filter((name) => name.startsWith(folder) && /^charts\/[^/]+\/Chart\.yaml$/.test(name.slice(folder.length)))
+    .map((name) => name.slice(0, -"Chart.yaml".length));
+}
+
+/** The scopes that a file belongs to: several where its chart has several aliases. */
+export function findScopes({ scopes }: Chart, name: string): readonly ChartScope[] {
+  const folder = scopes.findLast((scope) => name.startsWith(scope.folder))?.folder;
+  return scopes.filter((scope) => scope.folder === folder);
+}
+
+/** Finds a file by the name that Helm prints for it, such as "shop/charts/ALIAS/templates/web.yaml". */
+export function findTemplate({ scopes, files }: Chart, printed: string): { readonly name: string; readonly scope: ChartScope } | undefined {
+  const inChart = printed.slice(printed.indexOf("/") + 1);
+  for (const scope of scopes.toReversed()) {
+    const prefix = scope.valuesPath.map((key) => `charts/${key}/`).join("");
+    const name = scope.folder + inChart.slice(prefix.length);
+    if (inChart.startsWith(prefix) && files.has(name)) return { name, scope };
+  }
+  return undefined;
+}
+
+/** The files in a folder such as "templates/", of the chart and its subcharts. */
+export function listFiles(chart: Chart, folder: string): ChartFiles {
+  return new Map([...chart.files].filter(([name]) => chart.scopes.some((scope) => name.startsWith(scope.folder + folder))));
+}
+
+function reportAt<T>({ file, range }: Declaration, reading: Promise<T>): Promise<T> {
+  return reading.catch((error: unknown) => {
+    throw error instanceof Refused ? new Refused(error.refusal.code, error.message, file, range) : error;
+  });
+}
+
+function refuse({ file, range }: Declaration, reason: string, nextStep?: string): never {
+  throw new Refused("remote", `Not checked: ${reason}`, file, range, nextStep);
 }

@@ -23,6 +23,8 @@ export interface Release {
   readonly skipSchemaValidation?: boolean;
   /** The chart's own values.yaml is ignored, as with Flux's `valuesFiles`. */
   readonly replacesDefaults?: boolean;
+  /** Flux appends a digest or a revision to the chart's version, so `.Chart.Version` is unknown. */
+  readonly hasUnknownVersion?: boolean;
   /** Overrides those of the cluster. */
   readonly capabilities?: Capabilities;
   /** The Flux or Argo CD object that declares the release. */

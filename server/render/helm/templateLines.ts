@@ -1,123 +1,84 @@
 /**
- * Marks in the text of a template: a comment behind each line that writes a YAML key or a list item. What Helm renders has them behind the same lines,
- * so they tell which line of which template wrote a field.
- * Invariant: a line whose end may become a part of something else has no mark. A field without one was written by the line of what is around it.
+ * Line sentinels: a comment after each template line that writes a YAML key or a list item. Helm prints them with those lines, which
+ * shows the line that wrote each field.
+ * Invariant: a line whose end may become a part of another value gets no sentinel. Its field counts as written by its parent's line.
  */
 import type { Range } from "../../../shared/manifest/model.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
+import { type ChartFile, textOf } from "./chartFiles.ts";
+import { type Line, parseTemplate, type Replacement } from "./templateSyntax.ts";
 
 export interface TemplateLine {
   readonly file: string;
-  /** What is written before the colon; of an item without a key the whole line. */
+  /** What is written before the colon; for an item without a key, the whole line. */
   readonly key: Range;
   /** The rest of the line. */
   readonly value: Range;
 }
 
-export interface TemplateLines {
-  /** The text with marks. */
-  marked(text: string, file: string): string;
-  /** The line whose mark is the first in this text. */
-  in(text: string): TemplateLine | undefined;
+export interface KeyLine extends TemplateLine {
+  /** The offset at which a comment can be inserted. */
+  readonly commentAt: number;
+}
+
+export interface LineSentinels {
+  insert(file: ChartFile): readonly Replacement[];
+  /** The line of the first sentinel in a text. */
+  find(text: string): TemplateLine | undefined;
 }
 
 const maxLines = 500_000;
 
-export function createTemplateLines(): TemplateLines {
+export function createLineSentinels(): LineSentinels {
   const lines: TemplateLine[] = [];
   return {
-    marked(text, file) {
-      const marked: string[] = [];
-      let isJson = false;
-      let done = 0;
-      for (const line of linesOf(text)) {
-        const found = isJson || lines.length >= maxLines ? undefined : keyIn(text, line);
-        if (found !== undefined) {
-          const at = behindKey(text, found) ?? line.end;
-          marked.push(text.slice(done, at), ` #ownline${lines.push({ file, ...found }) - 1};`);
-          done = at;
-        }
-        // It has no comments, and its last line looks like YAML.
-        isJson = /[,{[]\s*$/.test(line.written);
-      }
-      marked.push(text.slice(done));
-      return marked.join("");
-    },
-    in(text) {
+    insert: (file) =>
+      [...findKeyLines(file).values()]
+        .slice(0, maxLines - lines.length)
+        .map(({ commentAt, ...line }) => ({ start: commentAt, end: commentAt, text: ` #ownline${lines.push(line) - 1};` })),
+    find(text) {
       const id = /#ownline(\d+);/.exec(text)?.[1];
       return id === undefined ? undefined : lines[Number(id)];
     },
   };
 }
 
-/** Of the same length as in the template. */
-interface Line extends Range {
-  /** What it writes; `x` stands for what actions print, and blanks for those that print nothing. */
-  readonly written: string;
-}
-
-/** The lines of a template; an action that goes over several is a part of one. */
-function* linesOf(text: string): Iterable<Line> {
-  let start = 0;
-  let written = "";
-  for (let at = 0; at < text.length; ) {
-    end.lastIndex = at;
-    const found = end.exec(text);
-    const stop = found?.index ?? text.length;
-    written += text.slice(at, stop);
-    if (found?.[0] === "{{") {
-      at = endOfAction(text, stop);
-      written += (control.test(text.slice(stop, stop + 60)) ? " " : "x").repeat(at - stop);
-      continue;
-    }
-    yield { start, end: stop, written };
-    start = at = stop + (found?.[0].length ?? 0);
-    written = "";
+/** The lines that can carry a comment. */
+export const findKeyLines: (file: ChartFile) => ReadonlyMap<Line, KeyLine> = memoize((file) => {
+  const found = new Map<Line, KeyLine>();
+  let followsJson = false;
+  for (const line of parseTemplate(file)) {
+    const isJson = /[,{[]$/.test(line.written.trimEnd());
+    // JSON has no comments, and its last line looks like YAML.
+    const keyLine = isJson || followsJson ? undefined : parseKeyLine(file, line);
+    if (keyLine !== undefined) found.set(line, keyLine);
+    followsJson = isJson;
   }
-  if (written !== "") yield { start, end: text.length, written };
-}
+  return found;
+});
 
-const end = /\{\{|\r?\n/g;
-const inAction = /"(?:[^"\\\n]|\\.)*"|`[^`]*`|'(?:[^'\\\n]|\\.)*'|\}\}/g;
-
-/** Behind its braces; the end of the text where it has none. */
-function endOfAction(text: string, start: number): number {
-  if (/^\{\{(?:- )?\/\*/.test(text.slice(start, start + 6))) {
-    const comment = text.indexOf("*/", start);
-    const braces = comment < 0 ? -1 : text.indexOf("}}", comment);
-    return braces < 0 ? text.length : braces + 2;
-  }
-  inAction.lastIndex = start + 2;
-  for (let found = inAction.exec(text); found !== null; found = inAction.exec(text)) if (found[0] === "}}") return inAction.lastIndex;
-  return text.length;
-}
-
-/** What prints nothing by itself. */
-const control = /^\{\{-?\s*(?:if|else|end|range|with|define|block|break|continue|\/\*|\$\w*\s*(?:,\s*\$\w+\s*)?:?=)/;
 const keyOrItem = /^(\s*(?:- +)*)(?:([\w./$-]+|"[^"\n]+"|'[^'\n]+')\s*:(?=\s|$)|- |-$)/;
 
-/** The key that a line writes, and what stands behind it. */
-function keyIn(text: string, { start, end, written }: Line): Pick<TemplateLine, "key" | "value"> | undefined {
+function parseKeyLine(file: ChartFile, { start, end, written, actions }: Line): KeyLine | undefined {
   const found = keyOrItem.exec(written);
-  if (found === null || /[,{[]\s*$/.test(written) || takesIn(text, start, end)) return undefined;
+  if (found === null || absorbsComment(textOf(file), start, end)) return undefined;
   const [whole, before = "", key] = found;
-  const value = written.slice(whole.length);
+  const rest = written.slice(whole.length);
   const to = start + written.trimEnd().length;
-  const place = { start: Math.min(start + whole.length + (value.length - value.trimStart().length), to), end: to };
+  const value = { start: Math.min(start + whole.length + (rest.length - rest.trimStart().length), to), end: to };
   const from = start + before.length;
-  return { key: { start: from, end: key === undefined ? to : from + key.length }, value: place };
+  // A value that is printed on lines of its own gets the comment before it.
+  const isBelow = actions.some((one) => one.start === value.start && one.end === value.end && /\bnindent\b/.test(one.code));
+  return {
+    file: file.file,
+    key: { start: from, end: key === undefined ? to : from + key.length },
+    value,
+    commentAt: isBelow ? value.start : end,
+  };
 }
 
-/** Where the value is lines of their own, the mark stands before them. */
-function behindKey(text: string, { value }: Pick<TemplateLine, "value">): number | undefined {
-  const isBelow =
-    text.startsWith("{{", value.start) &&
-    endOfAction(text, value.start) === value.end &&
-    /\bnindent\b/.test(text.slice(value.start, value.end));
-  return isBelow ? value.start : undefined;
-}
-
-/** What is trimmed takes a comment in, and a text that goes on in the next line ends with one. */
-function takesIn(text: string, start: number, end: number): boolean {
+/** A trimming action joins the comment to the value, and a comment ends a scalar that continues on the next line. */
+function absorbsComment(text: string, start: number, end: number): boolean {
   if (/-\}\}\s*$/.test(text.slice(Math.max(start, end - 20), end))) return true;
   const line = text.slice(start, end);
   const next = /^\r?\n( *)(\S\S?)/.exec(text.slice(end, end + 200));

@@ -1,87 +1,92 @@
 /**
- * Marks in the values of a chart: texts and numbers that name the place where they are written. Templates compare some values and compute with others, so
- * a mark counts only where nothing was rendered but the written value, with something around it.
+ * Value sentinels: strings and numbers that replace a chart's values and identify where those are written. Templates compare some values
+ * and compute with others, so a sentinel counts only where the plain run printed the written value in its place.
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
+import { itemsOf } from "../locatedValues.ts";
+import type { Source } from "../model.ts";
+import { listChildren, listRoots, type ValuesLayer, type WrittenValue } from "./values.ts";
 
-/** A value, and the map or list that holds it. */
-export interface WrittenValue {
-  readonly part: LocatedValue;
-  readonly name: string;
-  readonly holder: WrittenValue | undefined;
-}
-
-export interface FoundValue extends WrittenValue {
-  /** What stands around it in the rendered value; undefined where it was changed on the way. */
-  readonly around: { readonly before: string; readonly after: string } | undefined;
+export interface FoundValue {
+  readonly written: WrittenValue;
+  /** What surrounds it in the rendered value; undefined where the template transformed it. */
+  readonly around: Source["around"];
 }
 
 export interface ValueSentinels {
-  /** The text of a file with values, with marks for all but these. */
-  marked(documents: readonly LocatedValue[], isKept: (one: WrittenValue) => boolean): string;
-  /** The values whose marks are in a text. */
-  named(text: string): readonly WrittenValue[];
-  /** What was written for a rendered value, by what was rendered from marks. */
-  in(marked: Value, rendered: Value): FoundValue | undefined;
+  /** The layer's content with sentinels for the selected scalars; undefined where none is selected. */
+  insert(layer: ValuesLayer, select: (value: WrittenValue) => boolean): string | undefined;
+  /** The values whose sentinels are in a text. */
+  findAll(text: string): readonly WrittenValue[];
+  /** The value that set a field, from the field in a traced and in the plain run. */
+  find(traced: Value, rendered: Value): FoundValue | undefined;
 }
 
-/** Helm prints longer numbers as powers of ten. */
+/** Helm prints longer numbers with an exponent. */
 const [firstNumber, lastNumber] = [710_000, 999_999];
-const inText = /ownval(\d+)z|(?<!\d)(\d{6})(?!\d)/g;
+const sentinel = /ownval(\d+)z|(?<!\d)(\d{6})(?!\d)/g;
 
 export function createValueSentinels(): ValueSentinels {
-  const texts: WrittenValue[] = [];
+  const strings: WrittenValue[] = [];
   const numbers: WrittenValue[] = [];
 
-  function markOf(one: WrittenValue): Value {
-    if (typeof one.part.value === "string") return `ownval${texts.push(one) - 1}z`;
-    return firstNumber + numbers.length > lastNumber ? one.part.value : firstNumber + numbers.push(one) - 1;
+  function createSentinel(written: WrittenValue): Value {
+    if (typeof written.part.value !== "number") return `ownval${strings.push(written) - 1}z`;
+    return firstNumber + numbers.length > lastNumber ? written.part.value : firstNumber + numbers.push(written) - 1;
   }
 
-  function marksIn(text: string): readonly ({ readonly one: WrittenValue } & Range)[] {
-    return [...text.matchAll(inText)].flatMap((match) => {
-      const one = match[1] === undefined ? numbers[Number(match[2]) - firstNumber] : texts[Number(match[1])];
-      return one === undefined ? [] : [{ one, start: match.index, end: match.index + match[0].length }];
+  function locate(text: string): readonly ({ readonly written: WrittenValue } & Range)[] {
+    return [...text.matchAll(sentinel)].flatMap((match) => {
+      const written = match[1] === undefined ? numbers[Number(match[2]) - firstNumber] : strings[Number(match[1])];
+      return written === undefined ? [] : [{ written, start: match.index, end: match.index + match[0].length }];
     });
   }
 
   return {
-    marked(documents, isKept) {
-      const walk = (part: LocatedValue, name: string, holder: WrittenValue | undefined): Value => {
-        const { value } = part;
-        const own = { part, name, holder };
-        if (isList(value)) return itemsOf(part).map((item) => walk(item, "", own));
-        if (isMap(value)) return new Map([...fieldsOf(part)].map(([key, field]) => [key, walk(field, key, own)]));
-        return !isMarkable(value) || isKept(own) ? value : markOf(own);
+    insert(layer, select) {
+      const before = strings.length + numbers.length;
+      const visit = (written: WrittenValue): Value => {
+        const { value } = written.part;
+        if (isList(value)) return itemsOf(written.part).map((part) => visit({ part, name: "", holder: written, layer }));
+        if (isMap(value)) return new Map([...listChildren(written)].map(([key, child]) => [key, visit(child)]));
+        return select(written) ? createSentinel(written) : value;
       };
-      return documents.map((part) => `${printJson(walk(part, "", undefined))}\n`).join("---\n");
+      const documents = listRoots(layer).map(visit);
+      return strings.length + numbers.length === before ? undefined : documents.map((one) => `${printJson(one)}\n`).join("---\n");
     },
-    named: (text) => marksIn(text).map(({ one }) => one),
-    in(marked, rendered) {
-      const text = String(marked);
-      const found = marksIn(text);
-      // Of an image it is the tag that people change.
+    findAll: (text) => locate(text).map(({ written }) => written),
+    find(traced, rendered) {
+      const [text, plain] = [String(traced), String(rendered)];
+      const found = text === plain ? [] : locate(text);
+      // In an image, the tag is what people change.
       const last = found.at(-1);
       if (last === undefined) return undefined;
       let [before, at] = ["", 0];
-      for (const { one, start, end } of found) {
-        before += text.slice(at, start) + (one === last.one && end === last.end ? "" : String(one.part.value));
-        at = end;
+      for (const one of found) {
+        before += text.slice(at, one.start) + (one === last ? "" : String(one.written.part.value));
+        at = one.end;
       }
+      const { written } = last;
       const after = text.slice(at);
       // A text of several lines is the template's own.
       if (`${before}${after}`.includes("\n")) return undefined;
-      if (before + String(last.one.part.value) + after === String(rendered)) return { ...last.one, around: { before, after } };
-      return found.length === 1 && last.end - last.start === text.length ? { ...last.one, around: undefined } : undefined;
+      const fits = isEmpty(written.part.value)
+        ? plain.length > before.length + after.length && plain.startsWith(before) && plain.endsWith(after)
+        : plain === before + String(written.part.value) + after;
+      if (fits) return { written, around: { before, after } };
+      return found.length === 1 && last.end - last.start === text.length ? { written, around: undefined } : undefined;
     },
   };
 }
 
-/** Templates ask whether something is there, empty, zero or true. */
-export function isMarkable(value: Value): boolean {
+export function isEmpty(value: Value): boolean {
+  return value === "" || value === null;
+}
+
+/** Templates test whether a value is empty, zero or true, so those keep their value. */
+export function isTraceable(value: Value): boolean {
   if (typeof value === "string") return value !== "" && value !== "true" && value !== "false";
   return typeof value === "number" && Number.isInteger(value) && value > 0;
 }

@@ -2,7 +2,8 @@
 import { mkdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { type ChartOptions, createChartRenderer, type Release } from "../../../server/render/helm/renderer.ts";
+import type { Release } from "../../../server/render/helm/release.ts";
+import { type ChartOptions, createChartRenderer } from "../../../server/render/helm/renderer.ts";
 import type { Rendering } from "../../../server/render/model.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { folderWith } from "../../support/folder.ts";

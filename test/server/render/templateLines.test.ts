@@ -1,6 +1,7 @@
-/** Which lines of a template get a mark, shown as `#`. */
+/** Which lines of a template get a sentinel, shown as `#`. */
 import { expect, test } from "vitest";
-import { createTemplateLines } from "../../../server/render/helm/templateLines.ts";
+import { createLineSentinels } from "../../../server/render/helm/templateLines.ts";
+import { editTemplate } from "../../../server/render/helm/templateSyntax.ts";
 
 const templates: Readonly<Record<string, string>> = {
   "keys and items, but not what only prints": `
@@ -54,17 +55,16 @@ c: |- #
 test.each(Object.entries(templates))("%s", (_, marked) => {
   const text = marked.replaceAll(/ #(?=\r?$|\{\{)/gm, (mark, at: number) => (marked[at + mark.length] === "{" ? " " : ""));
   expect(
-    createTemplateLines()
-      .marked(text, "a.yaml")
+    editTemplate(text, createLineSentinels().insert({ file: "a.yaml", content: Buffer.from(text) }))
       .replaceAll(/#ownline\d+;/g, "#")
       .replaceAll("  #{{", " #{{"),
   ).toBe(marked);
 });
 
-test("a mark tells the places of key and value", () => {
+test("a sentinel gives the locations of key and value", () => {
   const text = "  - name: {{ .Values.name }}\n";
-  const lines = createTemplateLines();
-  const found = lines.in(lines.marked(text, "/chart/templates/a.yaml"));
+  const lines = createLineSentinels();
+  const found = lines.find(editTemplate(text, lines.insert({ file: "/chart/templates/a.yaml", content: Buffer.from(text) })));
   expect(found?.file).toBe("/chart/templates/a.yaml");
   expect(text.slice(found?.key.start, found?.key.end)).toBe("name");
   expect(text.slice(found?.value.start, found?.value.end)).toBe("{{ .Values.name }}");

@@ -1,0 +1,57 @@
+/** Turns Helm's errors into messages about the user's files. */
+import path from "node:path";
+import { lineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { Refused } from "../model.ts";
+import { findTemplate } from "./chart.ts";
+import { textOf } from "./chartFiles.ts";
+import type { HelmFailure, HelmInputs } from "./model.ts";
+import type { Declaration } from "./release.ts";
+
+const maxLength = 400;
+
+export function createRefusal({ stderr, notRun }: HelmFailure, inputs: HelmInputs): Refused {
+  const { file, range } = locateFailure(stderr, inputs);
+  if (notRun !== undefined) return new Refused("kubectl", `Not checked: ${notRun}`, file, range);
+  const isGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
+  const nextStep = isGuessed ? "Connect to the cluster, or pass --kube-version" : undefined;
+  return new Refused("failed", `Not checked: ${describeFailure(stderr, inputs)}`, file, range, nextStep);
+}
+
+export function describeFailure(stderr: string, { layers }: HelmInputs): string {
+  const [, missing] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
+  if (missing !== undefined) return `charts/ lacks ${missing}, and nothing is fetched: run "helm dependency build" first`;
+  if (stderr.includes("unknown flag: --skip-schema-validation")) return "this needs Helm 3.16 or newer";
+  // The warnings before the error can quote values.
+  const start = stderr.search(/^Error: /m);
+  const message = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))
+    .replace("Use --debug flag to render out invalid YAML", "")
+    .split(/\s+/)
+    .map((word) => word.replace(/^.*field-ownership-\w{6}[\\/](?:chart[\\/])?/, ""))
+    .join(" ")
+    .replace(/values\d{3}\.yaml/g, (name) => path.basename(layers.find((layer) => layer.name === name)?.file ?? name))
+    .replace(/dependency\d+\.tgz/g, "a dependency")
+    .replaceAll("./chart", "the chart")
+    .trim();
+  if (message === "") return "helm failed without a message";
+  return `helm says: ${message.length > maxLength ? `${message.slice(0, maxLength / 2)} … ${message.slice(-maxLength / 2)}` : message}`;
+}
+
+/** The templates that an error names, with a line where it has one. */
+export function findNamedTemplates(stderr: string): readonly { readonly printed: string; readonly line: number }[] {
+  return stderr.split(/[\s()"]/).flatMap((word) => {
+    const [printed = "", line] = word.split(":");
+    return printed.includes("/templates/") ? { printed, line: Number(line) || 1 } : [];
+  });
+}
+
+function locateFailure(stderr: string, { chart, layers }: HelmInputs): Omit<Declaration, "text"> {
+  const layer = layers.find(({ name, file, scope }) => scope === undefined && file !== "" && stderr.includes(name));
+  if (layer !== undefined) return { file: layer.file, range: { start: 0, end: 0 } };
+  const [named] = findNamedTemplates(stderr);
+  const template = named && findTemplate(chart, named.printed);
+  const file = template && chart.files.get(template.name);
+  if (named === undefined || file === undefined || template?.scope.isReadOnly) return (template?.scope ?? chart).declaredAt;
+  const lines = lineIndex(textOf(file));
+  const start = lines.offsetAt({ line: named.line - 1, column: 0 });
+  return { file: file.file, range: { start, end: start + lines.lineText(named.line - 1).length } };
+}

@@ -1,0 +1,129 @@
+/** Renders the objects of a release, and says what about them is unknown. An ordinary chart takes one run of Helm. */
+import { type Refusal, Refused, type Rendering } from "../model.ts";
+import { findScopes, findTemplate } from "./chart.ts";
+import { createRefusal, describeFailure } from "./failures.ts";
+import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
+import { type ProbedObject, probeObjects } from "./probe.ts";
+import type { Declaration } from "./release.ts";
+import {
+  describeValues,
+  disableChecks,
+  disableLookupChecks,
+  disableUpgradeChecks,
+  findUnknownInputs,
+  stubLookups,
+  type TaintedInput,
+  trapLookups,
+} from "./unknownInputs.ts";
+import { isSchemaFailure, isSchemaFile, makeOfflineSchema, parseViolations } from "./valuesSchema.ts";
+import { type HelmObject, parseOutput } from "./yaml.ts";
+
+export interface Manifest extends Output {
+  readonly objects: readonly (ProbedObject & Pick<HelmObject, "template">)[];
+}
+
+interface Output extends Required<Pick<Rendering, "errors" | "leftOut" | "notes">> {
+  readonly output: string;
+  /** What made the chart render offline. Every later run needs them too. */
+  readonly edits: TemplateEdits;
+}
+
+/** Throws `Refused`. */
+export async function renderManifest(inputs: HelmInputs, runHelm: HelmRun): Promise<Manifest> {
+  let unknown = findUnknownInputs(inputs);
+  const rendered = await renderOutput(inputs, unknown, runHelm);
+  const run = withEdits(runHelm, rendered.edits);
+  const { objects, unreadable } = parseOutput(rendered.output);
+
+  // Where a lookup would make whole objects unknown, it is worth a run to learn that the chart never reaches it.
+  const lookup = unknown.find(({ kind }) => kind === "lookup");
+  const isCostly = lookup?.bodies.some((body) => body.isTopLevel && isManifest(body.name) && (body.objectLine || body.outside === "value"));
+  const trap = isCostly ? trapLookups(inputs) : undefined;
+  if (trap !== undefined && "output" in (await run({ edits: trap }))) unknown = unknown.filter((input) => input !== lookup);
+
+  const probed = await probeObjects(objects, unknown, inputs, run);
+  const { declaredAt } = inputs.chart;
+  return {
+    ...rendered,
+    objects: probed.map((object, index) => ({ ...object, template: objects[index]?.template ?? "" })),
+    leftOut: [
+      ...rendered.leftOut,
+      ...unreadable.map((template) => createGap(declaredAt, `the output of ${template} cannot be parsed`)),
+      ...findConditionalObjects(inputs, unknown, objects),
+    ],
+  };
+}
+
+export function withEdits(run: HelmRun, edits: TemplateEdits): HelmRun {
+  return (changes) => run({ ...changes, edits: [...(changes.edits ?? []), ...edits] });
+}
+
+async function renderOutput(inputs: HelmInputs, unknown: readonly TaintedInput[], run: HelmRun): Promise<Output> {
+  const { chart, release, layers } = inputs;
+  const schemas = release.skipSchemaValidation ? [] : [...chart.files].filter(([name]) => isSchemaFile(name));
+  const validate = schemas.length > 0 && layers.every((layer) => layer.unknown === undefined);
+  const notes: string[] = [];
+  if (schemas.length > 0 && !validate) notes.push("values.schema.json was not checked: some values are unknown");
+  else if (schemas.some(([, file]) => !makeOfflineSchema(file).isComplete))
+    notes.push("values.schema.json was not fully checked: the schemas that it refers to are not fetched");
+
+  const edits = disableLookupChecks(unknown);
+  let result = await run({ edits, validate });
+  let errors: Output["errors"] = [];
+  if ("stderr" in result && validate && isSchemaFailure(result.stderr)) {
+    errors = parseViolations(result.stderr, inputs);
+    if (errors.length === 0) notes.push("values.schema.json was not checked: Helm cannot use it offline");
+    const unvalidated = await run({ edits });
+    const [first] = errors;
+    if ("stderr" in unvalidated && first !== undefined)
+      throw new Refused("failed", `Not checked: ${first.message}`, first.file, first.range);
+    result = unvalidated;
+  }
+  if ("output" in result) return { ...result, edits, errors, notes, leftOut: [] };
+  if (result.notRun !== undefined) throw createRefusal(result, inputs);
+
+  // The failure may come from what is unknown here. Then the objects are checked, and the failure is reported as a gap.
+  const demandsPassword = /password|secret|credential/i.test(result.stderr) && (release.operation ?? "upgrade") === "upgrade";
+  const relaxed = [...disableChecks(unknown.flatMap(({ bodies }) => bodies)), ...(demandsPassword ? disableUpgradeChecks(inputs) : [])];
+  const stubs = stubLookups(unknown);
+  const attempts = [...(relaxed.length > edits.length ? [relaxed] : []), ...(stubs.length > 0 ? [[...relaxed, ...stubs]] : [])];
+  for (const attempt of attempts) {
+    const retried = await run({ edits: attempt });
+    const gap = createGap(
+      chart.declaredAt,
+      `the chart demands something that is only known at apply time; ${describeFailure(result.stderr, inputs)}`,
+    );
+    if ("output" in retried) return { ...retried, edits: attempt, errors, notes, leftOut: [gap] };
+  }
+  throw createRefusal(result, inputs);
+}
+
+/** One gap for each unknown input that may add or remove objects. */
+function findConditionalObjects(
+  { chart, layers }: HelmInputs,
+  unknown: readonly TaintedInput[],
+  objects: readonly HelmObject[],
+): readonly Refusal[] {
+  const renderedScopes = new Set(objects.map(({ template }) => findTemplate(chart, template)?.scope));
+  const opaque = layers.flatMap(({ unknown: values }) => (values && values.paths === undefined ? describeValues(values.unknown) : []));
+  return unknown.flatMap(({ name, nextStep, bodies }) => {
+    if (opaque.includes(name)) return createGap(chart.declaredAt, `${name} are not read, and may change what the chart renders`);
+    for (const { name: template, isTopLevel, objectLine } of bodies) {
+      if (!isTopLevel || objectLine === undefined || !isManifest(template)) continue;
+      const scope = findScopes(chart, template).find((one) => !one.isOptional || renderedScopes.has(one));
+      if (scope === undefined) continue;
+      const own = { file: chart.files.get(template)?.file ?? "", range: { start: objectLine.start, end: objectLine.end } };
+      const reason = `objects may be left out: ${template.slice(scope.folder.length)} depends on ${name}`;
+      return createGap(scope.isReadOnly ? scope.declaredAt : own, reason, nextStep);
+    }
+    return [];
+  });
+}
+
+function isManifest(template: string): boolean {
+  return !template.endsWith("NOTES.txt") && !template.startsWith("_", template.lastIndexOf("/") + 1);
+}
+
+function createGap({ file, range }: Omit<Declaration, "text">, reason: string, nextStep?: string): Refusal {
+  return { code: "helm", message: `Not checked: ${reason}`, file, range, ...(nextStep !== undefined && { nextStep }) };
+}

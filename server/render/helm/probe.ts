@@ -1,0 +1,101 @@
+/**
+ * Finds the fields that the real apply may render differently, with a second run of Helm. Random values differ between the two runs, and
+ * the template lines that depend on an unknown input carry a comment in the second.
+ */
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
+import { pointer, type RenderedObject, type UnknownInput } from "../model.ts";
+import { findTemplate } from "./chart.ts";
+import { textOf } from "./chartFiles.ts";
+import type { HelmInputs, HelmRun } from "./model.ts";
+import { listActions } from "./templateSyntax.ts";
+import { findTemplatedValues, type TaintedInput } from "./unknownInputs.ts";
+import { unknownValue } from "./values.ts";
+import { type HelmObject, matchObjects, parseOutput, readLineEnd } from "./yaml.ts";
+
+export type ProbedObject = Pick<RenderedObject, "value" | "unknownInputs">;
+
+const randomCall = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;
+const comment = /#own(value|children)(\d+);/g;
+const identity: ReadonlySet<string> = new Set(["/kind", "/metadata", "/metadata/name", "/metadata/namespace"]);
+
+export async function probeObjects(
+  objects: readonly HelmObject[],
+  unknown: readonly TaintedInput[],
+  inputs: HelmInputs,
+  run: HelmRun,
+): Promise<readonly ProbedObject[]> {
+  const templates = objects.map(({ template }) => findTemplate(inputs.chart, template));
+  const topLevels = unknown.map(({ bodies }) => new Map(bodies.filter((body) => body.isTopLevel).map((body) => [body.name, body])));
+  const edits = unknown.flatMap(({ bodies }, index) =>
+    bodies.flatMap(({ name, lines, isTopLevel }) =>
+      isTopLevel && !templates.some((one) => one?.name === name)
+        ? []
+        : [...lines].map(([{ commentAt }, extent]) => ({ name, start: commentAt, end: commentAt, text: ` #own${extent}${index};` })),
+    ),
+  );
+  const isRandom = usesRandomValues(inputs);
+  const instrumented = edits.length > 0 ? await run({ edits }) : undefined;
+  const hasComments = instrumented === undefined || "output" in instrumented;
+  const second = isRandom && (instrumented === undefined || !hasComments) ? await run({}) : instrumented;
+  const twins = second !== undefined && "output" in second ? matchObjects(objects, parseOutput(second.output, objects).objects) : objects;
+  const hasOpaqueValues = inputs.layers.some((layer) => layer.unknown !== undefined && layer.unknown.paths === undefined);
+
+  return objects.map((object, index) => {
+    const [twin, template] = [twins[index], templates[index]];
+    const found = unknown.map(({ name, kind }, input): Dependents => {
+      const body = topLevels[input]?.get(template?.name ?? "");
+      const isUntraced = body?.prints === true && (!hasComments || twin === undefined);
+      const mayBeDisabled = kind === "values" && hasOpaqueValues && template?.scope.isOptional === true;
+      const isWhole = isUntraced || mayBeDisabled || body?.outside === "value";
+      return { name, fields: isWhole ? [""] : [], incomplete: body?.outside === "children" ? [""] : [] };
+    });
+    const value = twin === undefined || twin === object ? object.part.value : compareRuns(object.part.value, twin, found, isRandom);
+    const unknownInputs = found
+      .filter(({ fields, incomplete }) => fields.length + incomplete.length > 0)
+      .map((input) => (input.fields.some((at) => at === "" || identity.has(at)) ? { ...input, fields: [""], incomplete: [] } : input));
+    return { value, ...(unknownInputs.length > 0 && { unknownInputs }) };
+  });
+}
+
+interface Dependents extends UnknownInput {
+  readonly fields: string[];
+  readonly incomplete: string[];
+}
+
+/** Returns the value with a placeholder for each random part, and adds the commented fields to `found`. */
+function compareRuns(object: Value, twin: HelmObject, found: readonly Dependents[], isRandom: boolean): Value {
+  function collect(text: string, at: string): boolean {
+    const matches = [...text.matchAll(comment)];
+    for (const [, extent, input] of matches) found[Number(input)]?.[extent === "value" ? "fields" : "incomplete"].push(at);
+    return matches.length > 0;
+  }
+
+  function visit(value: Value, other: LocatedValue | undefined, at: string): Value {
+    if (other === undefined) return value;
+    if (at !== "") collect(readLineEnd(twin.text, other), at);
+    if (isMap(value) && isMap(other.value)) {
+      const fields = fieldsOf(other);
+      return new Map([...value].map(([key, child]) => [key, visit(child, fields.get(key), pointer(at, key))]));
+    }
+    if (isList(value) && isList(other.value)) {
+      const items = itemsOf(other);
+      return value.map((item, index) => visit(item, items[index], `${at}/${index}`));
+    }
+    if (equalValues(value, other.value) || collect(String(other.value), at)) return value;
+    if (isRandom) return unknownValue;
+    // A comment went into a checksum or an encoding.
+    found[0]?.fields.push(at);
+    return value;
+  }
+  return visit(object, twin.part, "");
+}
+
+function usesRandomValues(inputs: HelmInputs): boolean {
+  const matches = (text: string): boolean => randomCall.test(text);
+  const inTemplates = [...inputs.templates.values()].some(
+    (file) => matches(textOf(file)) && listActions(file).some(({ code }) => matches(code)),
+  );
+  return inTemplates || findTemplatedValues(inputs, matches).length > 0;
+}

@@ -1,0 +1,53 @@
+/**
+ * Runs `helm template` once.
+ * Invariant: Helm sees only copies of what we read. It fetches nothing and asks no cluster.
+ */
+import { findTool } from "../../files/findTool.ts";
+import { type IsolationOptions, inPrivateFolder, runIsolated, whatHappened } from "../runIsolated.ts";
+import { createCapabilityFlags, hideUnservedVersions } from "./capabilities.ts";
+import { packSubcharts, textOf } from "./chartFiles.ts";
+import type { HelmInputs, HelmResult, RunChanges } from "./model.ts";
+import { editTemplate } from "./templateSyntax.ts";
+import { isSchemaFile, makeOfflineSchema } from "./valuesSchema.ts";
+import { groupBy } from "./yaml.ts";
+
+/** Rejects only where the signal aborts. */
+export async function runHelm(inputs: HelmInputs, changes: RunChanges, options: IsolationOptions): Promise<HelmResult> {
+  const { signal, maxMs } = options;
+  const tool = await findTool("helm", options);
+  if ("problem" in tool) return { stderr: "", notRun: tool.problem };
+  const args = createArguments(inputs, changes);
+  const result = await inPrivateFolder(createCopies(inputs, changes), (folder) => runIsolated(tool, args, folder, options));
+  signal?.throwIfAborted();
+  if ("unusable" in result) return { stderr: "", notRun: result.unusable };
+  if (result.failure !== undefined) return { stderr: "", notRun: `helm ${whatHappened(result.failure, maxMs)}` };
+  return result.exitCode === 0 ? { output: result.output.toString("utf8") } : { stderr: result.stderr };
+}
+
+function createArguments(inputs: HelmInputs, { validate }: RunChanges): readonly string[] {
+  const { operation = "upgrade", includeCrds, includeHooks, namespace, flags, name } = inputs.release;
+  return [
+    "template",
+    ...(operation === "upgrade" ? ["--is-upgrade"] : []),
+    ...(includeCrds ? ["--include-crds"] : []),
+    ...(includeHooks ? [] : ["--no-hooks"]),
+    ...(validate ? [] : ["--skip-schema-validation"]),
+    `--namespace=${namespace}`,
+    ...createCapabilityFlags(inputs),
+    ...inputs.layers.flatMap((layer) => (layer.name.startsWith("chart/") ? [] : `--values=${layer.name}`)),
+    ...flags,
+    ...["--", name, "./chart"],
+  ];
+}
+
+function createCopies(inputs: HelmInputs, { edits = [], values, validate }: RunChanges): ReadonlyMap<string, string | Buffer> {
+  const editsByFile = groupBy([...hideUnservedVersions(inputs), ...edits], ({ name }) => name);
+  const copies = new Map<string, string | Buffer>();
+  for (const [name, file] of inputs.chart.files) {
+    const own = editsByFile.get(name);
+    if (!isSchemaFile(name)) copies.set(`chart/${name}`, own === undefined ? file.content : editTemplate(textOf(file), own));
+    else if (validate) copies.set(`chart/${name}`, makeOfflineSchema(file).text);
+  }
+  for (const { name, content } of inputs.layers) copies.set(name, values?.get(name) ?? content);
+  return packSubcharts(copies);
+}

@@ -1,0 +1,80 @@
+/** Finds the value behind a field that no sentinel reached, such as a boolean or a loop count, by the names in its template line. */
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { itemsOf } from "../locatedValues.ts";
+import type { ChartScope } from "./chart.ts";
+import type { HelmInputs } from "./model.ts";
+import type { TemplateLine } from "./templateLines.ts";
+import { findValueReferences, listActions } from "./templateSyntax.ts";
+import { findValue, listChildren, listKeys, listRoots, qualifyKeys, startsWith, type WrittenValue } from "./values.ts";
+import { groupBy } from "./yaml.ts";
+
+export interface ValueSearch {
+  /** The value that a line names and that equals what it rendered. */
+  findOnLine(line: TemplateLine, rendered: Value, scope: ChartScope | undefined): WrittenValue | undefined;
+  /** The keys of the value that a line prints with a fallback, as in `.Values.replicas | default 1`. */
+  findDefaulted(line: TemplateLine, scope: ChartScope | undefined): readonly string[] | undefined;
+  /** The effective value with this last key, where there is only one. */
+  findByName(name: string, scope: ChartScope | undefined): WrittenValue | undefined;
+}
+
+export function createValueSearch({ templates, layers }: HelmInputs): ValueSearch {
+  const files = new Map([...templates.values()].map((file) => [file.file, file]));
+  const byName = groupBy(layers.flatMap(listRoots).flatMap(listScalars), ({ name }) => name);
+  const keysOf = (value: WrittenValue): readonly string[] => qualifyKeys(value.layer.scope, listKeys(value));
+
+  function findEffective(name: string, scope: ChartScope | undefined): readonly WrittenValue[] {
+    const visible = (byName.get(name) ?? []).slice(-maxCandidates).filter((value) => startsWith(keysOf(value), scope?.valuesPath ?? []));
+    return [...new Map(visible.map((value) => [JSON.stringify(keysOf(value)), value])).values()];
+  }
+
+  /** The actions of a line, and for a variable or a dot in them the action that last set it. */
+  function readCode({ file, value }: TemplateLine): readonly string[] {
+    const template = files.get(file);
+    const actions = template === undefined ? [] : listActions(template);
+    const own = actions.filter(({ start, end, prints }) => prints && start >= value.start && end <= value.end).map(({ code }) => code);
+    const setters = own.flatMap((code) => [
+      ...(code.match(/\$\w+(?![\w.])/g) ?? []).map((name) => `${name} :=`),
+      ...(/[ {]\.[ }|]/.test(code) ? ["with "] : []),
+    ]);
+    return [
+      ...own,
+      ...setters.flatMap((text) => actions.findLast(({ end, code }) => end <= value.start && code.includes(text))?.code ?? []),
+    ];
+  }
+
+  return {
+    findOnLine(line, rendered, scope) {
+      const code = readCode(line).join(" ");
+      const isEqual = ({ part }: WrittenValue): boolean => !isList(part.value) && String(part.value) === String(rendered);
+      const named = findValueReferences(code)
+        .flatMap((keys) => findValue(layers, qualifyKeys(scope, keys)) ?? [])
+        .find(isEqual);
+      if (named !== undefined) return named;
+      const relative = (code.match(/[$.][\w.]*/g) ?? []).filter((chain) => !/\.[A-Z]/.test(chain) && chain.includes("."));
+      const candidates = relative.flatMap((chain) => findEffective(chain.slice(chain.lastIndexOf(".") + 1), scope)).filter(isEqual);
+      return candidates.length === 1 ? candidates[0] : undefined;
+    },
+    findDefaulted(line, scope) {
+      const [code = "", other] = readCode(line);
+      const isPlain =
+        /^\{\{-? *(?:\$?\.Values[.\w]+ *\| *default (?:[\w.]+|" *")|default (?:[\w.]+|" *") \$?\.Values[.\w]+) *(?:\| *quote *)?\}\}$/.test(
+          code,
+        );
+      const [keys, second] = findValueReferences(code);
+      const isWhole = other === undefined && code.length === line.value.end - line.value.start;
+      return isPlain && isWhole && keys !== undefined && second === undefined ? qualifyKeys(scope, keys) : undefined;
+    },
+    findByName(name, scope) {
+      const [only, other] = name === "" ? [] : findEffective(name, scope);
+      return other === undefined ? only : undefined;
+    },
+  };
+}
+
+const maxCandidates = 200;
+
+function listScalars(holder: WrittenValue): readonly WrittenValue[] {
+  const { part, layer } = holder;
+  if (isMap(part.value)) return [...listChildren(holder).values()].flatMap(listScalars);
+  return isList(part.value) ? itemsOf(part).flatMap((item) => listScalars({ part: item, name: "", holder, layer })) : [holder];
+}
