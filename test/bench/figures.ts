@@ -53,9 +53,13 @@ export function printTable(title: string, rows: readonly Row[]): void {
   console.log();
 }
 
+export function readFlags(): { readonly json?: string; readonly only?: string; readonly large?: boolean } {
+  return parseArgs({ options: { json: { type: "string" }, only: { type: "string" }, large: { type: "boolean" } } }).values;
+}
+
 /** Writes the tables to the file named by `--json`, if any. */
 export function writeJson(tables: Readonly<Record<string, readonly Row[]>>): void {
-  const { json } = parseArgs({ options: { json: { type: "string" } } }).values;
+  const { json } = readFlags();
   if (json !== undefined) writeFileSync(json, `${JSON.stringify(tables, undefined, 2)}\n`);
 }
 

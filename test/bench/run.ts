@@ -1,7 +1,8 @@
 /**
- * `npm run bench [-- --json FILE]`: how fast the built language server answers an editor, as whole round trips. With a cluster too,
- * if `npm run test:cluster` has built kube-apiserver. Exits 1 if a target is missed.
+ * `npm run bench [-- --only GROUP] [--large] [--json FILE]`: the speed of the built language server and command line. The groups that need a
+ * cluster run if `npm run test:cluster` has built kube-apiserver. Exits 1 if a target is missed.
  */
+
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,8 +18,9 @@ import {
 import { serverFlags, serverVariables } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
 import { clusterRows, schemaRows } from "./cluster.ts";
-import { printTable, type Row, sampled, writeJson } from "./figures.ts";
+import { printTable, type Row, readFlags, sampled, writeJson } from "./figures.ts";
 import { deployment } from "./inputs.ts";
+import { planRows } from "./plans.ts";
 import { builtPrograms, renderRows } from "./render.ts";
 
 const warmUp = 100;
@@ -29,25 +31,30 @@ const workspace = mkdtempSync(join(tmpdir(), "field-ownership-bench-"));
 cpSync(join(root, "examples"), workspace, { recursive: true });
 const manifest = join(workspace, "shop", "storefront.yaml");
 
+const { only, large = false } = readFlags();
+const groups: Readonly<Record<string, () => Promise<readonly Row[] | undefined>>> = {
+  schemas: schemaRows,
+  editor: async () => [...(await starts()), ...(await smallFile()), ...(await longFile()), ...(await overlay()), activation()],
+  files: async () => [...manyFiles(), ...(await renderRows())],
+  cluster: clusterRows,
+  plans: async () => (builtPrograms() === undefined ? undefined : planRows(large)),
+};
+
 try {
-  const schemas = await schemaRows();
-  const rows = [
-    ...(await starts()),
-    ...(await smallFile()),
-    ...(await longFile()),
-    ...(await overlay()),
-    activation(),
-    ...manyFiles(),
-    ...(await renderRows()),
-  ];
-  printTable("times in ms, memory in MiB", rows);
-  const measured = await clusterRows();
-  const cluster = [...schemas, ...(measured ?? [])];
-  printTable("with a cluster: times in ms, memory in MB", cluster);
-  if (measured === undefined)
-    console.log("Skipped: times with a cluster. kube-apiserver is not built; `npm run test:cluster` builds it.\n");
-  writeJson({ editor: rows, cluster });
-  process.exitCode = [...rows, ...cluster].every(({ ok }) => ok !== false) ? 0 : 1;
+  if (only !== undefined && !(only in groups)) throw new Error(`--only takes one of ${Object.keys(groups).join(", ")}`);
+  const tables: Record<string, readonly Row[]> = {};
+  for (const [name, measure] of Object.entries(groups).filter(([name]) => name === (only ?? name))) {
+    const rows = await measure();
+    if (rows === undefined) console.log(`Skipped: ${name}. kube-apiserver is not built; \`npm run test:cluster\` builds it.\n`);
+    else printTable(`${name}: times in ms`, rows);
+    tables[name] = rows ?? [];
+  }
+  writeJson(tables);
+  process.exitCode = Object.values(tables)
+    .flat()
+    .every(({ ok }) => ok !== false)
+    ? 0
+    : 1;
 } finally {
   rmSync(workspace, { recursive: true });
 }

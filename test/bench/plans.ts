@@ -1,0 +1,144 @@
+/** The command line on whole repositories, each as a ratio to the tool that it replaces. Every run starts with empty caches. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { text } from "node:stream/consumers";
+import { buildDeployers } from "../cluster/repositories/programs.ts";
+import { startServer, type TestServer } from "../cluster/server.ts";
+import { percentile, type Row } from "./figures.ts";
+import { deploymentText, monorepoFiles } from "./monorepo.ts";
+
+const cli = [process.execPath, path.join(import.meta.dirname, "..", "..", "dist", "cli.cjs")];
+
+interface Timed {
+  readonly ms: number;
+  readonly megabytes: number;
+}
+
+interface Bench {
+  write(files: Readonly<Record<string, string>>): void;
+  /** Runs a command in a subfolder, and fails unless its output matches. */
+  time(folder: string, command: readonly string[], expected: RegExp): Promise<Timed>;
+}
+
+/** `withLarge`: also the repository of 2,000 overlays, which takes minutes. */
+export async function planRows(withLarge: boolean): Promise<readonly Row[]> {
+  const server = await startServer();
+  const root = mkdtempSync(path.join(tmpdir(), "field-ownership-bench-"));
+  try {
+    const bench = createBench(root, server);
+    return [...(await deploymentRows(bench)), await chartRow(bench), ...(await overlayRows(bench, withLarge))];
+  } finally {
+    await server.stop();
+    rmSync(root, { recursive: true });
+  }
+}
+
+function createBench(root: string, server: TestServer): Bench {
+  const bin = path.join(root, "bin");
+  mkdirSync(bin);
+  symlinkSync(server.kubectlPath, path.join(bin, "kubectl"));
+  symlinkSync(path.join(buildDeployers(), "helm4"), path.join(bin, "helm"));
+  return {
+    write(files) {
+      for (const [name, content] of Object.entries(files)) {
+        mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
+        writeFileSync(path.join(root, name), content);
+      }
+    },
+    async time(folder, [program = "", ...args], expected) {
+      const env = { PATH: `${bin}:${process.env.PATH}`, HOME: mkdtempSync(path.join(root, "home-")), KUBECONFIG: server.kubeconfig };
+      const start = performance.now();
+      const child = spawn(program, args, { cwd: path.join(root, folder), env });
+      let megabytes = 0;
+      const sampling = setInterval(() => {
+        megabytes = Math.max(megabytes, readPeakMemory(child.pid));
+      }, 200);
+      const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
+      const ms = performance.now() - start;
+      clearInterval(sampling);
+      if (!expected.test(stdout))
+        throw new Error(`${args.join(" ")} did not print ${expected}:\n${stdout.slice(-1000)}${stderr.slice(-1000)}`);
+      return { ms, megabytes };
+    },
+  };
+}
+
+/** In MB; 0 where the process has ended or the system has no /proc. */
+function readPeakMemory(pid: number | undefined): number {
+  try {
+    return Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0) / 1000;
+  } catch {
+    return 0;
+  }
+}
+
+function ratioRow(name: string, ours: number, baseline: number, limit: number): Row {
+  return { name, figures: { ours, baseline, ratio: ours / baseline }, target: `ratio ≤ ${limit}`, ok: ours / baseline <= limit };
+}
+
+/** The medians of commands that take turns, so that a slow moment hits all alike. */
+async function measureInTurns(runs: number, ...commands: readonly (() => Promise<Timed>)[]): Promise<readonly number[]> {
+  const samples = commands.map((): number[] => []);
+  for (let run = 0; run < runs; run++) for (const [index, command] of commands.entries()) samples[index]?.push((await command()).ms);
+  return samples.map((times) => percentile(times, 0.5));
+}
+
+async function deploymentRows({ write, time }: Bench): Promise<readonly Row[]> {
+  const writeAll = (image: string): void =>
+    write(Object.fromEntries(Array.from({ length: 500 }, (_, index) => [`plain/web${index}.yaml`, deploymentText(`web${index}`, image)])));
+  writeAll("main:1");
+  await time("plain", ["kubectl", "apply", "--server-side", "-f", "."], /web499/);
+  writeAll("main:2");
+  const kubectlDiff = (input: string) => () => time("plain", ["kubectl", "diff", "--server-side", "-f", input], /main:2/);
+  const [all = 0, kubectlAll = 0] = await measureInTurns(
+    3,
+    () => time("plain", [...cli, "check", "-f", "."], /500 to update/),
+    kubectlDiff("."),
+  );
+  const [one = 0, kubectlOne = 0] = await measureInTurns(
+    9,
+    () => time("plain", [...cli, "check", "-f", "web0.yaml"], /1 to update/),
+    kubectlDiff("web0.yaml"),
+  );
+  return [
+    ratioRow("check 500 changed Deployments / kubectl diff", all, kubectlAll, 0.5),
+    ratioRow("check one file / kubectl diff", one, kubectlOne, 3),
+  ];
+}
+
+async function chartRow({ write, time }: Bench): Promise<Row> {
+  const names = Array.from({ length: 100 }, (_, index) => `part${index}`);
+  write({
+    "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+    "chart/values.yaml": names.map((name) => `${name}:\n  image: main:1\n`).join(""),
+    ...Object.fromEntries(names.map((name) => [`chart/templates/${name}.yaml`, deploymentText(name, `{{ .Values.${name}.image }}`)])),
+  });
+  await time("chart", ["helm", "install", "shop", ".", "-n", "shop", "--create-namespace"], /deployed/);
+  const [ours = 0, helm = 0] = await measureInTurns(
+    5,
+    () => time("chart", [...cli, "check", "--helm", ".", "--release", "shop", "-n", "shop"], /100 unchanged/),
+    () => time("chart", ["helm", "template", "shop", "."], /part99/),
+  );
+  return ratioRow("check an untouched chart of 100 objects / helm template", ours, helm, 4);
+}
+
+async function overlayRows({ write, time }: Bench, withLarge: boolean): Promise<readonly Row[]> {
+  const check = async (count: number): Promise<Timed> => {
+    write(monorepoFiles(`repository${count}`, count));
+    await time(`repository${count}`, ["git", "init"], /Initialized/);
+    return time(`repository${count}`, [...cli, "check", "-f", "apps", "-R"], new RegExp(`${6 * count} to create`));
+  };
+  const ours = await check(200);
+  const loop = await time("repository200", ["sh", "-c", 'for overlay in apps/*/prod; do kubectl kustomize "$overlay"; done'], /app199/);
+  const rows = [ratioRow("check 200 overlays / a loop of kubectl kustomize", ours.ms, loop.ms, 0.8)];
+  if (!withLarge) return rows;
+  const large = await check(2000);
+  return [
+    ...rows,
+    ratioRow("check 2,000 overlays / 200", large.ms, ours.ms, 11),
+    { name: "peak memory for 2,000 overlays", figures: { ours: large.megabytes }, target: "≤ 800 MB", ok: large.megabytes <= 800 },
+  ];
+}
