@@ -1,9 +1,11 @@
 /**
- * Where a marked copy can't be built: kustomize itself says from which file each object comes. What is applied as it stands there is written there;
- * whatever else the object has somebody above it sets, and nobody can tell the line.
+ * Locates objects without sentinels: by their names, or by kustomize's origin annotations. A field is located only where the object's own
+ * file has the same value.
  */
+
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { groupBy } from "../../common/groupBy.ts";
 import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
 import { pointer, type RenderedObject, type Source } from "../model.ts";
 import { isLayer, type Layer, type NamedFile } from "./layers.ts";
@@ -24,6 +26,42 @@ export function withOrigins(
     if (part !== undefined) addEqual(value, part, "", sources);
     return { value, sources };
   });
+}
+
+/** Finds where each object begins by its kind and name, which costs no run of kustomize. Undefined where that is ambiguous. */
+export function matchOrigins(objects: readonly Value[], layers: readonly Layer[]): readonly RenderedObject[] | undefined {
+  const byKind = groupBy(layers.flatMap(listDeclarations), ({ kind }) => kind);
+  const used = new Set<Declaration>();
+  const matched: RenderedObject[] = [];
+  for (const value of objects) {
+    // Prefixes, suffixes and hashes keep the declared name inside the final one.
+    const name = stringAt(value, "metadata", "name") ?? "";
+    const candidates = (byKind.get(stringAt(value, "kind")) ?? []).filter((one) => name.includes(one.name));
+    const [best, next] = candidates.sort((a, b) => b.name.length - a.name.length);
+    if (best === undefined || next?.name.length === best.name.length || used.has(best)) return undefined;
+    used.add(best);
+    matched.push({ value, sources: new Map([["", { ...placeOf(best.part), isText: false, around: undefined }]]) });
+  }
+  return matched;
+}
+
+/** A manifest or a generator's entry. */
+interface Declaration {
+  readonly kind: string | undefined;
+  readonly name: string;
+  readonly part: LocatedValue;
+}
+
+function listDeclarations({ resources, fields }: Layer): readonly Declaration[] {
+  const generated = (field: string, kind: string): readonly Declaration[] =>
+    [fields.get(field) ?? []]
+      .flat()
+      .flatMap(itemsOf)
+      .map((part) => ({ kind, name: stringAt(part.value, "name") ?? "", part }));
+  const written = resources
+    .flatMap((one) => (isLayer(one) ? [] : one.documents))
+    .map((part) => ({ kind: stringAt(part.value, "kind"), name: stringAt(part.value, "metadata", "name") ?? "", part }));
+  return [...written, ...generated("configMapGenerator", "ConfigMap"), ...generated("secretGenerator", "Secret")];
 }
 
 /** No edit is worked out for a place that a patch may set too. */
