@@ -4,13 +4,14 @@
  */
 
 import { chooseApplier } from "../../shared/ownership/applier.ts";
-import { asAnnotated, deployerName } from "../../shared/ownership/deployers.ts";
 import { createFolderVotes, type Vote } from "../../shared/ownership/folderVotes.ts";
 import { applierOfNew, inferApplier } from "../../shared/ownership/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { areSame, type Derived, type Graph } from "../common/graph.ts";
-import { applierBy, deployedBy, isOfOtherCluster, keyOf, liveDeployer, trackingIdOf } from "../deployers/deployedBy.ts";
+import { deployedBy, isOfOtherCluster, keyOf, liveDeployer, readDeployerConfig } from "../deployers/deployedBy.ts";
+import { describeController } from "../deployers/deployer.ts";
+import { findUnitApplier, resolveApplier } from "../deployers/policy.ts";
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../documents/openFile.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
@@ -113,7 +114,11 @@ export function createAppliers(graph: Graph, { live, kinds, documentCache }: App
   function deployerOf({ deployers, target }: OpenFile, answer: LiveAnswer): DeployerObject | undefined {
     const object = "live" in answer ? answer.live.object : undefined;
     const isInCluster = (one: DeployerObject): boolean => liveDeployer(live, target, one) !== undefined;
-    return deployedBy(deployers, object) ?? deployedBy(deployers.filter(isInCluster), object);
+    const tracked = deployedBy(deployers, object);
+    if (tracked !== undefined) return tracked;
+    // The only one in this cluster applies the object, even if another one applied it last.
+    const running = deployers.filter(isInCluster);
+    return running.length === 1 ? running[0] : deployedBy(running, object);
   }
 
   function countAs(file: OpenFile, now: readonly Applier[]): void {
@@ -131,28 +136,26 @@ export function createAppliers(graph: Graph, { live, kinds, documentCache }: App
     isElsewhere,
     of({ file, part, item, summary }) {
       const answer = live.answer(file.target, summary.key);
-      const before = answer.state === "live" ? answer.live.object : undefined;
       const deployer = deployerOf(file, answer);
       if (deployer !== undefined && isElsewhere(file, deployer))
         return {
           decided: false,
           ask: false,
           candidates: [],
-          evidence: `${deployerName(deployer.value)} applies another folder in this cluster`,
+          evidence: `${describeController(deployer)} applies another folder in this cluster`,
         };
       const recorded = own(file, summary);
-      const isMarked = deployer !== undefined && trackingIdOf(deployer, before) !== undefined;
-      const isOpen = !recorded.decided && (recorded.ask || before === undefined || isMarked);
-      const found = deployer !== undefined && isOpen ? applierBy(deployer) : recorded;
+      const manifest = documentCache.document(part).objects[item]?.value ?? null;
+      const request = { ...readDeployerConfig(live, file, deployer), manifest, live: "live" in answer ? answer.live : undefined };
+      const found = findUnitApplier(request, recorded, () => folderOf(file).vote.get()) ?? recorded;
       const vote = found.decided ? undefined : folderOf(file).vote.get();
       const createdBy = found.decided ? undefined : found.createdBy;
       const isFirst = !found.decided && (answer.state === "absent" || createdBy !== undefined);
       const inferred = isFirst ? applierOfNew(vote, createdBy) : vote === undefined ? found : infer(file, summary, answer, vote);
       const directives = { ...file.head, ...summary.directives };
       const chosen = chooseApplier(directives, file.applier, inferred);
-      const manifest = documentCache.document(part).objects[item]?.value ?? null;
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
-      return asAnnotated(chosen, manifest, before, isMethodConfigured ? "said" : "found", deployer?.value);
+      return resolveApplier(chosen, request, isMethodConfigured);
     },
     count(file) {
       if (!closed.has(file)) countAs(file, votersOf(file).get());

@@ -1,8 +1,7 @@
 /** What an apply does to one object, in a form small enough to keep for every object after its snapshot is dropped. */
-import { recreation } from "../../shared/ownership/deployers.ts";
+
 import { perhapsReset, removalTexts } from "../../shared/ownership/droppedFields.ts";
-import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
-import { outcomeOf } from "../../shared/ownership/outcome.ts";
+import { isRecreated, outcomeOf } from "../../shared/ownership/outcome.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { NotChecked } from "../deployers/applyUnit.ts";
 import { decidingRelease } from "../live/releases.ts";
@@ -49,14 +48,6 @@ function chooseAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): Pl
     default:
       return "notChecked";
   }
-}
-
-/** Whether the deployer deletes the object and creates it again, because an immutable field changes. */
-function isRecreated(snapshot: Snapshot): boolean {
-  const { applier, object, live, deployedBy } = snapshot;
-  if (live.state !== "live" || !applier.decided || recreation(applier, object.value, live.live.object, deployedBy) === undefined)
-    return false;
-  return findImmutableChanges(snapshot).length > 0;
 }
 
 function explainNotChecked({ live, applier, kind }: Snapshot, uncertain: readonly string[]): NotChecked {

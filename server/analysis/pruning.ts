@@ -7,15 +7,16 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { keptBy } from "../../shared/ownership/deployers.ts";
+import type { RemovedObject } from "../../shared/ownership/applyPolicy.ts";
 import { composeMessage } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, type Graph, isSameText } from "../common/graph.ts";
-import { isBy, liveDeployer } from "../deployers/deployedBy.ts";
+import { isBy, liveDeployer, readDeployerConfig } from "../deployers/deployedBy.ts";
 import { inventoryOf, type MadeObject, type MissingObject, madeObject, missingOf } from "../deployers/inventory.ts";
+import { resolveRemovals } from "../deployers/policy.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { type Targeted, targetId } from "../documents/targets.ts";
@@ -59,8 +60,7 @@ interface Made {
 }
 
 interface Left extends Pick<Made, "home"> {
-  readonly by: Value;
-  readonly objects: readonly (MissingObject & { readonly live: Value })[];
+  readonly objects: readonly (MissingObject & RemovedObject)[];
 }
 
 /** What one Flux or Argo CD object applied, what the files lack of it, and what of that is still there. */
@@ -80,18 +80,20 @@ export function createPruning(graph: Graph, { live, documentCache, appliedBy }: 
   const compared = memoize((_: DeployerObject) => new Map<string, Compared>());
 
   function compare(by: DeployerObject, target: ClusterTarget): Compared {
-    const applied = graph.derived(() => inventoryOf(liveDeployer(live, target, by)), isSameText);
+    const applied = graph.derived(() => inventoryOf(by, liveDeployer(live, target, by)), isSameText);
     const missing = graph.derived(() => {
       const now = made.get(idOf(by));
       return now === undefined ? [] : missingOf(applied.get(), now.objects);
     }, isSameText);
     const left = graph.derived(() => {
+      const config = readDeployerConfig(live, { target }, by);
       const objects = missing.get().flatMap((one) => {
         const object = currentObject(live.answer(target, one.key));
-        const isThere = object !== undefined && isBy(by, object) && stringAt(object, "metadata", "deletionTimestamp") === undefined;
-        return isThere ? { ...one, live: object } : [];
+        const isThere =
+          object !== undefined && isBy(by, object, config.settings) && stringAt(object, "metadata", "deletionTimestamp") === undefined;
+        return isThere ? resolveRemovals(config, [object]).map((removed) => ({ ...one, ...removed })) : [];
       });
-      return objects.length === 0 ? undefined : { by: by.value, home: made.get(idOf(by))?.home, objects };
+      return objects.length === 0 ? undefined : { home: made.get(idOf(by))?.home, objects };
     }, isSameLeft);
     return { applied, missing, left };
   }
@@ -123,9 +125,9 @@ export function createPruning(graph: Graph, { live, documentCache, appliedBy }: 
     const here = left.objects.filter(({ key, successor }) =>
       successor === undefined ? left.home === file.path || wasIn(file, key) : successor.file !== file.path && wasIn(file, key),
     );
-    return here.flatMap(({ key, live }) => {
-      const finding = foundInText(file, removesObject, { ...removalOf(left.by, [live]), range: headOf(file) });
-      return finding === undefined ? [] : { ...finding, object: key, document: 0, item: 0 };
+    return here.flatMap((removed) => {
+      const finding = foundInText(file, removesObject, { ...removalOf([removed]), range: headOf(file) });
+      return finding === undefined ? [] : { ...finding, object: removed.key, document: 0, item: 0 };
     });
   }
 
@@ -159,23 +161,19 @@ export function createPruning(graph: Graph, { live, documentCache, appliedBy }: 
       const [finding] = findingsIn(file, applied).filter(({ range }) => range.start <= offset && offset <= range.end);
       const left = of(applied);
       if (finding === undefined || left === undefined) return undefined;
-      const markdown = removalAdvice(left.by, deletedIn(left).length > 0)
-        .map(escaped)
-        .join("  \n");
+      const markdown = removalAdvice(left.objects).map(escaped).join("  \n");
       return { markdown, range: finding.range, actions: [], fixes: [], linksAt: offset };
     },
     deletedOf(file) {
       const left = of(file);
       const deleted = left === undefined ? [] : deletedIn(left);
-      return left === undefined || deleted.length === 0
-        ? undefined
-        : { count: deleted.length, reason: composeMessage(removalOf(left.by, deleted)) };
+      return left === undefined || deleted.length === 0 ? undefined : { count: deleted.length, reason: composeMessage(removalOf(deleted)) };
     },
   };
 }
 
-function deletedIn({ by, objects }: Left): readonly Value[] {
-  return objects.map(({ live }) => live).filter((object) => keptBy(by, object) === undefined);
+function deletedIn({ objects }: Left): readonly RemovedObject[] {
+  return objects.filter(({ keptBecause }) => keptBecause === undefined);
 }
 
 function madeOf({ path, rendering }: RenderedUnit): Made {

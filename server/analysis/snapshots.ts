@@ -5,11 +5,13 @@
 
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
-import { isSuspended } from "../../shared/ownership/deployers.ts";
-import { type Applier, currentObject, type LiveAnswer, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { namespaceIn } from "../../shared/ownership/sentObject.ts";
+import type { Applier, LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { age } from "../../shared/ownership/words.ts";
 import { areSame, isSameText } from "../common/graph.ts";
-import { liveDeployer, settingsKeyOf } from "../deployers/deployedBy.ts";
+import { isSameConfig, readDeployerConfig } from "../deployers/deployedBy.ts";
+import type { DeployerConfig } from "../deployers/deployer.ts";
+import { resolvePolicy, resolveRemovals } from "../deployers/policy.ts";
 import { type DocumentCache, isCompared, kindId, namespaceId } from "../documents/documentCache.ts";
 import type { History } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
@@ -49,8 +51,10 @@ export interface Who {
   readonly times: readonly (string | number)[];
 }
 
-export interface Facts
-  extends Pick<Snapshot, "applier" | "deployedBy" | "isSuspended" | "argoSettings" | "replaces" | "namespaceTrouble" | "definesKind"> {
+export interface Facts extends Pick<Snapshot, "applier" | "namespaceTrouble" | "definesKind"> {
+  readonly config: DeployerConfig;
+  /** See `Snapshot.replaces`. */
+  readonly replaces?: readonly Value[];
   readonly known: Known;
   readonly duplicate: DuplicateObject | undefined;
   /** When this was found out. */
@@ -97,11 +101,9 @@ export function factsOf(
   const { file, part, item, summary } = object;
   const { key, nameless } = summary;
   // Of an object whose name nobody knows yet schema and text can be judged, and there is nothing to compare it with.
-  if (nameless !== undefined) return { applier, known: { state: "off", message: nameless }, duplicate: undefined, now, ages: "" };
+  if (nameless !== undefined)
+    return { applier, config: {}, known: { state: "off", message: nameless }, duplicate: undefined, now, ages: "" };
   const known = live.known(file.target, key);
-  const by = file.deployers[deployer];
-  const settingsKey = by && settingsKeyOf(by);
-  const argoSettings = settingsKey && currentObject(live.answer(file.target, settingsKey));
   const replaces = pruning.replacedBy(file, key);
   const state = "state" in known ? known.state : "live";
   // As long as nobody knows whether the workspace brings it, nothing is missing.
@@ -115,9 +117,7 @@ export function factsOf(
     duplicate: duplicates.get(part)?.get(item),
     now,
     ages: times.map((time) => age(time, now)).join(),
-    ...(by !== undefined && { deployedBy: by.value }),
-    ...(by !== undefined && [by.value, liveDeployer(live, file.target, by)].some(isSuspended) && { isSuspended: true }),
-    ...(argoSettings !== undefined && { argoSettings }),
+    config: readDeployerConfig(live, file, file.deployers[deployer]),
     ...(replaces.length > 0 && { replaces }),
     ...(trouble !== undefined && { namespaceTrouble: trouble }),
     ...(state === "noSuchKind" && isDefined() && { definesKind: true }),
@@ -129,9 +129,7 @@ export function isSameFacts(a: Facts | undefined, b: Facts | undefined): boolean
   return (
     (a.known === b.known || ("state" in a.known && a.known.state === "off" && isSameText(a.known, b.known))) &&
     a.applier === b.applier &&
-    a.deployedBy === b.deployedBy &&
-    a.isSuspended === b.isSuspended &&
-    a.argoSettings === b.argoSettings &&
+    isSameConfig(a.config, b.config) &&
     areSame(a.replaces ?? [], b.replaces ?? []) &&
     a.ages === b.ages &&
     a.namespaceTrouble === b.namespaceTrouble &&
@@ -146,7 +144,7 @@ export function snapshotOf(sources: SnapshotSources, { file, part, item, summary
   const written = document.objects[item];
   if (written === undefined) return undefined;
   const { levels, ignores, names, target, rendered } = file;
-  const { applier, duplicate, known, ages: _, ...others } = facts;
+  const { applier, duplicate, known, now, definesKind } = facts;
   const answer = "state" in known && known.state === "off" ? known : live.answer(target, summary.key);
   const compared = comparedWith(answer, applier);
   const released = releases.valueOf({ target, key: summary.key }, written.value, { applier, live: compared });
@@ -160,11 +158,30 @@ export function snapshotOf(sources: SnapshotSources, { file, part, item, summary
     levels,
     ignores,
     names,
-    ...others,
+    now,
+    ...(definesKind && { definesKind }),
+    ...resolveDeployment(facts, written.value, compared),
     ...(rendered !== undefined && { rendered }),
     ...(duplicate !== undefined && { duplicates: duplicatesAt(documentCache, file, duplicate) }),
     ...(namespaceFlag !== undefined && { namespaceFlag }),
     ...(released !== undefined && { released }),
+  };
+}
+
+/** The parts of a snapshot that depend on the deployer. */
+function resolveDeployment(
+  { applier, config, replaces, namespaceTrouble }: Facts,
+  manifest: Value,
+  answer: LiveAnswer,
+): Pick<Snapshot, "policy" | "possiblePolicies" | "replaces" | "namespaceTrouble"> {
+  const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
+  const policy = resolvePolicy(applier, request);
+  const isCreated = namespaceTrouble === "missing" && answer.state === "absent" && policy?.createdNamespace === namespaceIn(answer.source);
+  return {
+    policy,
+    ...(!applier.decided && applier.possible && { possiblePolicies: applier.possible.map((one) => resolvePolicy(one, request)) }),
+    ...(replaces !== undefined && { replaces: resolveRemovals(config, replaces) }),
+    ...(namespaceTrouble !== undefined && !isCreated && { namespaceTrouble }),
   };
 }
 

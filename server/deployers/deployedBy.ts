@@ -1,62 +1,72 @@
-/** Which Flux Kustomization or Argo CD Application of the workspace applies an object: a folder may be applied by several, for several clusters. */
+/** Which controller object of the workspace applies an object: a folder may be applied by several, for several clusters. */
+
 import { listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { deployerName, respectsIgnored } from "../../shared/ownership/deployers.ts";
-import { argo, flux, forces } from "../../shared/ownership/managers.ts";
-import { type Applier, currentObject, type LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import { currentObject, type LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
+import type { ApplyUnit } from "./applyUnit.ts";
+import { type DeployerConfig, isSameTracker, type Tracker } from "./deployer.ts";
+import { findDeployer } from "./registry.ts";
 
-/** The only one that the live object's marks allow; an object without marks, or that is not there yet, allows all. */
-export function deployedBy(deployers: readonly DeployerObject[], live: Value | undefined): DeployerObject | undefined {
-  const possible = deployers.filter((one) => {
-    const mark = trackingIdOf(one, live);
-    return mark === undefined || isNotedAs(mark, one);
-  });
+interface LiveObjects {
+  answer(target: ClusterTarget, key: ObjectKey): LiveAnswer;
+}
+
+/** The only one that the live object's tracking labels allow. An untracked or new object allows all. */
+export function deployedBy(controllers: readonly DeployerObject[], live: Value | undefined): DeployerObject | undefined {
+  const tracking = live === undefined ? [] : controllers.filter((one) => isBy(one, live));
+  const possible = tracking.length > 0 ? tracking : controllers.filter((one) => live === undefined || findTracker(one, live) === undefined);
   return possible.length === 1 ? possible[0] : undefined;
 }
 
-/** Which object of a tool applied the live object last, as the tool notes it; undefined where it did not. */
-export function trackingIdOf({ tool }: Pick<DeployerObject, "tool">, live: Value | undefined): string | undefined {
-  if (tool === "argo") return stringAt(live, "metadata", "annotations", "argocd.argoproj.io/tracking-id")?.split(":")[0];
-  const [namespace, name] = ["namespace", "name"].map((key) => stringAt(live, "metadata", "labels", `kustomize.toolkit.fluxcd.io/${key}`));
-  return name === undefined ? undefined : `${namespace ?? ""}/${name}`;
+/** Whether a live object carries the tracking label or annotation of this controller object. */
+export function isBy(controller: DeployerObject, live: Value, settings?: Value): boolean {
+  const tracker = findTracker(controller, live, settings);
+  return tracker !== undefined && isSameTracker(tracker, controller);
 }
 
-/** Argo CD notes the namespace only of Applications outside of its own. */
-function isNotedAs(mark: string, { tool, name, namespace }: DeployerObject): boolean {
-  if (tool === "argo") return mark === name || mark === `${namespace ?? ""}_${name}`;
-  return namespace === undefined ? mark.endsWith(`/${name}`) : mark === `${namespace}/${name}`;
+function findTracker(controller: DeployerObject, live: Value, settings?: Value): Tracker | undefined {
+  return findDeployer({ controller })?.findTracker(live, { controller, settings });
 }
 
-/** How it is looked for in a cluster; undefined where nobody knows its namespace. */
+/** Completes a controller object with what the cluster says about it. */
+export function readDeployerConfig(
+  live: LiveObjects,
+  { target, unit }: { readonly target: ClusterTarget; readonly unit?: ApplyUnit | undefined },
+  controller: DeployerObject | undefined,
+): DeployerConfig {
+  const release = unit?.source.kind === "chart" ? unit.source.release : undefined;
+  // A chart that a controller deploys is not a release of the helm command.
+  if (controller === undefined) return unit?.deployer === undefined ? { release } : {};
+  const settingsKey = settingsKeyOf(controller);
+  return {
+    controller,
+    release,
+    isSuspended: [controller.value, liveDeployer(live, target, controller)].some((one) => valueAt(one, "spec", "suspend") === true),
+    settings: settingsKey && currentObject(live.answer(target, settingsKey)),
+  };
+}
+
+export function isSameConfig(a: DeployerConfig, b: DeployerConfig): boolean {
+  const isSameRelease = a.release?.name === b.release?.name && a.release?.namespace === b.release?.namespace;
+  return a.controller === b.controller && a.isSuspended === b.isSuspended && a.settings === b.settings && isSameRelease;
+}
+
+/** The key of a controller object in the cluster; undefined where its namespace is not known. */
 export function keyOf({ value, name, namespace }: DeployerObject): ObjectKey | undefined {
   const [apiVersion, kind] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
   return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
 }
 
-/** Where Argo CD is told what to ignore of all Applications; undefined where that changes nothing of an apply. */
-export function settingsKeyOf({ value, namespace }: DeployerObject): ObjectKey | undefined {
-  return namespace !== undefined && respectsIgnored(value)
-    ? { apiVersion: "v1", kind: "ConfigMap", namespace, name: "argocd-cm" }
-    : undefined;
+export function settingsKeyOf(controller: DeployerObject): ObjectKey | undefined {
+  return findDeployer({ controller })?.settingsKey?.(controller);
 }
 
 /** The object as the cluster has it now; undefined too where it applies another folder there. */
-export function liveDeployer(
-  live: { answer(target: ClusterTarget, key: ObjectKey): LiveAnswer },
-  target: ClusterTarget,
-  deployer: DeployerObject,
-): Value | undefined {
+export function liveDeployer(live: LiveObjects, target: ClusterTarget, deployer: DeployerObject): Value | undefined {
   const key = keyOf(deployer);
   const object = key && currentObject(live.answer(target, key));
   return object !== undefined && foldersIn(object) === foldersIn(deployer.value) ? object : undefined;
-}
-
-/** Whether an object carries the mark of the Flux or Argo CD object that applies it. */
-export function isBy(by: DeployerObject, object: Value): boolean {
-  const mark = trackingIdOf(by, object);
-  if (mark !== undefined) return isNotedAs(mark, by);
-  return by.tool === "argo" && stringAt(object, "metadata", "labels", "app.kubernetes.io/instance") === by.name;
 }
 
 /** Whether another object of its name is the one that the cluster has: it applies the folder that is named there. */
@@ -74,11 +84,4 @@ function foldersIn(object: Value): string {
     .map((name) => name.split("/").filter((part) => part !== "" && part !== "."))
     .map((parts) => parts.join("/"))
     .join();
-}
-
-/** Who applies what it applies, as far as nothing else tells. */
-export function applierBy({ tool, value }: DeployerObject): Applier {
-  const [manager, way] = tool === "flux" ? ([flux, "server-side"] as const) : ([argo, "client-side"] as const);
-  const evidence = `because ${deployerName(value)} applies its folder`;
-  return { decided: true, manager, with: way, force: forces(manager, way), inferred: true, evidence };
 }

@@ -2,10 +2,13 @@
  * What a Flux Kustomization or Argo CD Application applied last, as its status in the cluster lists it, beside what the files make now.
  * Invariant: an object is missing only where no object of the files can be it.
  */
-import { listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { RenderedObject } from "../render/model.ts";
+import type { ControllerObject } from "./deployer.ts";
+import { findDeployer } from "./registry.ts";
 
 /** An object that the files make. */
 export interface MadeObject extends ObjectKey {
@@ -30,21 +33,8 @@ export function madeObject({ value, sources }: RenderedObject): MadeObject {
   };
 }
 
-export function inventoryOf(live: Value | undefined): readonly ObjectKey[] {
-  // A chart or a plugin may make other objects in the cluster than here.
-  if (["Helm", "Plugin"].includes(stringAt(live, "status", "sourceType") ?? "")) return [];
-  const ofFlux = listAt(live, "status", "inventory", "entries").map((entry) => {
-    // namespace_name_group_kind, where two underscores in a name stand for a colon.
-    const [namespace, ...rest] = (stringAt(entry, "id") ?? "").split("_");
-    const [group, kind] = rest.splice(-2);
-    return [group, stringAt(entry, "v"), kind, namespace, rest.join("_").replaceAll("__", ":")];
-  });
-  const ofArgo = listAt(live, "status", "resources")
-    .filter((entry) => valueAt(entry, "hook") !== true)
-    .map((entry) => ["group", "version", "kind", "namespace", "name"].map((key) => stringAt(entry, key)));
-  return [...ofFlux, ...ofArgo].flatMap(([group, version, kind, namespace, name]) =>
-    version && kind && name ? { apiVersion: group ? `${group}/${version}` : version, kind, namespace: namespace || undefined, name } : [],
-  );
+export function inventoryOf(controller: ControllerObject, live: Value | undefined): readonly ObjectKey[] {
+  return live === undefined ? [] : (findDeployer({ controller })?.inventory?.(live) ?? []);
 }
 
 /** Those whose loss costs most come first. */

@@ -2,6 +2,7 @@
  * An open file: its text as documents, and what is said of it elsewhere. A document that an edit did not touch stays the same `YamlDocument`, whatever
  * moved above it, so what was found out about it stays too; nothing here is parsed.
  */
+
 import { documentStarts, documentText } from "../../shared/manifest/documents.ts";
 import type { Directives, ManifestDocument, ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { directivesOf } from "../../shared/manifest/parseDocument.ts";
@@ -9,6 +10,7 @@ import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
 import type { Ignore, Levels, Names, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { Derived, Graph, Input } from "../common/graph.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { FileRole } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { SourceFile } from "../model/session.ts";
@@ -95,6 +97,7 @@ export interface Surroundings {
   readonly deployers: readonly DeployerObject[];
   /** Of what was built. */
   readonly rendered?: Snapshot["rendered"];
+  readonly unit?: ApplyUnit | undefined;
 }
 
 /** An open file. All that can change about it, but for text, version and time, is an input or derived from some. */
@@ -169,6 +172,10 @@ export class OpenFile implements Surroundings {
   get deployers(): readonly DeployerObject[] {
     return this.surroundings.get().deployers;
   }
+  get unit(): ApplyUnit | undefined {
+    return this.surroundings.get().unit;
+  }
+
   get rendered(): Snapshot["rendered"] {
     return this.surroundings.get().rendered;
   }

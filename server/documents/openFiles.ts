@@ -27,7 +27,7 @@ export interface OpenFiles {
   objects(): readonly Targeted[];
 }
 
-export interface AppliedAs extends Pick<Surroundings, "rendered"> {
+export interface AppliedAs extends Pick<Surroundings, "rendered" | "unit"> {
   readonly by: DeployerObject | undefined;
   /** Of objects that name none: the Flux or Argo CD object says it. */
   readonly namespace: string | undefined;
@@ -81,9 +81,9 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
       const surroundings = graph.derived(() => {
         const found = surroundingsOf(source.path);
         if (role === undefined) return shared(found);
-        const { by, namespace, rendered } = { ...applied?.() };
+        const { by, namespace, rendered, unit } = { ...applied?.() };
         const target = namespace === undefined ? found.target : { ...found.target, namespace };
-        return shared({ ...found, role, target, rendered, deployers: by === undefined ? [] : [by] });
+        return shared({ ...found, role, target, rendered, unit, deployers: by === undefined ? [] : [by] });
       }, areAlike);
       const file = new OpenFile(graph, source, surroundings);
       open.set(source.uri, file);

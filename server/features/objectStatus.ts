@@ -3,9 +3,8 @@
  * is made of those of its objects.
  */
 import { extentOf } from "../../shared/ownership/changedPlaces.ts";
-import { waitsForSync } from "../../shared/ownership/deployers.ts";
 import { isPartial } from "../../shared/ownership/droppedFields.ts";
-import { argo, flux, knownManager, kubectlClientSide, plainName } from "../../shared/ownership/managers.ts";
+import { knownManager, kubectlClientSide, plainName } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import { outcomeOf, refusedFields } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
@@ -61,10 +60,9 @@ export function objectStatus(snapshot: Snapshot): ObjectStatus {
 }
 
 /** Why nothing is applied yet, where Flux or Argo CD apply the object. */
-function waitText({ applier, deployedBy, isSuspended }: Snapshot): readonly string[] {
-  if (!applier.decided) return [];
-  if (applier.manager === flux && isSuspended) return ["but suspended"];
-  return applier.manager === argo && waitsForSync(deployedBy) ? ["when somebody syncs"] : [];
+function waitText({ policy }: Snapshot): readonly string[] {
+  if (policy?.paused === undefined) return [];
+  return [policy.paused === "suspended" ? "but suspended" : "when somebody syncs"];
 }
 
 /** Helm 3 removes what it sent last, even if others set it since. */
@@ -118,7 +116,7 @@ function undecided(snapshot: Snapshot): Said {
     return { state: "notChecked", sentence: "Not checked", reason: applier.evidence };
   }
   const onServer = kind.schemaSource === "deduced" ? `no schema found for ${object.kind}` : "only the cluster can tell";
-  const why = applier.with === "server-side" ? onServer : `applied ${applyText(applier)}`;
+  const why = snapshot.policy?.unmodelled?.[0] ?? (applier.with === "server-side" ? onServer : `applied ${applyText(applier)}`);
   return { state: "notChecked", sentence: `Not checked: ${why}`, reason: listed(outcomeOf(snapshot).uncertain) };
 }
 

@@ -1,6 +1,5 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { writeValues } from "../../shared/manifest/writeValues.ts";
-import { isToldToMerge } from "../../shared/ownership/deployers.ts";
 import type { Fix } from "./fix.ts";
 
 /**
@@ -10,11 +9,12 @@ import type { Fix } from "./fix.ts";
 export const createOnly: Fix = {
   id: "create-only",
   codes: ["replaces-list"],
-  offer({ snapshot: { applier, object, live, kind }, preferredOnly }) {
-    if (preferredOnly || !applier.decided || live.state !== "live" || !isToldToMerge(applier, object.value, live.live.object)) return [];
-    const path = fieldPath("metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa");
-    const edits = writeValues(object, [{ path, value: "IfNotPresent" }], kind.type);
+  offer({ snapshot: { policy, object, kind }, preferredOnly }) {
+    const option = policy?.advice?.createOnly;
+    if (preferredOnly || option === undefined) return [];
+    const path = fieldPath("metadata", "annotations", option.key);
+    const edits = writeValues(object, [{ path, value: option.value }], kind.type);
     if (edits === undefined) return [];
-    return { title: "Change the file to ssa: IfNotPresent (Flux only creates it)", link: "Change to ssa: IfNotPresent", edits };
+    return { title: `Change the file to ${option.label} (${policy?.tool} only creates it)`, link: `Change to ${option.label}`, edits };
   },
 };

@@ -1,5 +1,3 @@
-/** Plans the objects that a deployer applied earlier and that the unit no longer has. */
-import { keptBy } from "../../shared/ownership/deployers.ts";
 import { decodeLive } from "../../shared/ownership/snapshot.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
@@ -16,9 +14,9 @@ export function planDeletions(
   if (left === undefined) return {};
   const file = left.home ?? locationOf(applied);
   const found = pruning.findingsIn(fileAt(file, texts.get(file) ?? ""), applied);
-  const objects = left.objects.map(({ key, live }): PlannedObject => {
+  const objects = left.objects.map(({ key, live, keptBecause }): PlannedObject => {
     const findings = found.filter(({ object }) => object === key).map((finding) => ({ ...finding, file, related: [] }));
-    const isKept = keptBy(left.by, live) !== undefined;
+    const isKept = keptBecause !== undefined;
     const before = options.states ? decodeLive(live) : undefined;
     const { type } = kinds.info(applied.target, key.apiVersion, key.kind);
     const common = { type, names: applied.names, isUnknown: () => false, locate: () => undefined };

@@ -6,6 +6,7 @@ import { droppedFields } from "../../shared/ownership/droppedFields.ts";
 import { exclusionsOf } from "../../shared/ownership/excludedFields.ts";
 import { byAncestor, fieldsText, type Group } from "../../shared/ownership/groupByAncestor.ts";
 import { type HandEdit, handEditsOf } from "../../shared/ownership/handEdits.ts";
+import { ignoredAt } from "../../shared/ownership/ignoredFields.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { plural, shortPath, whoSet } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
@@ -56,7 +57,8 @@ export const editedByHand: Rule = {
 
 function describeChanged(snapshot: Snapshot, { path, by, live, sent }: HandEdit): Found {
   const detail = `undo a change made in the cluster with ${whoSet(snapshot, [by])}: ${shortPath(path)} (${changeText(snapshot, { path, live, sent })})`;
-  return { path, verdict: "changes", detail, managers: [by] };
+  const ignored = ignoredAt(snapshot, path);
+  return { path, verdict: "changes", detail, managers: [by], advice: ignored?.isApplied ? ignored.because : undefined };
 }
 
 function describeAdded(snapshot: Snapshot, group: Group<HandEdit>): Found {
@@ -64,7 +66,7 @@ function describeAdded(snapshot: Snapshot, group: Group<HandEdit>): Found {
   const managers = [...new Set(group.map(({ by }) => by))];
   const added = `${fieldsText(group, live)}, added in the cluster with ${whoSet(snapshot, managers)}`;
   const detail = goes
-    ? `delete ${added}: Flux removes what kubectl set`
+    ? `delete ${added}: ${snapshot.policy?.adoption?.because}`
     : `delete ${added}: the file lacks ${plural(group.length, "it", "them")}`;
   return { path, verdict: goes ? "changes" : "keeps", detail, managers };
 }

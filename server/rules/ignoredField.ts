@@ -1,3 +1,4 @@
+import { findBlockedLists } from "../../shared/ownership/ignoredFields.ts";
 import { failsForUnkept, unkeptFields } from "../../shared/ownership/unkeptFields.ts";
 import { shortPath, shortValue } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -10,6 +11,9 @@ import type { Rule } from "./rule.ts";
  * such as one key of a Service's `selector`. As long as nothing else of the object changes, Flux applies nothing: then this is a warning.
  *
  * What to do: write the field into the file, or have Flux ignore the map as a whole.
+ *
+ * Argo CD with `RespectIgnoreDifferences=true` has a related limit, which is a warning. When it ignores a field inside a list without a merge key,
+ * as any list of a custom resource is, it sends the whole live list, and your other edits of that list are not applied.
  */
 export const ignoredField: Rule = {
   code: "ignored-field",
@@ -22,9 +26,19 @@ export const ignoredField: Rule = {
       report({
         path,
         verdict,
-        detail: `Flux can't ignore ${shortPath(path)} where the file lacks it`,
+        detail: `${snapshot.policy?.tool} can't ignore ${shortPath(path)} where the file lacks it`,
         advice,
         ...(!fails && { severity: "warning" as const }),
+      });
+    }
+    for (const { path, hasIgnoredField } of findBlockedLists(snapshot)) {
+      const versions = hasIgnoredField ? "" : " (newer versions apply it and drop the ignored field)";
+      report({
+        path,
+        severity: "warning",
+        verdict: "keeps",
+        detail: `change ${shortPath(path)}: ${snapshot.policy?.tool} keeps the whole live list when it ignores a field in it${versions}`,
+        advice: "Sync once without the ignore rule, which also resets the ignored field",
       });
     }
   },

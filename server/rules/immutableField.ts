@@ -2,12 +2,12 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
 import { mayBecomeLive } from "../../shared/manifest/placeholders.ts";
 import { changeText, partChanges, valuesText } from "../../shared/ownership/changeText.ts";
-import { recreation } from "../../shared/ownership/deployers.ts";
 import { findImmutableChanges, type ImmutableChange } from "../../shared/ownership/immutable.ts";
+import { isPartlyModelled } from "../../shared/ownership/outcome.ts";
 import { schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, shortPath, shortValue } from "../../shared/ownership/words.ts";
-import type { Rule } from "./rule.ts";
+import type { Found, Rule } from "./rule.ts";
 
 /**
  * The manifest changes or removes a field that cannot change once the object exists. The API server refuses the whole apply, with and
@@ -18,7 +18,8 @@ import type { Rule } from "./rule.ts";
  * definition, such as `self == oldSelf`. Defaults, and the same amount written in another way, don't count as a change.
  *
  * The severity is only information where an annotation tells the deployer to delete the object and create it again:
- * `kustomize.toolkit.fluxcd.io/force: enabled` for Flux, `argocd.argoproj.io/sync-options: Force=true,Replace=true` for Argo CD.
+ * `kustomize.toolkit.fluxcd.io/force: enabled` for Flux, `argocd.argoproj.io/sync-options: Force=true,Replace=true` for Argo CD, which also
+ * recreates a binding whose `roleRef` changes. It is a warning where that depends on the version of the controller.
  *
  * What to do: write the live value, or delete the object and create it again.
  */
@@ -26,22 +27,31 @@ export const immutableField: Rule = {
   code: "immutable-field",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const { applier, live, object, kind, deployedBy } = snapshot;
+    const { applier, live, object, kind } = snapshot;
     if (!applier.decided || live.state !== "live" || live.stale !== undefined) return;
-    const anew = recreation(applier, object.value, live.live.object, deployedBy);
-    const effect = anew === undefined ? "" : "delete the object and create it again: ";
     for (const change of findImmutableChanges(snapshot)) {
       if (mayBecomeLive(object, change.path, kind.type, change.live)) continue;
-      report({
-        path: change.path,
-        verdict: anew === undefined ? "fails" : "changes",
-        detail: `${effect}${reasonText(snapshot, change)}${anew === undefined ? "" : `. ${anew.because} tells ${anew.deployer} to`}`,
-        ...(change.byDefinition && schemaCertainty(snapshot)),
-        ...(anew !== undefined && { severity: "information" as const }),
-      });
+      report({ path: change.path, ...(change.byDefinition && schemaCertainty(snapshot)), ...describe(snapshot, change) });
     }
   },
 };
+
+function describe(snapshot: Snapshot, change: ImmutableChange): Omit<Found, "path"> {
+  const { recreation, advice } = snapshot.policy ?? {};
+  const reason = reasonText(snapshot, change);
+  if (recreation === undefined) {
+    const failure = { detail: reason, advice: holdsData(snapshot.object.kind) ? undefined : advice?.recreate };
+    return isPartlyModelled(snapshot) ? { ...failure, verdict: "mayFail", severity: "warning" } : { ...failure, verdict: "fails" };
+  }
+  const detail = `delete the object and create it again: ${reason}. ${recreation.because}`;
+  if (!recreation.dependsOnVersion) return { verdict: "changes", detail, severity: "information" };
+  return { verdict: "changes", detail, severity: "warning", advice: "If your version fails instead, delete the object first" };
+}
+
+/** Recreating these kinds loses data, so it is not advised. */
+function holdsData(kind: string): boolean {
+  return ["PersistentVolumeClaim", "PersistentVolume", "Namespace", "CustomResourceDefinition"].includes(kind);
+}
 
 /** "image can't change once the object exists (live a, file b)"; a definition may say why in its own words. */
 function reasonText(snapshot: Snapshot, change: ImmutableChange): string {

@@ -28,7 +28,7 @@ export const annotationTooLarge: Rule = {
     report({
       path: fieldPath("kind"),
       verdict: "failsIf",
-      detail: `without ${serverSideWay(applier)}: the file is too large for kubectl's last-applied annotation`,
+      detail: `without ${serverSideWay(snapshot)}: the file is too large for kubectl's last-applied annotation`,
       severity: isClientSide ? "error" : "warning",
     });
   },
@@ -45,7 +45,7 @@ export const annotationTooLarge: Rule = {
 export const secretInAnnotation: Rule = {
   code: "secret-in-annotation",
   severity: "information",
-  check({ applier, live, object, names }, _prediction, report) {
+  check({ applier, live, object, names, policy }, _prediction, report) {
     if (!applier.decided || applier.with !== "client-side" || object.kind !== "Secret") return;
     const isNew = live.state === "absent" || (live.state === "live" && lastAppliedObject(live.live) === undefined);
     if (!isNew) return;
@@ -54,7 +54,7 @@ export const secretInAnnotation: Rule = {
       path: fieldPath("kind"),
       verdict: "note",
       detail: `${clientName(applier, names)} also stores this Secret's values in an annotation`,
-      advice: `With ${serverSideWay(applier)} it doesn't`,
+      advice: `With ${serverSideWay({ applier, policy })} it doesn't`,
     });
   },
 };

@@ -1,7 +1,7 @@
 import { isAdopted } from "../../shared/ownership/deployers.ts";
 import { byAncestor, fieldsText, type Group } from "../../shared/ownership/groupByAncestor.ts";
 import { type Leftover, leftoversOf } from "../../shared/ownership/leftovers.ts";
-import { argo, plainName, writesWholeObjects } from "../../shared/ownership/managers.ts";
+import { plainName, writesWholeObjects } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Found, Rule } from "./rule.ts";
 
@@ -32,9 +32,9 @@ function describe(snapshot: Snapshot, group: Group<Leftover>): Found {
   const [first] = group;
   const managers = [...new Set(group.map(({ by }) => by))];
   const leftover = `${fieldsText(group, first.live)}, left over from ${formerApplies(snapshot, first)}`;
-  const who = snapshot.applier.decided && snapshot.applier.manager === argo ? "Argo CD" : "Flux";
   const found = { path: first.path, managers };
-  if (isAdopted(snapshot, first.by)) return { ...found, verdict: "changes", detail: `delete ${leftover}: ${who} removes what kubectl set` };
+  if (isAdopted(snapshot, first.by))
+    return { ...found, verdict: "changes", detail: `delete ${leftover}: ${snapshot.policy?.adoption?.because}` };
   if (first.clientSide) return { ...found, verdict: "changes", detail: `delete ${leftover}, if kubectl applies it. Other tools leave it` };
   return { ...found, verdict: "keeps", detail: `delete ${leftover}` };
 }

@@ -40,7 +40,7 @@ export const lostItem: Rule = {
         path: item,
         verdict: "changes",
         detail: `lose ${shortPath(item)}: ${reasonOf(snapshot, item)}`,
-        advice: `Use ${serverSideWay(applier)}`,
+        advice: `Use ${serverSideWay(snapshot)}`,
       });
     }
   },

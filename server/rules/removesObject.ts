@@ -1,6 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { deployerName, keptBy } from "../../shared/ownership/deployers.ts";
+import { stringAt } from "../../shared/fieldpath/value.ts";
+import type { RemovedObject } from "../../shared/ownership/applyPolicy.ts";
 import type { Finding, Statement } from "../../shared/ownership/finding.ts";
 import { keyName, listed, plural } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -21,16 +21,16 @@ import type { Rule } from "./rule.ts";
 export const removesObject: Rule = {
   code: "removes-object",
   severity: "warning",
-  check({ deployedBy, replaces }, _prediction, report) {
-    if (deployedBy !== undefined && replaces !== undefined) report(removalOf(deployedBy, replaces));
+  check({ replaces = [] }, _prediction, report) {
+    if (replaces.length > 0) report(removalOf(replaces));
   },
 };
 
 /** What becomes of live objects that the files no longer have. Where any is deleted, those that stay are no news. */
-export function removalOf(deployedBy: Value, objects: readonly Value[]): Statement & Pick<Finding, "path" | "severity"> {
+export function removalOf(objects: readonly RemovedObject[]): Statement & Pick<Finding, "path" | "severity"> {
   const path = fieldPath("metadata", "name");
-  const [reason] = objects.map((object) => keptBy(deployedBy, object));
-  const namesOf = (why: string | undefined): readonly string[] => objects.filter((one) => keptBy(deployedBy, one) === why).map(nameOf);
+  const reason = objects[0]?.keptBecause;
+  const namesOf = (why: string | undefined): readonly string[] => objects.filter((one) => one.keptBecause === why).map(nameOf);
   const deleted = namesOf(undefined);
   if (deleted.length === 0)
     return {
@@ -39,26 +39,23 @@ export function removalOf(deployedBy: Value, objects: readonly Value[]): Stateme
       verdict: "keeps",
       detail: `delete ${listed(namesOf(reason))}, no longer in the files: ${reason}`,
     };
-  const detail = `delete ${listed(deleted)}: ${plural(deleted.length, "it is", "they are")} no longer part of ${deployerName(deployedBy)}`;
+  const detail = `delete ${listed(deleted)}: ${plural(deleted.length, "it is", "they are")} no longer part of ${objects[0]?.unit}`;
   return { path, severity: "warning", verdict: "changes", detail };
 }
 
 /** For the hover, which has nothing else to say of an object that stands in no file. */
-export function removalAdvice(deployedBy: Value, isDeleted: boolean): readonly string[] {
-  const isArgo = stringAt(deployedBy, "kind") === "Application";
-  const mark = isArgo ? "argocd.argoproj.io/sync-options: Prune=false" : "kustomize.toolkit.fluxcd.io/prune: disabled";
-  const tool = isArgo ? "Argo CD" : "Flux";
-  if (!isDeleted) return [`It stays in the cluster, and ${tool} no longer updates it`];
+export function removalAdvice(objects: readonly RemovedObject[]): readonly string[] {
+  if (objects[0] === undefined) return [];
+  const { tool, keepAnnotation } = objects[0];
+  if (objects.every(({ keptBecause }) => keptBecause !== undefined)) return [`It stays in the cluster, and ${tool} no longer updates it`];
   return [
     `${tool} deletes it once it gets these files: prune is on`,
-    `To keep it in the cluster only: undo this, annotate it with "${mark}", let ${tool} apply that, then remove it`,
+    `To keep it in the cluster only: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`,
   ];
 }
 
-function nameOf(object: Value): string {
-  const [kind = "", namespace, name = ""] = [["kind"], ["metadata", "namespace"], ["metadata", "name"]].map((at) =>
-    stringAt(object, ...at),
-  );
+function nameOf({ live }: RemovedObject): string {
+  const [kind = "", namespace, name = ""] = [["kind"], ["metadata", "namespace"], ["metadata", "name"]].map((at) => stringAt(live, ...at));
   return `${keyName({ kind, namespace, name })}${goesWith.get(kind) ?? ""}`;
 }
 

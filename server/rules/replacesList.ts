@@ -1,5 +1,4 @@
 import { partChanges, partsText } from "../../shared/ownership/changeText.ts";
-import { isToldToMerge } from "../../shared/ownership/deployers.ts";
 import { type FieldConflict, overwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { plural, shortPath, whoSet } from "../../shared/ownership/words.ts";
@@ -37,9 +36,9 @@ export const replacesList: Rule = {
   },
 };
 
-function advise({ applier, object, live }: Snapshot, { path }: FieldConflict): string | undefined {
-  const isMerging = applier.decided && live.state === "live" && isToldToMerge(applier, object.value, live.live.object);
-  return isMerging ? `ssa: Merge does not help, since ${shortPath(path)} is replaced as a whole: use ssa: IfNotPresent` : undefined;
+function advise({ policy }: Snapshot, { path }: FieldConflict): string | undefined {
+  const option = policy?.advice?.createOnly;
+  return option && `${option.insteadOf} does not help, since ${shortPath(path)} is replaced as a whole: use ${option.label}`;
 }
 
 function describe(snapshot: Snapshot, { path, managers }: FieldConflict, lost: string, them: string): string {

@@ -4,6 +4,7 @@ import { contestedField } from "./contestedField.ts";
 import { controlledObject } from "./controlledObject.ts";
 import { crdListType } from "./crdListType.ts";
 import { crdOwnershipChange } from "./crdOwnershipChange.ts";
+import { deployerOption } from "./deployerOption.ts";
 import { duplicateItem } from "./duplicateItem.ts";
 import { editedByHand } from "./editedByHand.ts";
 import { excludedField } from "./excludedField.ts";
@@ -74,6 +75,7 @@ export const rules: readonly Rule[] = [
   replacesList,
   writeOnlyField,
   removesObject,
+  deployerOption,
   removesField,
   keepsField,
   leftBehind,

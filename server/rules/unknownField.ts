@@ -1,11 +1,13 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { clientName } from "../../shared/ownership/clientSideApply.ts";
 import { dropsUnknown, findValidationErrors, judgedBy, meantField, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The kind has no field of this name, so the API server refuses the whole object. Of what Helm 3 sends it leaves out the field, and Helm goes on.
+ * The kind has no field of this name, so the API server refuses the whole object. With Helm 3, and with Argo CD unless it applies
+ * server-side, the server drops the field and the apply succeeds.
  * Usually the name is misspelled, or the field stands at the wrong indentation.
  *
  * An error if the cluster's own schema lacks the field. A warning if only the built-in schema or a CustomResourceDefinition in the
@@ -24,7 +26,7 @@ export const unknownField: Rule = {
       report({
         path,
         verdict: isDropped ? "note" : "fails",
-        detail: `${isDropped ? "Helm 3 will leave this out: " : ""}${describe(snapshot, path)}${judgedBy(snapshot)}`,
+        detail: `${isDropped ? `${clientName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describe(snapshot, path)}${judgedBy(snapshot)}`,
         advice: meant === undefined ? undefined : `Did you mean ${meant}?`,
         ...schemaCertainty(snapshot),
         ...(isDropped && { severity: "warning" }),

@@ -120,16 +120,18 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
 
   /** How each build is applied. */
   const applied = graph.table<AppliedAs>(
-    (before, after) => before.namespace === after.namespace && before.rendered === after.rendered && isSameDeployer(before.by, after.by),
+    (before, after) =>
+      before.namespace === after.namespace &&
+      before.rendered === after.rendered &&
+      before.unit?.id === after.unit?.id &&
+      isSameDeployer(before.by, after.by),
   );
 
-  function openBuilt(uri: string, { path, by, release, rendering }: RenderedUnit): OpenFile {
+  function openBuilt(uri: string, { path, by, release, rendering, unit }: RenderedUnit): OpenFile {
     const text = textOf(rendering);
     const before = open.get(uri);
-    // Flux leaves a chart to Helm, whose records tell by themselves. What a user named has its namespace from the rules.
-    const isByHelm = release !== undefined && by?.tool === "flux";
     const rendered = by === undefined || rendering.isUnsure ? "alone" : "as deployed";
-    applied.set(uri, { by: isByHelm ? undefined : by, namespace: by && release?.namespace, rendered });
+    applied.set(uri, { by, unit, namespace: by && release?.namespace, rendered });
     const file = before ?? open.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applied.get(uri));
     if (file.text !== text) file.change(text, file.version + 1);
     else if (before !== undefined) return file;

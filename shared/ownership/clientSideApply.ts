@@ -4,6 +4,7 @@
  * the whole object instead.
  * Counterparts in Go: kubectl's `patcher`, Helm 3's `createPatch`.
  */
+
 import { namespaceField, setByServer } from "../apply/acceptedOutcome.ts";
 import { asStored, metadataAsStored } from "../apply/asStored.ts";
 import { maxAnnotationBytes } from "../apply/lastApplied.ts";
@@ -24,7 +25,8 @@ import { extractItems, removeItems } from "../typed/remove.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isMarkOf, markerOf } from "./deployers.ts";
-import { argo, knownManager, plainName } from "./managers.ts";
+import { copyFields, ignoredPaths } from "./ignoredFields.ts";
+import { knownManager, plainName } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { lastAppliedObject, ownRecord } from "./owners.ts";
 import { dropsUnknown, findValidationErrors, validationErrorPath } from "./schemaProblems.ts";
@@ -57,7 +59,12 @@ function wholeObject(snapshot: Snapshot, live: LiveObject, before: ValueMap): Pa
   const { object, kind, applier } = snapshot;
   const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
   if (applier.decided && applier.with === "replace") {
-    const sent = withMarks(sentObject(snapshot), { manager: applier.manager, fields: fieldSetOf(before, kind.type) }, before);
+    const sent = withMarks(
+      sentObject(snapshot),
+      { manager: applier.manager, fields: fieldSetOf(before, kind.type) },
+      before,
+      snapshot.policy,
+    );
     return { value: asMap(isBuiltIn ? sent : withoutNulls(sent)) };
   }
   const patch = clientPatch(snapshot, live);
@@ -75,13 +82,16 @@ export function clientPatch(snapshot: Snapshot, live: LiveObject): Patched {
   // Helm's release doesn't have the marks that Helm adds when it sends.
   const marked = isHelm ? current : original;
   const before = { manager: applier.decided ? markerOf(applier) : "", fields: fieldSetOf(marked, kind.type) };
-  const sent = withMarks(sentObject(snapshot), before, marked);
+  const sent = withMarks(sentObject(snapshot), before, marked, snapshot.policy);
   const modified = asMap(isHelm ? sent : withLastApplied(sent));
   if (!isHelm && lastAppliedOf(live.object).problem !== undefined)
     return { problem: { path: [], message: isBuiltIn ? "invalid JSON document" : "Invalid JSON Document" } };
   if (isBuiltIn) return strategicDiff({ original, modified, current }, kind.type);
   // Of a custom resource Helm 3 sends what changed in the chart, whatever the live object is.
-  return jsonMergeDiff({ original, modified, current: isHelm ? original : current });
+  if (isHelm && !snapshot.policy?.correctsDrift) return jsonMergeDiff({ original, modified, current: original });
+  // Drift correction then resets the other fields, except those that it ignores.
+  const compared = isHelm ? asMap(copyFields(current, original, setOfAll(ignoredPaths(snapshot)), kind.type)) : current;
+  return jsonMergeDiff({ original, modified, current: compared });
 }
 
 /**
@@ -135,13 +145,12 @@ export const longAnnotation: (snapshot: Snapshot) => string | undefined = memoiz
 export function clientName(applier: Applier, names: Pick<Names, "aliases">): string {
   if (!applier.decided || applier.with === "helm3") return "Helm 3";
   const identity = { manager: applier.manager, operation: "Update", apiVersion: "", subresource: "" } as const;
-  return knownManager(identity)?.kind === "deployer" ? plainName(identity, names) : "kubectl apply";
+  return knownManager(identity)?.kind === "deployer" || applier.with === "replace" ? plainName(identity, names) : "kubectl apply";
 }
 
 /** What the same tool is told, or what replaces it, to apply server-side. */
-export function serverSideWay(applier: Applier): string {
-  if (applier.decided && applier.with === "helm3") return "Helm 4";
-  return applier.decided && applier.manager === argo ? "ServerSideApply=true" : "--server-side";
+export function serverSideWay({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
+  return policy?.advice?.serverSideOption ?? (applier.decided && applier.with === "helm3" ? "Helm 4" : "--server-side");
 }
 
 function asMap(value: Value): ValueMap {

@@ -37,7 +37,11 @@ export function droppedPaths(snapshot: Snapshot, own: Pick<ManagedFieldsEntry, "
   const { kind, object } = snapshot;
   const now = asData(snapshot, stripMeta(fieldSetOf(object.value, kind.type)));
   return [...pathsOf(leaves(difference(own.fields, now)))].filter(
-    (path) => !isMarkOf(own.manager, path) && !hasAtOrBelow(now, path) && !isFilledIn(snapshot, path) && !wasSentEmpty(snapshot, path),
+    (path) =>
+      !isMarkOf(own.manager, path, snapshot.policy) &&
+      !hasAtOrBelow(now, path) &&
+      !isFilledIn(snapshot, path) &&
+      !wasSentEmpty(snapshot, path),
   );
 }
 

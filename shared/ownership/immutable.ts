@@ -28,8 +28,10 @@ import type { Snapshot } from "./snapshot.ts";
 /** Each change of what never changes; found once per snapshot. */
 export const findImmutableChanges: (snapshot: Snapshot) => readonly ImmutableChange[] = memoize((snapshot) => {
   if (snapshot.live.state !== "live") return [];
-  const { object } = snapshot;
-  const written = { ...snapshot, object: { ...object, value: hiddenAsData(withoutIgnored(snapshot)) }, live: snapshot.live.live.object };
+  const { object, policy } = snapshot;
+  // A dry run of the unchanged manifest fails on ignored fields too.
+  const validated = policy?.ignore?.preservedBy === "json-patch" ? object.value : withoutIgnored(snapshot);
+  const written = { ...snapshot, object: { ...object, value: hiddenAsData(validated) }, live: snapshot.live.live.object };
   const removed = droppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
     const frozen = becomes === "unknown" ? undefined : (immutableByTable(written, path) ?? immutableByRule(written, path));
     return frozen === undefined ? [] : [{ ...frozen, path, live, sent: undefined }];

@@ -15,7 +15,7 @@ import {
   resemblesLive,
   unionOf,
 } from "./applierEvidence.ts";
-import { asAnnotated, isTrackingLabel } from "./deployers.ts";
+import { isTrackingLabel } from "./deployers.ts";
 import type { Vote } from "./folderVotes.ts";
 import { forces, kubectlClientSide, mayApply, plainName } from "./managers.ts";
 import type { Applier, ApplyWith, DecidedApplier, LiveObject } from "./snapshot.ts";
@@ -25,8 +25,7 @@ import { counted } from "./words.ts";
 export function inferApplier(
   question: ApplierQuestion & { readonly live: LiveObject | undefined; readonly vote: Vote | undefined },
 ): Applier {
-  const [manifest] = question.objects;
-  if (manifest === undefined) return undecided("nothing to compare");
+  if (question.objects.length === 0) return undecided("nothing to compare");
   if (question.live === undefined) return voted(question.vote) ?? undecided("there is no live object that could tell");
   const facts = gatherEvidence(question, question.live);
   const { object } = question.live;
@@ -37,7 +36,7 @@ export function inferApplier(
       facts,
     );
   }
-  return asAnnotated(inferFromOverlap(facts) ?? inferFromTools(facts, question.vote), manifest, object);
+  return inferFromOverlap(facts) ?? inferFromTools(facts, question.vote);
 }
 
 function hasLittleOverlap({ total, seen, candidates, creator, lastApplied }: Evidence): boolean {

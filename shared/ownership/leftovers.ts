@@ -14,9 +14,9 @@ import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { lastSent } from "./clientSideApply.ts";
 import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
-import { isMarkOf } from "./deployers.ts";
+import { isAdopted, isMarkOf } from "./deployers.ts";
 import { isPartial } from "./droppedFields.ts";
-import { writesWholeObjects } from "./managers.ts";
+import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { isApplyOf, isOwnButNotApply, lastAppliedObject, ownRecord, recordedLeaves } from "./owners.ts";
 import { withStringData } from "./secrets.ts";
@@ -41,8 +41,13 @@ function find(snapshot: Snapshot): readonly Leftover[] {
   const entries = live.live.managedFields;
   const clientSide = (entry: ManagedFieldsEntry): boolean =>
     entry.operation === "Update" && entry.subresource === "" && has(entry.fields, lastAppliedPath);
+  // Adopted manual edits are reported as such.
+  const isMigrated = (entry: ManagedFieldsEntry): boolean =>
+    isAdopted(snapshot, entry) && (!isManualClient(entry.manager) || writesWholeObjects(entry.manager));
   const isFormer = (entry: ManagedFieldsEntry): boolean =>
-    applier.with === "server-side" ? clientSide(entry) || isOwnButNotApply(snapshot, entry) : writesWholeObjects(entry.manager);
+    applier.with === "server-side"
+      ? clientSide(entry) || isOwnButNotApply(snapshot, entry) || isMigrated(entry)
+      : writesWholeObjects(entry.manager);
   const former = entries.filter((entry) => entry.apiVersion === object.apiVersion && isFormer(entry));
   if (former.length === 0) return [];
   // The server turns the one into the other.
@@ -54,7 +59,7 @@ function find(snapshot: Snapshot): readonly Leftover[] {
   const found = new Map<string, Leftover>();
   for (const by of former) {
     for (const leaf of pathsOf(leaves(recursiveDifference(by.fields, kind.resetFields)))) {
-      if (isMarkOf(by.manager, leaf) || hasAtOrBelow(now, leaf) || wasSentEmpty(snapshot, leaf)) continue;
+      if (isMarkOf(by.manager, leaf, snapshot.policy) || hasAtOrBelow(now, leaf) || wasSentEmpty(snapshot, leaf)) continue;
       const isClientSide = clientSide(by);
       if (isClientSide && (sentBefore === undefined || valueAtPath(sentBefore, leaf, kind.type) === undefined)) continue;
       const others = entries.filter((entry) => !former.includes(entry) && entry !== own && !isApplyOf(applier.manager, entry));

@@ -5,7 +5,6 @@ import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
 import { metadataProblem } from "../manifest/kubectlValues.ts";
 import { mayBecomeLive, touchesPlaceholder } from "../manifest/placeholders.ts";
-import { recreation } from "./deployers.ts";
 import { exclusionsOf } from "./excludedFields.ts";
 import { findImmutableChanges } from "./immutable.ts";
 import { invalidFields, invalidMessage } from "./invalidFields.ts";
@@ -27,7 +26,10 @@ export const outcomeOf: (snapshot: Snapshot) => Outcome = memoize((snapshot) => 
     return { verdict: possible[0].verdict, serverMessage: undefined, uncertain: [] };
   }
   const refused = refusedFields(snapshot);
-  if (refused.length === 0) return isRefusedAnyway(snapshot) ? { verdict: "refused", serverMessage: undefined, uncertain: [] } : prediction;
+  if (refused.length === 0)
+    return isRefusedAnyway(snapshot)
+      ? { verdict: "refused", serverMessage: undefined, uncertain: [] }
+      : qualifyByPolicy(snapshot, prediction);
   const invalid = invalidFields(snapshot);
   return {
     verdict: "refused",
@@ -35,6 +37,26 @@ export const outcomeOf: (snapshot: Snapshot) => Outcome = memoize((snapshot) => 
     uncertain: [],
   };
 });
+
+/** A successful apply is not promised where the deployer has an option that is not modelled, or may fail for its options. */
+function qualifyByPolicy({ policy }: Snapshot, prediction: Prediction): Outcome {
+  const failures = (policy?.warnings ?? []).filter(({ verdict }) => verdict === "mayFail").map(({ detail }) => detail);
+  const reasons = [...(policy?.unmodelled ?? []), ...failures];
+  return reasons.length === 0
+    ? prediction
+    : { verdict: "undecided", serverMessage: undefined, uncertain: [...prediction.uncertain, ...reasons] };
+}
+
+/** An option that is not modelled may ignore a field or recreate the object, so an immutable change need not fail. */
+export function isPartlyModelled({ policy }: Snapshot): boolean {
+  return (policy?.unmodelled?.length ?? 0) > 0;
+}
+
+/** Whether the deployer deletes the live object and creates it again. */
+export function isRecreated(snapshot: Snapshot): boolean {
+  const recreation = snapshot.live.state === "live" ? snapshot.policy?.recreation : undefined;
+  return recreation !== undefined && (recreation.isUnconditional === true || findImmutableChanges(snapshot).length > 0);
+}
 
 /** Whether it is refused whoever applies it: by kubectl, by the cluster's schema, or since the text is about another object than the live one. */
 function isRefusedAnyway(snapshot: Snapshot): boolean {
@@ -67,12 +89,10 @@ export function isOfNoKind({ live, definesKind = false }: Snapshot): boolean {
  * refuses.
  */
 export const refusedFields: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
-  const { object, kind, live, applier, deployedBy } = snapshot;
+  const { object, kind, live, applier, policy } = snapshot;
   if (!applier.decided || (live.state === "live" && live.stale !== undefined)) return [];
   const frozen =
-    live.state !== "live" || recreation(applier, object.value, live.live.object, deployedBy) !== undefined
-      ? []
-      : findImmutableChanges(snapshot);
+    live.state !== "live" || policy?.recreation !== undefined || isPartlyModelled(snapshot) ? [] : findImmutableChanges(snapshot);
   return [
     ...(failsForUnkept(snapshot) ? unkeptFields(snapshot) : []),
     ...frozen.filter((change) => !mayBecomeLive(object, change.path, kind.type, change.live)),

@@ -3,5 +3,7 @@ import type { Snapshot } from "./snapshot.ts";
 
 /** One snapshot for each applier that comes into question. Empty where the applier is known, or could be anybody. */
 export const snapshotsByPossibleApplier: (snapshot: Snapshot) => readonly Snapshot[] = memoize((snapshot) =>
-  snapshot.applier.decided ? [] : (snapshot.applier.possible ?? []).map((applier) => ({ ...snapshot, applier })),
+  snapshot.applier.decided
+    ? []
+    : (snapshot.applier.possible ?? []).map((applier, index) => ({ ...snapshot, applier, policy: snapshot.possiblePolicies?.[index] })),
 );

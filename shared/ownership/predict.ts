@@ -3,10 +3,12 @@
  * Invariant: `conflicts` holds only what may be claimed: no guess from an unknown schema, nothing at or above a placeholder.
  * What is left out of it turns "accepted" into "undecided", never the other way round.
  */
+
 import { withoutLastApplied } from "../apply/lastApplied.ts";
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import type { ApplyOutcome, Certainty, Conflict, ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
 import { predictApply } from "../apply/predictApply.ts";
+import { mergesInPatch } from "../clientside/mergesInPatch.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
@@ -15,8 +17,7 @@ import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { holdsPlaceholder, mayBecomeLive, touchesPlaceholder } from "../manifest/placeholders.ts";
 import { bundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { resolve } from "../schema/resolve.ts";
-import { existingPart, typeAtPath, valueAtPath } from "../typed/atPath.ts";
+import { existingPart, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { removeItems } from "../typed/remove.ts";
 import { applyClientSide, clientName, longAnnotation } from "./clientSideApply.ts";
@@ -313,13 +314,6 @@ function overwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     else known.managers.push(...managers.filter((entry) => !known.managers.includes(entry)));
   }
   return [...found.values()];
-}
-
-/** Whether a strategic merge patch goes into the list: of that it only deletes what was sent before. */
-function mergesInPatch(type: SchemaType, path: FieldPath): boolean {
-  const [around, list] = [typeAtPath(type, path.slice(0, -1)), path.at(-1)];
-  const declared = around && list?.kind === "field" ? resolve(around)?.map?.fields.get(list.name) : undefined;
-  return declared?.patch?.strategy?.includes("merge") === true;
 }
 
 /** A map that only gets more keys takes nothing from others. */

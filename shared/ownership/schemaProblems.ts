@@ -57,9 +57,9 @@ export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaPr
   return all.filter(({ kind }) => kind === "wrongType" || kind === "unreadable" || (kind === "undeclared" && !dropsUnknown(snapshot)));
 }
 
-/** Whether the server leaves out what it doesn't know, with a warning: Helm 3 asks for no more. */
-export function dropsUnknown({ applier }: Pick<Snapshot, "applier">): boolean {
-  return applier.decided && applier.with === "helm3";
+/** Whether the server leaves out what it doesn't know, with a warning: Helm 3 and some deployers ask for no more. */
+export function dropsUnknown({ applier, policy }: Pick<Snapshot, "applier" | "policy">): boolean {
+  return applier.decided && (applier.with === "helm3" || (applier.with !== "server-side" && policy?.dropsUnknownFields === true));
 }
 
 /** To find the place of each takes as long as its map or list. */

@@ -1,8 +1,9 @@
 /**
  * The object as it is sent: whoever applies a manifest adds to it what the manifest leaves out. That is the namespace of the context, a deployer's
  * own labels and annotations, and the defaults that Flux's library writes into objects whose type it knows.
- * Invariant: only what our own record holds already is added, with the values that the live object has.
+ * Invariant: apart from tracking labels, only what the applier owns already is added, with the values that the live object has.
  */
+
 import { asStored } from "../apply/asStored.ts";
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
@@ -16,10 +17,10 @@ import { valueAtPath } from "../typed/atPath.ts";
 import { mergeValid } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
+import type { ApplyPolicy } from "./applyPolicy.ts";
 import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isMarkOf } from "./deployers.ts";
 import { withoutIgnored } from "./ignoredFields.ts";
-import { flux } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { ownRecord } from "./owners.ts";
 import { hiddenAsData } from "./secrets.ts";
@@ -35,17 +36,18 @@ export const deployedObject: (snapshot: Snapshot) => Value = memoize((snapshot) 
 });
 
 /** Whether its deployer turns the object into its Go type and back before it sends it, which writes defaults and empty maps: Flux does. */
-export function isRewritten({ applier, object }: Snapshot): boolean {
-  return applier.decided && applier.manager === flux && bundledKind(object.apiVersion, object.kind) !== undefined;
+export function isRewritten({ policy, object }: Snapshot): boolean {
+  return policy?.normalizesObjects === true && bundledKind(object.apiVersion, object.kind) !== undefined;
 }
 
 function compute(snapshot: Snapshot): Value {
-  const { applier, live } = snapshot;
-  const placed = inNamespace(snapshot);
+  const { applier, live, policy } = snapshot;
+  let placed = inNamespace(snapshot);
+  for (const [key, value] of policy?.trackingLabels ?? []) placed = withEntry(placed, ["metadata", "labels", key], value);
   if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return placed;
   const own = ownRecord(snapshot);
   if (own === undefined) return placed;
-  const marked = withMarks(placed, own, live.live.object);
+  const marked = withMarks(placed, own, live.live.object, policy);
   return isRewritten(snapshot) ? withDefaultsOf(snapshot, marked, own, live.live) : marked;
 }
 
@@ -69,13 +71,17 @@ function inNamespace(snapshot: Snapshot): Value {
 }
 
 /** With the labels and annotations by which deployers know their own: those that they set before, as they were. */
-export function withMarks(object: Value, own: Pick<ManagedFieldsEntry, "manager" | "fields">, before: Value): Value {
+export function withMarks(object: Value, own: Pick<ManagedFieldsEntry, "manager" | "fields">, before: Value, policy?: ApplyPolicy): Value {
   let marked = object;
   for (const map of ["labels", "annotations"]) {
     const held = childAt(own.fields, field("metadata"));
     const names = held && childAt(held, field(map))?.members;
     for (const name of names ?? []) {
-      if (name.kind !== "field" || name.name === lastAppliedAnnotation || !isMarkOf(own.manager, fieldPath("metadata", map, name.name)))
+      if (
+        name.kind !== "field" ||
+        name.name === lastAppliedAnnotation ||
+        !isMarkOf(own.manager, fieldPath("metadata", map, name.name), policy)
+      )
         continue;
       const value = valueAt(before, "metadata", map, name.name);
       if (value === undefined || valueAt(marked, "metadata", map, name.name) !== undefined) continue;

@@ -5,6 +5,7 @@ import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
+import type { ApplyPolicy, RemovedObject } from "./applyPolicy.ts";
 import type { Severity } from "./finding.ts";
 
 /** Everything a feature, rule or fix may know about one object of a document: frozen for one text version and one live version. */
@@ -14,14 +15,12 @@ export interface Snapshot {
   readonly live: LiveAnswer;
   readonly kind: KindInfo;
   readonly applier: Applier;
-  /** The Flux Kustomization or Argo CD Application that applies the file, where the workspace has it. */
-  readonly deployedBy?: Value;
-  /** That one is suspended, by its file or in the cluster. */
-  readonly isSuspended?: true;
-  /** The ConfigMap argocd-cm, where it has a say in what is applied. */
-  readonly argoSettings?: Value;
-  /** The live objects of its kind that the same one applied and the files no longer have, where this object is new. */
-  readonly replaces?: readonly Value[];
+  /** How the applier's tool applies this object; absent for kubectl and unknown tools. */
+  readonly policy?: ApplyPolicy | undefined;
+  /** The policy of each of `applier.possible`, where the applier is undecided. */
+  readonly possiblePolicies?: readonly (ApplyPolicy | undefined)[];
+  /** The live objects of its kind that its unit applied and no longer has, where this object is new. */
+  readonly replaces?: readonly RemovedObject[];
   /** It is what a kustomization or a chart makes: with all that Flux or Argo CD add to it, or of its own files alone. */
   readonly rendered?: "as deployed" | "alone";
   /** The object in earlier texts of the file, as far as they are known; read only where a field is missing now. */

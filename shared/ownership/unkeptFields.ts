@@ -8,8 +8,7 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
-import { ignoredFields } from "./ignoredFields.ts";
-import { flux } from "./managers.ts";
+import { ignoredPaths } from "./ignoredFields.ts";
 import { memoize } from "./memoize.ts";
 import { atomicAncestor } from "./owners.ts";
 import { predict } from "./predict.ts";
@@ -23,17 +22,17 @@ export interface UnkeptField {
 }
 
 export const unkeptFields: (snapshot: Snapshot) => readonly UnkeptField[] = memoize((snapshot) => {
-  const { applier, live, kind, object } = snapshot;
-  if (!applier.decided || applier.manager !== flux || live.state !== "live" || kind.schemaSource === "deduced") return [];
+  const { policy, live, kind, object } = snapshot;
+  if (policy?.ignore?.preservedBy !== "json-patch" || live.state !== "live" || kind.schemaSource === "deduced") return [];
   const before = withoutManagedFields(live.live.object);
-  const missing = ignoredFields(snapshot).paths.flatMap((path): UnkeptField[] => {
+  const missing = ignoredPaths(snapshot).flatMap((path): UnkeptField[] => {
     const value = valueAtPath(before, path, kind.type);
     return value === undefined || valueAtPath(object.value, path, kind.type) !== undefined
       ? []
       : [{ path, live: value, whole: atomicAncestor(kind.type, path) }];
   });
   if (missing.length === 0) return [];
-  const { deployedBy: _, ...plain } = snapshot;
+  const plain = { ...snapshot, policy: { ...policy, ignore: undefined } };
   const { result } = predict(plain);
   if (result === undefined) return [];
   const after = withDefaults(plain, [], result.object, before).value;

@@ -20,6 +20,7 @@
  * are written anew by `vitest -u`, so that whoever rewords one edits few tests. `$0` is the cursor. In YAML, where apiVersion, kind (of the live object), metadata.name and metadata.namespace are absent they are filled in.
  */
 
+import { resolveApplier, resolveRemovals } from "../../server/deployers/policy.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { readTrees } from "../../shared/manifest/documents.ts";
@@ -42,7 +43,7 @@ import { schemaFromSmd } from "../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { evaluate } from "../../shared/yaml/evaluate.ts";
 import { readOwnerComments } from "./ownerComments.ts";
-import { applier, kindOf, now, objectOf, savedLive, snapshot } from "./snapshots.ts";
+import { applier, configOf, kindOf, now, objectOf, savedLive, snapshot } from "./snapshots.ts";
 
 export interface Fixture {
   /** The manifest without marks and cursor. */
@@ -81,12 +82,12 @@ export function readFixture(source: string): Fixture {
     const deployer = sections.get("deployer");
     const replaced = sections.get("replaced");
     const levels = levelsOf(manifest.options.get("levels"));
+    const config = deployer === undefined ? {} : configOf(deployer.text);
     const given = {
-      ...snapshot(document, object, live, as, kind),
+      ...snapshot(document, object, live, as, kind, config),
       ...namespaceOf(sections),
       levels,
-      ...(replaced && { replaces: [objectOf(replaced.text)] }),
-      ...(deployer && { deployedBy: objectOf(deployer.text) }),
+      ...(replaced && { replaces: resolveRemovals(config, [objectOf(replaced.text)]) }),
     };
     return before === undefined ? given : { ...given, duplicates: { before: objectOf(filledIn(before.text)), after: 0 } };
   });
@@ -235,8 +236,14 @@ function applierOf(
 ): Applier {
   const manager = options.get("manager") ?? "ci";
   const isNamespaceAssumed = kind.namespaced && stringAt(object, "metadata", "namespace") === undefined;
-  if (manager === "auto")
-    return inferApplier({ objects: [object], live: "live" in live ? live.live : undefined, kind, isNamespaceAssumed, vote: undefined });
+  if (manager === "auto") {
+    const request = { manifest: object, live: "live" in live ? live.live : undefined };
+    return resolveApplier(
+      inferApplier({ objects: [object], live: request.live, kind, isNamespaceAssumed, vote: undefined }),
+      request,
+      false,
+    );
+  }
   const way = options.get("with");
   if (way === "client-side" || way === "helm3" || way === "replace") return applier(manager, { with: way, force: null });
   return applier(manager, { force: options.get("force") === "on" });

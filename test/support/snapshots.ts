@@ -1,4 +1,6 @@
 /** Snapshots for tests: a manifest's text and a live object, put together as the session does, without files or cluster. */
+import type { DeployerConfig } from "../../server/deployers/deployer.ts";
+import { resolvePolicy } from "../../server/deployers/policy.ts";
 import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
@@ -39,12 +41,14 @@ export function snapshot(
   live: LiveAnswer,
   applier: Applier,
   kind?: KindInfo,
+  config: DeployerConfig = {},
 ): Snapshot {
   return {
     document,
     object,
     live,
     applier,
+    policy: resolvePolicy(applier, { ...config, manifest: object.value, live: "live" in live ? live.live : undefined }),
     now,
     levels: {},
     ignores: [],
@@ -77,4 +81,10 @@ export function names(object: ManifestObject, live: Value): boolean {
     object.name === stringAt(live, "metadata", "name") &&
     [undefined, stringAt(live, "metadata", "namespace")].includes(object.namespace)
   );
+}
+
+/** The configuration of a unit whose Kustomization, HelmRelease or Application has this text. */
+export function configOf(text: string): DeployerConfig {
+  const value = objectOf(text);
+  return { controller: { name: stringAt(value, "metadata", "name") ?? "", namespace: stringAt(value, "metadata", "namespace"), value } };
 }

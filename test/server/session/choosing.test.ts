@@ -10,7 +10,8 @@ const live = (metadata: object): LiveAnswer => ({ state: "live", live: decodeLiv
 const absent: LiveAnswer = { state: "absent", source };
 const pending: LiveAnswer = { state: "pending" };
 const by = (tool: "flux" | "argo", name: string): GitOpsObject => ({
-  ...{ tool, name, namespace: "ops", value: null, settings: null, file: "", folder: "", sameName: new Set<Value>() },
+  ...{ tool, name, namespace: "ops", settings: null, file: "", folder: "", sameName: new Set<Value>() },
+  value: plainValue({ kind: tool === "flux" ? "Kustomization" : "Application" }),
 });
 const flux = (name: string, namespace = "ops"): LiveAnswer =>
   live({ labels: { "kustomize.toolkit.fluxcd.io/name": name, "kustomize.toolkit.fluxcd.io/namespace": namespace } });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { ignoredFields, withoutIgnored } from "../../../shared/ownership/ignoredFields.ts";
+import { ignoredPaths, withoutIgnored } from "../../../shared/ownership/ignoredFields.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -44,7 +44,7 @@ ${deployer}
 /** What is ignored, in the order of the rules. */
 function ignored(manager: string, deployer: string): readonly string[] {
   const [snapshot] = readFixture(fixture(manager, deployer)).snapshots;
-  const found = snapshot === undefined ? [] : ignoredFields(snapshot).paths.map(printPath);
+  const found = snapshot === undefined ? [] : ignoredPaths(snapshot).map(printPath);
   return [...new Set(found)];
 }
 

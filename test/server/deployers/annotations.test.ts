@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { asAnnotated, hookReason, recreation, takesOverKubectl } from "../../../shared/ownership/deployers.ts";
-import type { Applier } from "../../../shared/ownership/snapshot.ts";
-import { applier, objectOf } from "../../support/snapshots.ts";
+import type { ApplyRequest, DeployerConfig } from "../../../server/deployers/deployer.ts";
+import { resolveApplier, resolvePolicy } from "../../../server/deployers/policy.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { hookReason } from "../../../shared/ownership/deployers.ts";
+import { type Applier, decodeLive } from "../../../shared/ownership/snapshot.ts";
+import { applier, configOf, objectOf } from "../../support/snapshots.ts";
 
 type Decided = Applier & { readonly decided: true };
 
@@ -10,6 +13,15 @@ function object(text: string, map: "annotations" | "labels" = "annotations") {
   const [key = "", value = ""] = text.split(/: (.*)/);
   return objectOf(`apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n${text === "" ? "" : `  ${map}: {${key}: "${value}"}\n`}`);
 }
+
+function request(manifest: Value, live: Value | undefined, config?: DeployerConfig): ApplyRequest {
+  return { ...config, manifest, live: live === undefined ? undefined : decodeLive(live) };
+}
+const asAnnotated = (as: Applier, manifest: Value, live?: Value, method = "inferred", config?: DeployerConfig): Applier =>
+  resolveApplier(as, request(manifest, live, config), method === "configured");
+const recreation = (as: Applier, ...parts: Parameters<typeof request>) => resolvePolicy(as, request(...parts))?.recreation;
+const takesOverKubectl = (as: Applier, manifest: Value, live: Value): boolean =>
+  resolvePolicy(as, request(manifest, live))?.adoption !== undefined;
 
 const flux = applier("kustomize-controller", { force: true }) as Decided;
 const argo = applier("argocd-controller", { force: true }) as Decided;
@@ -38,7 +50,7 @@ describe("how an object is applied", () => {
     ["Argo CD replaces, whatever else", argo, `${options}: ServerSideApply=true,Replace=true`, "", { with: "replace", force: null }],
     ["options for the application", argo, `${options}: Prune=false`, "", argo],
     ["kubectl does not mind", kubectl, `${options}: Replace=true`, "", kubectl],
-    ["Argo CD's word in the live object counts nothing", argo, "", `${options}: Replace=true`, argo],
+    ["Argo CD reads Replace from the live object too", argo, "", `${options}: Replace=true`, { with: "replace" }],
   ])("%s", (_, as, manifest, live, expected) => {
     expect(asAnnotated(as, object(manifest), live === undefined ? undefined : object(live))).toMatchObject(expected);
   });
@@ -46,17 +58,17 @@ describe("how an object is applied", () => {
   test("by labels too, for Flux", () =>
     expect(asAnnotated(flux, object(`${reconcile}: disabled`, "labels"), undefined)).toMatchObject({ decided: false }));
   test("by its Application, unless the object says otherwise", () => {
-    const application = objectOf(
+    const application = configOf(
       "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec: {syncPolicy: {syncOptions: [ServerSideApply=true]}}",
     );
-    expect(asAnnotated(argoOld, object(""), undefined, "found", application)).toMatchObject({ with: "server-side", force: true });
-    expect(asAnnotated(argo, object(`${options}: ServerSideApply=false`), undefined, "found", application)).toMatchObject({
+    expect(asAnnotated(argoOld, object(""), undefined, "inferred", application)).toMatchObject({ with: "server-side", force: true });
+    expect(asAnnotated(argo, object(`${options}: ServerSideApply=false`), undefined, "inferred", application)).toMatchObject({
       with: "client-side",
     });
-    expect(asAnnotated(kubectl, object(""), undefined, "found", application)).toBe(kubectl);
+    expect(asAnnotated(kubectl, object(""), undefined, "inferred", application)).toBe(kubectl);
   });
   test("as somebody said, which counts more", () =>
-    expect(asAnnotated(argo, object(`${options}: Replace=true`), undefined, "said")).toEqual(argo));
+    expect(asAnnotated(argo, object(`${options}: Replace=true`), undefined, "configured")).toEqual(argo));
   test("unless nobody knows by whom", () => {
     const unknown: Applier = { decided: false, ask: true, candidates: [], evidence: "" };
     expect(asAnnotated(unknown, object(`${reconcile}: disabled`), undefined)).toBe(unknown);
@@ -64,23 +76,23 @@ describe("how an object is applied", () => {
 });
 
 test.each<[string, Decided, string, string, string | undefined]>([
-  ["Flux, told by the manifest", flux, `${force}: Enabled`, "", `Flux, ${force}: enabled`],
-  ["Flux, told by the live object", flux, "", `${force}: enabled`, `Flux, ${force}: enabled`],
+  ["Flux, told by the manifest", flux, `${force}: Enabled`, "", `${force}: enabled tells Flux to`],
+  ["Flux, told by the live object", flux, "", `${force}: enabled`, `${force}: enabled tells Flux to`],
   ["not by true", flux, `${force}: "true"`.replaceAll('"', ""), "", undefined],
   ["Flux, not told", flux, "", "", undefined],
-  ["Argo CD, forced replace", argoOld, `${options}: Force=true,Replace=true`, "", `Argo CD, ${options}: Force=true,Replace=true`],
+  ["Argo CD, forced replace", argoOld, `${options}: Force=true,Replace=true`, "", `${options}: Force=true,Replace=true tells Argo CD to`],
   ["Argo CD, replace alone", argoOld, `${options}: Replace=true`, "", undefined],
-  ["Argo CD, forced apply", argoOld, `${options}: Force=true`, "", `Argo CD, ${options}: Force=true`],
+  ["Argo CD, forced apply", argoOld, `${options}: Force=true`, "", `${options}: Force=true tells Argo CD to`],
   ["Argo CD, forced server-side apply", argo, `${options}: Force=true`, "", undefined],
   ["kubectl, which minds neither", kubectl, `${force}: enabled`, "", undefined],
 ])("made anew: %s", (_, as, manifest, live, expected) => {
   const found = recreation(as, object(manifest), object(live));
-  expect(found && `${found.deployer}, ${found.because}`).toBe(expected);
+  expect(found?.because).toBe(expected);
 });
 
 test("made anew, as the Kustomization has it for all", () => {
-  const forced = objectOf("apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\nspec: {force: true}");
-  expect(recreation(flux, object(""), object(""), forced)?.because).toBe("force: true in Kustomization apps");
+  const forced = configOf("apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\nspec: {force: true}");
+  expect(recreation(flux, object(""), object(""), forced)?.because).toBe("force: true in Kustomization apps tells Flux to");
   expect(recreation(argo, object(""), object(""), forced)).toBeUndefined();
 });
 

@@ -1,0 +1,61 @@
+/** The cluster-wide settings in the ConfigMap argocd-cm that concern an apply. */
+import { isList, isMap, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
+import { matches } from "../../../shared/schema/pattern.ts";
+import { type ApplyRequest, identifyObject } from "../deployer.ts";
+
+interface ResourceSettings {
+  /** In the form of an Application's `ignoreDifferences`. */
+  readonly ignoreDifferences: readonly Value[];
+  readonly exclusions: readonly Value[];
+  readonly inclusions: readonly Value[];
+}
+
+export function readResourceSettings(settings: Value | undefined): ResourceSettings {
+  const data = valueAt(settings, "data");
+  return isMap(data) ? parseSettings(data) : { ignoreDifferences: [], exclusions: [], inclusions: [] };
+}
+
+const ignorePrefix = "resource.customizations.ignoreDifferences.";
+const maxFilters = 200;
+
+const parseSettings = memoize((data: ReadonlyMap<string, Value>): ResourceSettings => {
+  const legacy = parseYaml(data.get("resource.customizations"));
+  const texts = new Map(isMap(legacy) ? [...legacy].map(([kind, value]) => [kind, valueAt(value, "ignoreDifferences")]) : []);
+  for (const [key, text] of data) {
+    if (key.startsWith(ignorePrefix))
+      texts.set(key === `${ignorePrefix}all` ? "*/*" : key.slice(ignorePrefix.length).replace("_", "/"), text);
+  }
+  const ignoreDifferences = [...texts].flatMap(([groupKind, text]) => {
+    const [kind = "", group = ""] = groupKind.split("/").reverse();
+    const rule = parseYaml(text);
+    return isMap(rule) ? [new Map(rule).set("group", group).set("kind", kind)] : [];
+  });
+  const readFilters = (key: string): readonly Value[] => {
+    const filters = parseYaml(data.get(key));
+    return isList(filters) ? filters.slice(0, maxFilters) : [];
+  };
+  return { ignoreDifferences, exclusions: readFilters("resource.exclusions"), inclusions: readFilters("resource.inclusions") };
+});
+
+function parseYaml(text: Value | undefined): Value | undefined {
+  if (typeof text !== "string" || text.length > 200_000) return undefined;
+  // The manifest parser expects a map at the top, and some settings are lists.
+  return valueAt(documentsAsKubectl(`setting:\n  ${text.replaceAll("\n", "\n  ")}`).documents[0], "setting");
+}
+
+/** Argo CD skips excluded kinds. The filters can be limited to clusters, by addresses that only Argo CD knows. */
+export function checkResourceFilters(request: ApplyRequest): readonly string[] {
+  const { exclusions, inclusions } = readResourceSettings(request.settings);
+  const { group, kind } = identifyObject(request);
+  const matchesAny = (globs: readonly string[], text: string): boolean =>
+    globs.length === 0 || globs.some((glob) => matchesGlob(glob, text));
+  const isMatch = (filter: Value): boolean => matchesAny(textsAt(filter, "apiGroups"), group) && matchesAny(textsAt(filter, "kinds"), kind);
+  if (exclusions.some(isMatch)) return [`Argo CD may skip it: resource.exclusions of argocd-cm has ${kind}`];
+  return inclusions.length === 0 || inclusions.some(isMatch) ? [] : [`Argo CD may skip it: resource.inclusions of argocd-cm lacks ${kind}`];
+}
+
+export function matchesGlob(glob: string, text: string): boolean {
+  return glob === text || (glob.includes("*") && matches(`^${glob.replace(/[^\w*-]/g, "\\$&").replaceAll("*", ".*")}$`, text) !== false);
+}

@@ -1,0 +1,67 @@
+/**
+ * How Argo CD recognizes its objects: by an annotation (the default since 3.0), a label (before), or both. Where argocd-cm does not name the
+ * method, the live object shows it. Counterpart in Go: `ResourceTracking`.
+ */
+import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { type ApplyRequest, type DeployerConfig, isSameTracker, type Tracker } from "../deployer.ts";
+
+const defaultLabel = "app.kubernetes.io/instance";
+/** The label that Argo CD's own Helm chart configures. */
+const chartLabel = "argocd.argoproj.io/instance";
+
+export function findTracker(live: Value, config: DeployerConfig): Tracker | undefined {
+  const instance =
+    readTrackingId(live)?.split(":")[0] ?? findOwnLabel(live, config)?.[1] ?? stringAt(live, "metadata", "labels", chartLabel);
+  return instance === undefined ? undefined : parseInstance(instance);
+}
+
+/** The labels that the next sync sets; undefined where that is not known. */
+export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
+  const { controller, settings, live, manifest } = request;
+  if (controller === undefined || live === undefined) return undefined;
+  const method = stringAt(settings, "data", "application.resourceTrackingMethod");
+  if (method === "annotation") return new Map();
+  const own = findOwnLabel(live.object, request);
+  if (method?.includes("label")) return new Map([own ?? [readLabelKey(settings), controller.name.slice(0, 63)]]);
+  if (readTrackingId(live.object) !== undefined) {
+    // Beside the annotation, a label that the manifest sets is probably the manifest's own.
+    return own === undefined || valueAt(manifest, "metadata", "labels", own[0]) !== undefined ? undefined : new Map([own]);
+  }
+  const label = own ?? (settings === undefined ? guessCustomLabel(request) : undefined);
+  return label && new Map([label]);
+}
+
+/** Charts set the default label too, so it counts only where it names this Application. */
+function findOwnLabel(live: Value, { controller, settings }: DeployerConfig): readonly [string, string] | undefined {
+  if (stringAt(settings, "data", "application.resourceTrackingMethod") === "annotation") return undefined;
+  for (const key of settings === undefined ? [chartLabel, defaultLabel] : [readLabelKey(settings)]) {
+    const value = stringAt(live, "metadata", "labels", key);
+    if (value !== undefined && controller !== undefined && isSameTracker(parseInstance(value), controller)) return [key, value];
+  }
+  return undefined;
+}
+
+/** Argo CD tracks everything that it applied. Without any usual key, that is by the only label with its name that the manifest lacks. */
+function guessCustomLabel({ controller, live, manifest }: ApplyRequest): readonly [string, string] | undefined {
+  const labels = valueAt(live?.object, "metadata", "labels");
+  if (controller === undefined || !isMap(labels) || !live?.managedFields.some(({ manager }) => manager.startsWith("argocd")))
+    return undefined;
+  const [key, ...others] = [...labels.keys()].filter(
+    (name) => labels.get(name) === controller.name && valueAt(manifest, "metadata", "labels", name) === undefined,
+  );
+  return key === undefined || others.length > 0 ? undefined : [key, controller.name];
+}
+
+function readLabelKey(settings: Value | undefined): string {
+  return stringAt(settings, "data", "application.instanceLabelKey") || defaultLabel;
+}
+
+function readTrackingId(live: Value): string | undefined {
+  return stringAt(live, "metadata", "annotations", "argocd.argoproj.io/tracking-id");
+}
+
+/** An Application outside Argo CD's own namespace is recorded as `namespace_name`. */
+function parseInstance(instance: string): Tracker {
+  const [name = "", namespace] = instance.split("_").reverse();
+  return { name, namespace };
+}

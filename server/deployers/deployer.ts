@@ -1,0 +1,74 @@
+/** A deployer is a tool that applies units. Everything specific to one tool lives in its folder, behind this interface. */
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import type { ApplyPolicy, PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
+import type { ApplyWith, LiveObject } from "../../shared/ownership/snapshot.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
+
+export interface Deployer {
+  /** The kind of the objects that configure it; undefined for a command-line tool. */
+  readonly kind: string | undefined;
+  /** The field manager under which it applies. */
+  readonly manager: string;
+  /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
+  isApplier(applier: { readonly manager: string; readonly with: ApplyWith }): boolean;
+  /** `inferred`: the method that this tool used before, for the object or its neighbours. */
+  chooseMethod(request: ApplyRequest, inferred: ApplyWith | undefined): ApplyWith;
+  /** Why the deployer skips the object; undefined where it applies it. */
+  findExemption?(request: ApplyRequest): string | undefined;
+  policy(request: ApplyRequest, method: ApplyWith): ApplyPolicy;
+  prunePolicy(config: DeployerConfig, live: Value): PrunePolicy;
+  /** The unit of this tool that applied a live object last, by its tracking labels or annotations. */
+  findTracker(live: Value, config: DeployerConfig): Tracker | undefined;
+  /** The objects that it applied last, from the status of its live controller object. */
+  inventory?(liveController: Value): readonly ObjectKey[];
+  /** The object with the tool's cluster-wide settings. */
+  settingsKey?(controller: ControllerObject): ObjectKey | undefined;
+}
+
+export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value">;
+
+/** What is known of the deployer's configuration for a unit. It is empty where the tool is only inferred from managedFields. */
+export interface DeployerConfig {
+  /** The Kustomization, HelmRelease or Application, as the workspace has it. */
+  readonly controller?: ControllerObject | undefined;
+  /** That object is suspended, in its file or in the cluster. */
+  readonly isSuspended?: boolean;
+  /** The live object at `settingsKey`, where it could be read. */
+  readonly settings?: Value | undefined;
+  /** The release, where the unit is a chart. */
+  readonly release?: { readonly name: string; readonly namespace?: string } | undefined;
+}
+
+/** The apply of one object. */
+export interface ApplyRequest extends DeployerConfig {
+  readonly manifest: Value;
+  readonly live: LiveObject | undefined;
+}
+
+export interface Tracker {
+  readonly name: string;
+  /** Undefined where the tool does not record it. */
+  readonly namespace: string | undefined;
+}
+
+/** "Kustomization apps", "Application shop" */
+export function describeController(controller: ControllerObject | undefined): string {
+  return `${stringAt(controller?.value, "kind") ?? ""} ${controller?.name ?? ""}`;
+}
+
+export function isSameTracker(a: Tracker, b: Tracker): boolean {
+  return a.name === b.name && (a.namespace === undefined || b.namespace === undefined || a.namespace === b.namespace);
+}
+
+/** The parts of an object's identity that deployers select by. */
+export function identifyObject({ manifest, live }: ApplyRequest): Record<"group" | "version" | "kind" | "name" | "namespace", string> {
+  const [version = "", group = ""] = (stringAt(manifest, "apiVersion") ?? "").split("/").reverse();
+  return {
+    group,
+    version,
+    kind: stringAt(manifest, "kind") ?? "",
+    name: stringAt(manifest, "metadata", "name") ?? "",
+    namespace: stringAt(live?.object ?? manifest, "metadata", "namespace") ?? "",
+  };
+}

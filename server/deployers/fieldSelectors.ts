@@ -1,0 +1,44 @@
+/** Parses the JSON pointers and jq path expressions of ignore rules. A parser returns undefined for what it does not support. */
+import type { FieldSelector, SelectorStep } from "../../shared/ownership/applyPolicy.ts";
+
+/** Each selector may walk the whole object, so their number and length are bounded. */
+export const maxSelectors = 200;
+const maxLength = 1_000;
+
+export function parseJsonPointer(pointer: string): FieldSelector | undefined {
+  if (!pointer.startsWith("/") || pointer.length > maxLength) return undefined;
+  return pointer
+    .slice(1)
+    .split("/")
+    .map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~"));
+}
+
+/** Supports `.a.b`, `."a.b"`, `["a/b"]`, `[0]`, `[]`, `?`, pipes, and `select` that compares one field with strings. */
+export function parseJqPath(expression: string): FieldSelector | undefined {
+  if (expression.length > maxLength) return undefined;
+  const steps: SelectorStep[] = [];
+  let rest = expression.trim().replace(/^\.\s*\|\s*/, "");
+  while (rest !== "") {
+    const [all, name, quoted, bracketed, index, each, condition] = jqStep.exec(rest) ?? [];
+    const step =
+      condition !== undefined ? parseCondition(condition) : each !== undefined ? everyChild : (name ?? quoted ?? bracketed ?? index);
+    if (all === undefined || step === undefined) return undefined;
+    steps.push(step);
+    rest = rest.slice(all.length).replace(/^\??\s*\|?\s*/, "");
+  }
+  return steps.length === 0 ? undefined : steps;
+}
+
+const everyChild: SelectorStep = { each: true };
+const jqStep = /^(?:\.([A-Za-z_]\w*)|\."([^"\\]*)"|\.?\["([^"\\]*)"\]|\.?\[(\d+)\]|\.?(\[\])|select ?\(([^()]*)\))/;
+
+/** `.name == "a" or .name == "b"`, or a single `.name != "a"`. */
+function parseCondition(condition: string): SelectorStep | undefined {
+  const comparisons = condition.split(" or ").map((text) => /^([^\s=!]+)\s*([=!]=)\s*"([^"\\]*)"$/.exec(text.trim()));
+  const [, field = "", operator] = comparisons[0] ?? [];
+  const where = parseJqPath(field);
+  const isNegated = operator === "!=";
+  if (where === undefined || !where.every((step) => typeof step === "string") || /\[\d/.test(field)) return undefined;
+  if (comparisons.some((one) => one?.[1] !== field || one[2] !== operator) || (isNegated && comparisons.length > 1)) return undefined;
+  return { where, values: comparisons.map((one) => one?.[3] ?? ""), isNegated };
+}

@@ -1,0 +1,21 @@
+/** All deployers. A new one needs its folder and an entry here. */
+import { stringAt } from "../../shared/fieldpath/value.ts";
+import type { Applier } from "../../shared/ownership/snapshot.ts";
+import { argoApplication } from "./argo/application.ts";
+import type { Deployer, DeployerConfig } from "./deployer.ts";
+import { fluxHelmRelease } from "./flux/helmRelease.ts";
+import { fluxKustomization } from "./flux/kustomization.ts";
+import { helmCommand } from "./helm/command.ts";
+
+/** Helm comes last: it also claims the field managers of programs that embed it. */
+const deployers: readonly Deployer[] = [fluxKustomization, fluxHelmRelease, argoApplication, helmCommand];
+
+/** The deployer of a unit; undefined for files that kubectl or an unknown tool applies. */
+export function findDeployer({ controller, release }: DeployerConfig): Deployer | undefined {
+  if (controller === undefined) return release && helmCommand;
+  return deployers.find(({ kind }) => kind === (stringAt(controller.value, "kind") ?? ""));
+}
+
+export function findDeployerOfApplier(applier: Applier): Deployer | undefined {
+  return applier.decided ? deployers.find((deployer) => deployer.isApplier(applier)) : undefined;
+}

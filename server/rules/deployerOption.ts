@@ -1,0 +1,33 @@
+import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
+import { isRecreated } from "../../shared/ownership/outcome.ts";
+import type { Rule } from "./rule.ts";
+
+/**
+ * An option of the deployer has a consequence for the whole object that is easy to miss.
+ *
+ * With Argo CD, `Force=true,Replace=true` deletes the object and creates it again at each sync; for a Job, where that is the purpose, this is
+ * information. `Force=true` cannot be combined with server-side apply. `Replace=true` on the live object counts even after you remove it from
+ * the file. `FailOnSharedResource=true` fails the sync if another Application tracks the object.
+ *
+ * What to do: remove the option, from the live object too, unless you mean it.
+ */
+export const deployerOption: Rule = {
+  code: "deployer-option",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    const { applier, policy, live, object } = snapshot;
+    if (!applier.decided || !(live.state === "absent" || (live.state === "live" && live.stale === undefined))) return;
+    const path = fieldPath("kind");
+    for (const warning of policy?.warnings ?? []) report({ path, ...warning });
+    // With an immutable change, immutable-field reports the recreation.
+    if (!isRecreated(snapshot) || findImmutableChanges(snapshot).length > 0) return;
+    const detail = `delete the object and create it again: ${policy?.recreation?.because}`;
+    const found = { path, verdict: "changesRepeatedly", detail } as const;
+    report(
+      object.kind === "Job"
+        ? { ...found, severity: "information" }
+        : { ...found, advice: "To keep it, remove the option from the file and the live object" },
+    );
+  },
+};
