@@ -1,0 +1,54 @@
+/** Installs the committed state of this repository as users do, outside the checkout, and runs the installed command. */
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { withTemporaryFolder } from "../../server/files/temporaryFolder.ts";
+
+const root = path.resolve(import.meta.dirname, "../..");
+// `npm run` puts the checkout's own Node and tools on PATH, which a user does not have.
+const PATH = (process.env.PATH ?? "").split(path.delimiter).filter((folder) => !folder.startsWith(root)).join(path.delimiter);
+const env = { ...process.env, PATH };
+
+function npm(cwd: string, ...args: readonly string[]): void {
+  execFileSync("npm", ["--no-audit", "--no-fund", "--prefer-offline", ...args], { cwd, env, stdio: "inherit" });
+}
+
+/** Each installs into a folder, and returns the folder of the command. */
+const installers: Readonly<Record<string, (folder: string) => string>> = {
+  git(folder) {
+    npm(folder, "install", "--prefix", folder, `git+${pathToFileURL(root)}`);
+    return path.join(folder, "node_modules/.bin");
+  },
+  tarball(folder) {
+    npm(root, "run", "build");
+    npm(root, "run", "package:npm", "--", "--pack-destination", folder);
+    npm(folder, "install", "--global", "--prefix", folder, ...readdirSync(folder).map((file) => `./${file}`));
+    return path.join(folder, "bin");
+  },
+};
+
+function assertReportsConflict(bin: string, cwd: string): void {
+  const manifest = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", namespace: "shop" }, data: { a: "new" } };
+  const entry = { manager: "other", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {} } } };
+  const live = { ...manifest, metadata: { ...manifest.metadata, managedFields: [entry] }, data: { a: "old" } };
+  mkdirSync(cwd);
+  writeFileSync(path.join(cwd, "web.json"), JSON.stringify(manifest));
+  writeFileSync(path.join(cwd, "live.json"), JSON.stringify(live));
+  const args = ["check", "-f", "web.json", "--live", "live.json", "--server-side", "--field-manager", "ci"];
+  const { error, status, stdout, stderr } = spawnSync(path.join(bin, "kubectl-ownership"), args, { cwd, env, encoding: "utf8" });
+  assert.ifError(error);
+  assert.equal(status, 1, stderr);
+  assert.match(stdout, /apply-conflict/);
+}
+
+let failed = 0;
+for (const [name, install] of Object.entries(installers)) {
+  await withTemporaryFolder(async (folder) => assertReportsConflict(install(folder), path.join(folder, "work"))).catch((error: unknown) => {
+    failed++;
+    console.error(`${name}:`, error);
+  });
+}
+console.log(`${Object.keys(installers).length - failed} passed, ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;
