@@ -3,6 +3,7 @@
  * may be a pipe too, as the shell's `<(…)` makes one; what was found in a folder is a regular file or a problem. And the definitions of
  * kinds in what `--crds` names.
  */
+
 import { constants, openSync, readSync } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { Socket } from "node:net";
@@ -10,6 +11,7 @@ import path from "node:path";
 import type { Readable } from "node:stream";
 import { type Definition, definitionsIn } from "../files/customKinds.ts";
 import { codeOf, readRegularFile, statRegularFile, withCode } from "../files/regularFile.ts";
+import { decodeText } from "../files/textEncoding.ts";
 
 export interface Input {
   /** As it was given, or below the folder that was given. */
@@ -97,7 +99,7 @@ async function readOne(named: Named, { stdin }: Reading): Promise<Input | { read
   const { name, path: file, isNamed } = named;
   try {
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
-    const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    const text = decodeText(bytes, { fatal: true });
     // What fails in front of a pipe sends nothing, and must not pass for checked.
     if (file === undefined && text.trim() === "") return { problem: cannotRead(name, "nothing came; did the command before it fail?") };
     // UTF-16 without a mark is UTF-8 as well, full of zeros, and no YAML in either.

@@ -112,7 +112,11 @@ function secureContext({ cluster, user }: Route, { authority, certificate, key }
   }
   const ca = authority === "" ? trustedBySystem() : authority;
   try {
-    return tls.createSecureContext({ ...(ca === undefined ? {} : { ca }), ...(certificate === "" ? {} : { cert: certificate, key }) });
+    // Go trusts every certificate in the CA file, also an intermediate or the server's own. OpenSSL wants a root by default.
+    return tls.createSecureContext({
+      ...(ca === undefined ? {} : { ca, allowPartialTrustChain: authority !== "" }),
+      ...(certificate === "" ? {} : { cert: certificate, key }),
+    });
   } catch (error) {
     const at =
       certificate === ""

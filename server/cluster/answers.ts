@@ -37,9 +37,9 @@ export function readAnswer(
 }
 
 /** How long the server asks to wait, at most ten minutes; undefined where it does not. */
-export function retryAfterMs({ headers, statusCode }: Pick<IncomingMessage, "statusCode" | "headers">): number | undefined {
+export function retryAfterMs({ headers, statusCode = 0 }: Pick<IncomingMessage, "statusCode" | "headers">): number | undefined {
   const seconds = headers["retry-after"];
-  if ((statusCode !== 429 && statusCode !== 503) || seconds === undefined || !/^\d{1,9}$/.test(seconds)) return undefined;
+  if ((statusCode !== 429 && statusCode < 500) || seconds === undefined || !/^\d{1,9}$/.test(seconds)) return undefined;
   return Math.min(Number(seconds), 600) * 1000;
 }
 

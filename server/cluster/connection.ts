@@ -3,7 +3,9 @@
  * streams aside. After a failure to reach the server, or when it asks to wait, the next ones are answered at once for a while, so that
  * fifty objects do not wait fifty times. It cannot write: the only requests besides GET are a dry-run PATCH and the question what we may do.
  */
+
 import type { IncomingMessage } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createBackoff } from "../common/backoff.ts";
 import { createSemaphore } from "../common/semaphore.ts";
 import { readAnswer, reasonOf, retryAfterMs } from "./answers.ts";
@@ -11,6 +13,7 @@ import type { Credentials } from "./credentials.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { readBody, readLines, sendRequest, TooLarge } from "./http.ts";
 import { type ApiAnswer, type ApiRequest, type Failed, type Limits, notWaitedFor } from "./model.ts";
+import { findRedirect } from "./redirect.ts";
 import { refuseWrites } from "./refuseWrites.ts";
 
 export interface Connection {
@@ -30,28 +33,40 @@ interface Opened {
 }
 
 const maxRequests = 4;
+/** Retries and redirects of one request, as in client-go. */
+const maxRepeats = 10;
 
 export function connect(endpoint: Endpoint, limits: Limits): Connection {
   const { server, place } = endpoint;
   const turns = createSemaphore(maxRequests);
   const health = createHealth(limits);
 
-  /** The head of the answer with credentials that the server accepts, renewed once if need be. */
-  async function open(request: ApiRequest, encoding: string, stop: AbortSignal): Promise<Opened | Failed> {
+  /** Sends a request, follows redirects, honours `Retry-After` for up to `retryMs`, and renews refused credentials once. */
+  async function open(request: ApiRequest, encoding: string, stop: AbortSignal, retryMs = 0): Promise<Opened | Failed> {
     const { method = "GET", path, body, contentType, accept = "application/json" } = request;
-    const url = new URL(server.origin + server.pathname.replace(/\/$/, "") + path);
+    let url = new URL(server.origin + server.pathname.replace(/\/$/, "") + path);
     // Administrators find us by it in the audit log.
     const named = { "User-Agent": "kubernetes-field-ownership" };
     const type = contentType === undefined ? {} : { "Content-Type": contentType };
-    for (let renewals = 0; ; renewals++) {
+    let isRenewed = false;
+    let waitedMs = 0;
+    for (let repeats = 0; ; repeats++) {
       const used = await endpoint.credentials();
       if ("state" in used) return used;
       const kept = health.resting(used);
       if (kept !== undefined) return kept;
       const headers = { ...named, Accept: accept, "Accept-Encoding": encoding, ...type, ...used.headers };
       const response = await sendRequest({ method, url, body, ...used, headers }, stop);
-      if (response.statusCode !== 401 || renewals > 0 || !(await endpoint.renew(used))) return { response, used };
+      if (repeats >= maxRepeats) return { response, used };
+      const redirect = findRedirect(response, url, request);
+      const waitMs = retryAfterMs(response);
+      if (redirect !== undefined) url = redirect;
+      // `Retry-After: 0` uses up the budget too.
+      else if (waitMs !== undefined && waitedMs + waitMs < retryMs) waitedMs += Math.max(waitMs, 1_000);
+      else if (response.statusCode === 401 && !isRenewed && (await endpoint.renew(used))) isRenewed = true;
+      else return { response, used };
       response.destroy();
+      if (waitMs !== undefined) await sleep(waitMs, undefined, { signal: stop });
     }
   }
 
@@ -77,12 +92,12 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
 
   async function send(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer> {
     refuseWrites(request);
-    const ms = request.timeoutMs ?? limits.answerMs;
+    const { answerMs: ms, signInMs = ms } = limits;
     // A plugin that still runs takes no turn; what it gave may be replaced by the time there is one.
-    const waited = AbortSignal.timeout(ms);
+    const waited = AbortSignal.timeout(signInMs);
     const ready = await orAborted(endpoint.credentials(), AbortSignal.any([signal, waited]));
     if (signal.aborted) return notWaitedFor;
-    if (ready === undefined) return { state: "slow", message: `${place} was not asked within ${ms / 1000} s: ${endpoint.waitsFor}` };
+    if (ready === undefined) return { state: "slow", message: `${place} was not asked within ${signInMs / 1000} s: ${endpoint.waitsFor}` };
     if ("state" in ready) return ready;
     const end = await turns.take(signal);
     if (end === undefined) return notWaitedFor;
@@ -90,7 +105,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     const stop = AbortSignal.any([signal, late]);
     let opened: Opened | undefined;
     try {
-      const answer = await orAborted(open(request, endpoint.cluster.compress ? "gzip" : "identity", stop), stop);
+      const answer = await orAborted(open(request, endpoint.cluster.compress ? "gzip" : "identity", stop, limits.retryMs), stop);
       if (answer === undefined) throw stop.reason;
       if ("state" in answer) return answer;
       opened = answer;

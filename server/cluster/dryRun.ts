@@ -22,8 +22,6 @@ export interface DryRuns {
 /** Rights change seldom, and saves come in rows. */
 const keepRightsMs = 60_000;
 const maxRights = 100;
-/** Admission webhooks may take their time: the server itself waits up to 30 s for one. */
-const timeLimitMs = 30_000;
 
 export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "takesDryRun">): DryRuns {
   const rights: SingleFlightCache<"allowed" | ApiAnswer> = singleFlightCache((told) => (told === "allowed" ? keepRightsMs : 0), maxRights);
@@ -63,7 +61,6 @@ export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "ta
           path,
           body: printJson(object),
           contentType: "application/apply-patch+yaml",
-          timeoutMs: timeLimitMs,
           answers: "object",
         },
         signal,

@@ -3,13 +3,14 @@
  * without a terminal and for a limited time, and backoff after it failed: a sign-in page must not open again and again.
  * Counterpart in Go: client-go plugin/pkg/client/auth/exec.
  */
-import { spawn } from "node:child_process";
+
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { createBackoff } from "../common/backoff.ts";
 import { findProgram } from "../files/findProgram.ts";
+import { runProgram } from "../files/runProgram.ts";
 import type { FileContents } from "./fileContents.ts";
 import type { ClusterEntry, ExecSpec } from "./kubeconfigFile.ts";
 import type { Failed, Limits, OrProblem } from "./model.ts";
@@ -90,8 +91,6 @@ export function pluginCredentials(plugin: Plugin, named: string, limits: Limits)
 
 /** More than any credential. */
 const maxBytes = 1024 * 1024;
-/** A program that ended is not waited for because something it started keeps its output open. */
-const lingerMs = 1_000;
 
 /** The problem says what the program did, in words that hold nothing of its output but the end of stderr without what looks like a secret. */
 async function runPlugin(
@@ -111,68 +110,23 @@ async function runPlugin(
   return "problem" in ended ? ended : issuedBy(ended.value, spec.apiVersion);
 }
 
-function run(
+async function run(
   program: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
   limitMs: number,
   signal: AbortSignal,
 ): Promise<OrProblem<string>> {
-  return new Promise((resolve) => {
-    // A group of its own has no terminal and ends as a whole.
-    const group = process.platform !== "win32";
-    // An editor's server runs in the workspace, from where Python would import what a repository put there.
-    const cwd = path.dirname(program);
-    const child = spawn(program, args, { env, cwd, stdio: ["ignore", "pipe", "pipe"], detached: group, windowsHide: true });
-    const output: Buffer[] = [];
-    let size = 0;
-    let errors = "";
-    let linger: NodeJS.Timeout | undefined;
-
-    const kill = (): void => {
-      if (child.pid === undefined) return;
-      try {
-        if (group) process.kill(-child.pid, "SIGKILL");
-        else child.kill();
-      } catch {
-        // It ended meanwhile.
-      }
-    };
-    const finish = (result: OrProblem<string>): void => {
-      clearTimeout(timer);
-      clearTimeout(linger);
-      signal.removeEventListener("abort", stop);
-      child.stdout.destroy();
-      child.stderr.destroy();
-      resolve(result);
-    };
-    const giveUp = (problem: string): void => {
-      kill();
-      finish({ problem });
-    };
-    const stop = (): void => giveUp("was stopped");
-    const timer = setTimeout(() => giveUp(tooLong(limitMs)), limitMs);
-    signal.addEventListener("abort", stop, { once: true });
-
-    child.stdout.on("data", (chunk: Buffer) => {
-      size += chunk.length;
-      if (size > maxBytes) giveUp("printed more than 1 MB");
-      else output.push(chunk);
-    });
-    child.stderr.on("data", (chunk: Buffer) => {
-      errors = (errors + chunk.toString("utf8")).slice(-4_000);
-    });
-    child.on("error", (error: NodeJS.ErrnoException) => finish({ problem: `cannot be started (${error.code ?? error.message})` }));
-    const end = (code: number | null, by: NodeJS.Signals | null): void => {
-      const said = shownOutput(errors, 300);
-      const failed = { problem: `ended with ${by ?? `code ${code}`}${said === "" ? ", saying nothing" : `: ${said}`}` };
-      finish(code === 0 ? { value: Buffer.concat(output).toString("utf8") } : failed);
-    };
-    child.on("close", end);
-    child.on("exit", (code, by) => {
-      linger = setTimeout(() => end(code, by), lingerMs);
-    });
-  });
+  // The language server runs in the workspace, from where a Python plugin would import a repository's modules.
+  const cwd = path.dirname(program);
+  const { output, stderr, exitCode, failure } = await runProgram(program, args, { cwd, env, maxMs: limitMs, maxBytes, signal });
+  if (failure === "ETIMEDOUT") return { problem: tooLong(limitMs) };
+  if (failure === "ABORT_ERR") return { problem: "was stopped" };
+  if (failure === "EFBIG") return { problem: "printed more than 1 MB" };
+  if (failure !== undefined && !failure.startsWith("SIG")) return { problem: `cannot be started (${failure})` };
+  if (exitCode === 0) return { value: output.toString("utf8") };
+  const message = shownOutput(stderr, 300);
+  return { problem: `ended with ${failure ?? `code ${exitCode}`}${message === "" ? ", saying nothing" : `: ${message}`}` };
 }
 
 function tooLong(limitMs: number): string {

@@ -3,9 +3,11 @@
  * Those of certificates and tokens are read again when they changed. Counterpart in Go: client-go's CachedFileTokenSource, which looks
  * once a minute.
  */
+
 import { type BigIntStats, readFileSync, statSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { readRegularFile, withCode } from "../files/regularFile.ts";
+import { decodeText } from "../files/textEncoding.ts";
 
 export interface FileContents {
   /** Rejects as Node does where the file cannot be read. */
@@ -40,7 +42,7 @@ export function textOf(file: string): string {
   const stats = statSync(file);
   if (!stats.isFile() && !stats.isDirectory()) throw withCode("ENOTFILE");
   if (stats.size > maxBytes) throw withCode("EFBIG");
-  return readFileSync(file, "utf8");
+  return decodeText(readFileSync(file));
 }
 
 /** Changes when the file does. */

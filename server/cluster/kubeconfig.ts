@@ -6,10 +6,10 @@
  */
 import { statSync } from "node:fs";
 import { isIPv6 } from "node:net";
-import os from "node:os";
 import path from "node:path";
 import { createLruCache } from "../common/lruCache.ts";
 import { stampOf, textOf } from "./fileContents.ts";
+import { findHomeFolder } from "./homeFolder.ts";
 import { type ClusterEntry, type ContextEntry, clusterEntry, readKubeconfigFile, type UserEntry, userEntry } from "./kubeconfigFile.ts";
 import type { OrProblem } from "./model.ts";
 import type { ClusterTarget, NamespaceFrom, TargetDescription } from "./ports.ts";
@@ -148,10 +148,10 @@ function stampAt(file: string): string {
 
 /** The kubeconfig files of a target: the setting's, or KUBECONFIG's, or the one in the home folder. */
 export function kubeconfigFiles(setting: string | undefined, env: NodeJS.ProcessEnv = process.env): readonly string[] {
-  if (setting) return [setting.startsWith("~/") ? path.join(os.homedir(), setting.slice(2)) : setting];
+  if (setting) return [/^~[\\/]/.test(setting) ? path.join(findHomeFolder(env), setting.slice(2)) : setting];
   const listed = env.KUBECONFIG ?? "";
   if (listed !== "") return [...new Set(listed.split(path.delimiter).filter((file) => file !== ""))];
-  return [path.join(os.homedir(), ".kube", "config")];
+  return [path.join(findHomeFolder(env), ".kube", "config")];
 }
 
 /** Reads and merges. A file that cannot be read or understood makes one problem that names it, as kubectl refuses to go on then. */

@@ -1,9 +1,15 @@
-/** The way into this room: imported at the first trusted request, so that what only clusters need costs nothing before. */
+/** The module's entry point. It is imported at the first trusted request, so TLS and HTTP cost nothing until then. */
 import { createCluster as createWith } from "./cluster.ts";
+import { createBatchLimits } from "./model.ts";
 import type { Cluster, Log } from "./ports.ts";
 import { createSchemaFiles, schemaFolder } from "./schemaFiles.ts";
 
-/** The clusters, with the schemas of earlier runs. */
+/** The editor's client, with the schemas of earlier runs. */
 export function createCluster(log?: Log): Cluster {
   return createWith({ schemas: createSchemaFiles({ folder: schemaFolder(), log }), log });
+}
+
+/** The command line's client. */
+export function createBatchCluster(requestTimeoutMs: number | undefined): Cluster {
+  return createWith({ schemas: createSchemaFiles({ folder: schemaFolder() }), limits: createBatchLimits(requestTimeoutMs) });
 }

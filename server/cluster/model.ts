@@ -11,7 +11,6 @@ export interface ApiRequest {
   readonly contentType?: string;
   /** JSON unless said. */
   readonly accept?: string;
-  readonly timeoutMs?: number;
   /** One object is never as large as a list of them. */
   readonly answers?: "object";
 }
@@ -45,8 +44,12 @@ export type OrProblem<T> = { readonly value: T } | { readonly problem: string };
 
 /** What a request may cost. */
 export interface Limits {
-  /** How long an answer may take, credentials included. */
+  /** How long a response may take, retries included. */
   readonly answerMs: number;
+  /** How long a request waits for the exec plugin. Defaults to `answerMs`; the plugin keeps running for later requests. */
+  readonly signInMs?: number;
+  /** How long a request may wait in total for `Retry-After`. */
+  readonly retryMs: number;
   /** How long a stream may say nothing: the server sends a bookmark about every minute. */
   readonly silentMs: number;
   /** An answer about one object, or one event of a watch. Objects are at most 3 MB, the largest definitions have 50,000 values. */
@@ -70,13 +73,19 @@ export interface Size {
 }
 
 export const defaultLimits: Limits = {
-  answerMs: 5_000,
+  answerMs: 30_000,
+  retryMs: 3_000,
   silentMs: 150_000,
   object: { bytes: 8 * 1024 * 1024, values: 150_000 },
   body: { bytes: 32 * 1024 * 1024, values: 1_000_000 },
   restMs: 1_000,
   maxRestMs: 60_000,
-  pluginMs: 30_000,
+  pluginMs: 120_000,
   pluginRestMs: 5_000,
   maxPluginRestMs: 300_000,
 };
+
+/** The editor shows a delay and retries later. A command has only one attempt, so it waits for sign-ins and throttling. */
+export function createBatchLimits(answerMs: number = defaultLimits.answerMs): Limits {
+  return { ...defaultLimits, answerMs, retryMs: answerMs, signInMs: 2 * defaultLimits.pluginMs };
+}

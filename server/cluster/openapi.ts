@@ -47,8 +47,6 @@ const keepDocumentMs = 600_000;
 const keepFailureMs = 5_000;
 /** How old an index may be that a kind is missing from. */
 const missingMs = 1_000;
-/** Groups of large definitions have documents of many MB; nobody waits that long for them. */
-const documentMs = 30_000;
 /** Documents that are kept whole; a type that was asked for stays without. */
 const maxDocuments = 8;
 
@@ -77,7 +75,7 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
     const named = isNamed(address);
     const kept = named ? await files?.read(key) : undefined;
     if (kept !== undefined) return { address, schema: schemaFromOpenApi(kept) };
-    const got = await connection.send({ path: address, timeoutMs: documentMs }, signal);
+    const got = await connection.get(address, signal);
     if (got.state !== "ok") return { address, schema: undefined };
     if (named) void files?.write(key, got.body);
     return { address, schema: schemaFromOpenApi(got.body) };
@@ -119,7 +117,7 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
       if (address === undefined) return false;
       // The files of earlier runs hold schemas only.
       const found = await dryRuns.get(address, signal, async (flight) => {
-        const got = await connection.send({ path: address, timeoutMs: documentMs }, flight);
+        const got = await connection.get(address, flight);
         return { address, got: got.state === "ok" ? { state: "ok", paths: dryRunPaths(got.body) } : got };
       });
       if (found === undefined) return notWaitedFor;
@@ -157,10 +155,11 @@ interface Document {
   readonly schema: OpenApiSchema | undefined;
 }
 
-/** Only an address of this server, below the index, is followed. */
+/** Only an address of this server, below the index, is followed. A proxy's prefix is trimmed, since the connection adds it again. */
 function addressIn(index: Extract<ApiAnswer, { readonly state: "ok" }>, apiVersion: string): string | undefined {
   const address = stringAt(index.body, "paths", groupVersionPath(apiVersion).slice(1), "serverRelativeURL");
-  return address?.startsWith(`${indexPath}/`) && isDirect(address) ? address : undefined;
+  const start = address?.indexOf(`${indexPath}/`) ?? -1;
+  return address !== undefined && start >= 0 && !address.startsWith("//") && isDirect(address) ? address.slice(start) : undefined;
 }
 
 function isNamed(address: string): boolean {

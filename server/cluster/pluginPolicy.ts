@@ -2,16 +2,17 @@
  * Which credential plugins the user lets kubectl run, as the file kuberc says it: who forbade kubectl a program forbade it us.
  * Counterpart in Go: kubectl pkg/kuberc, client-go exec's PluginPolicy.
  */
-import os from "node:os";
+
 import path from "node:path";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { findProgram } from "../files/findProgram.ts";
 import { textOf } from "./fileContents.ts";
+import { findHomeFolder } from "./homeFolder.ts";
 
 /** Why this program, with its whole path, may not run; undefined where it may. A file that cannot be understood forbids all. */
 export function pluginRefusal(program: string, env: NodeJS.ProcessEnv): string | undefined {
-  const file = env.KUBERC || path.join(env.HOME || os.homedir(), ".kube", "kuberc");
+  const file = env.KUBERC || path.join(findHomeFolder(env), ".kube", "kuberc");
   if (env.KUBERC === "off" || env.KUBECTL_KUBERC === "false") return undefined;
   const preference = read(file);
   if (preference === "broken") return `was not run: ${file}, which may forbid it, cannot be read`;

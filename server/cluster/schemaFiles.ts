@@ -3,12 +3,14 @@
  * Invariants: a file that is not whole is as good as none; nothing here ever fails the caller; the folder is bounded in size and age.
  * Only schemas are kept, never objects.
  */
+
 import { createHash, randomUUID } from "node:crypto";
 import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { findCacheFolder } from "../files/cacheFolder.ts";
 import type { Log } from "./ports.ts";
 
 export interface SchemaFiles {
@@ -82,10 +84,7 @@ export function schemaFolder(
   platform: NodeJS.Platform = process.platform,
   home: string = os.homedir(),
 ): string {
-  const ofSystem = platform === "win32" ? env.LOCALAPPDATA : platform === "darwin" ? undefined : env.XDG_CACHE_HOME;
-  const usual = { win32: ["AppData", "Local"], darwin: ["Library", "Caches"] }[platform as string] ?? [".cache"];
-  const base = ofSystem && path.isAbsolute(ofSystem) ? ofSystem : path.join(home, ...usual);
-  return path.join(base, "kubernetes-field-ownership", "schemas");
+  return path.join(findCacheFolder(env, platform, home), "schemas");
 }
 
 /** Half of a document are descriptions of types; fields that are named `description` stay, since theirs are no strings. */

@@ -4,6 +4,7 @@
  * Where several define a kind, a field counts that one of them has: an old copy or a stub must not refuse what the real one allows. Those among
  * tests and examples count only where there is no other, and refuse no field even then. Invariant: answers don't depend on the order of the disk.
  */
+
 import { isList, isMap, maxDepth, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
@@ -11,6 +12,7 @@ import { type CustomKind, kindNamesOf, kindsOfCrd } from "../../shared/schema/fr
 import { nameWithin } from "./findFiles.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import { type OnUnread, readRegularFile } from "./regularFile.ts";
+import { decodeText } from "./textEncoding.ts";
 
 export interface CustomKinds {
   /** Searches what changed on disk, all of it or only these files; true where a definition may be another than before. */
@@ -142,7 +144,7 @@ export function createCustomKinds(onUnread: OnUnread): CustomKinds {
         const definitions: Definition[] = [];
         for (const { file, name } of holders.filter((holder) => rankOf(holder.name) === rank).slice(0, maxDefinitions)) {
           // Where the file went away since, the next search will notice.
-          const text = await readRegularFile(file, maxBytes).then(String, () => "");
+          const text = await readRegularFile(file, maxBytes).then(decodeText, () => "");
           const chunks = chunksOf(text, definitionMark).filter((chunk) => mentionsIn(chunk).has(kind));
           definitions.push(...chunks.flatMap((chunk) => definitionsIn(chunk, name).definitions));
         }

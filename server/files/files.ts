@@ -1,4 +1,5 @@
 /** What lies on disk around a manifest: saved live objects, definitions of kinds, and whether a file is applied as it stands. */
+
 import { realpath } from "node:fs/promises";
 import path from "node:path";
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
@@ -13,6 +14,7 @@ import { createParsedFiles } from "./parsedFiles.ts";
 import { type ChartRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
 import { inTime, type OnUnread, readRegularFile } from "./regularFile.ts";
 import { createSavedObjects, type SavedObject, type SavedObjects, type SavedQuery } from "./savedObjects.ts";
+import { decodeText } from "./textEncoding.ts";
 
 /** Why a file is not compared with live objects as it stands. */
 export type FileRole =
@@ -191,7 +193,7 @@ export function createFiles(initial: FilesOptions): Files {
       return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.by }) };
     },
     async isSaved(file, text) {
-      const content = readRegularFile(path.resolve(file), 4 * text.length + 3).then((bytes) => new TextDecoder().decode(bytes));
+      const content = readRegularFile(path.resolve(file), 4 * text.length + 3).then(decodeText);
       const late = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.menuWaitMs ?? 250));
       return (await Promise.race([content.catch(() => undefined), late])) === text;
     },

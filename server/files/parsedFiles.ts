@@ -2,8 +2,10 @@
  * Files that we look for by their names or patterns, although nobody said that they are there. What was parsed of their texts is kept, so
  * a question never waits for the disk.
  */
+
 import { filesMatching, isFound, leadsInto } from "./findFiles.ts";
 import { codeOf, type OnUnread, readRegularFile, statRegularFile } from "./regularFile.ts";
+import { decodeText } from "./textEncoding.ts";
 
 export interface ParsedFiles<T> {
   /**
@@ -60,7 +62,7 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
       const { mtimeMs, size } = await statRegularFile(file);
       const stamp = `${mtimeMs}/${size}`;
       if (before?.stamp === stamp) return before;
-      const text = (await readRegularFile(file, max)).toString("utf8");
+      const text = decodeText(await readRegularFile(file, max));
       return { stamp, size, writtenAt: mtimeMs, parsed: parse(text, file) };
     } catch (error) {
       const code = codeOf(error);

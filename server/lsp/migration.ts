@@ -9,6 +9,7 @@ import { visible } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
 import { moveDocuments } from "../features/migration.ts";
 import { codeOf, readRegularFile } from "../files/regularFile.ts";
+import { decodeText } from "../files/textEncoding.ts";
 import { writeUndo } from "../migrate/commands.ts";
 import { combined, type MigrationPlan, planMigration, planText, undoText, verdictOn } from "../migrate/plan.ts";
 import type { NamedText } from "../model/plan.ts";
@@ -72,7 +73,7 @@ export async function migrateFiles(
 async function manifestsIn(paths: readonly string[], folder: string, log: Log): Promise<readonly NamedText[]> {
   const inputs: NamedText[] = [];
   for (const file of paths) {
-    const text = await readRegularFile(file, maxBytes).then(String, (error: unknown) => {
+    const text = await readRegularFile(file, maxBytes).then(decodeText, (error: unknown) => {
       log("warn", `${file} is left out of the move: it can't be read (${codeOf(error)})`);
       return "";
     });

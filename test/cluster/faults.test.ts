@@ -78,8 +78,8 @@ const cases: readonly Case[] = [
   },
 ];
 
-/** The real limits, but a smaller one for bodies, so that the test is quick. */
-const limits: Partial<Limits> = { object: { bytes: 4 * 1024 * 1024, values: 150_000 } };
+/** The real limits, but smaller ones for time and bodies, so that the test is quick. */
+const limits: Partial<Limits> = { answerMs: 5_000, object: { bytes: 4 * 1024 * 1024, values: 150_000 } };
 
 async function withEditor(use: (editor: TroubledEditor) => Promise<void>, changed: Partial<Limits> = {}): Promise<void> {
   const editor = await createTroubledEditor(cluster, { ...limits, ...changed });

@@ -8,7 +8,10 @@ import { withTemporaryFolder } from "../../server/files/temporaryFolder.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 // `npm run` puts the checkout's own Node and tools on PATH, which a user does not have.
-const PATH = (process.env.PATH ?? "").split(path.delimiter).filter((folder) => !folder.startsWith(root)).join(path.delimiter);
+const PATH = (process.env.PATH ?? "")
+  .split(path.delimiter)
+  .filter((folder) => !folder.startsWith(root))
+  .join(path.delimiter);
 const env = { ...process.env, PATH };
 
 function npm(cwd: string, ...args: readonly string[]): void {

@@ -187,7 +187,7 @@ test("a plugin that hangs blocks nobody longer than a request may take, and ends
   await eventually(async () =>
     expect(await connection.get("/x", never)).toMatchObject({
       state: "signedOut",
-      message: expect.stringMatching(/plugin of user "u" did not end within 30 s and was stopped\. .*sign in from a terminal/),
+      message: expect.stringMatching(/plugin of user "u" did not end within 120 s and was stopped\. .*sign in from a terminal/),
       retryAfterMs: expect.any(Number),
     }),
   );
