@@ -80,12 +80,16 @@ export function locateFields(
       sources.set(at, locator.locateValue(found, value, line));
     } else {
       const path = ownLine && !isCollection(value) ? search.findDefaulted(ownLine, locator.scope) : undefined;
+      const written =
+        line && !isCollection(value) && (ownLine !== undefined || line.isBlock) ? search.findArgument(line, locator.scope) : undefined;
       sources.set(at, {
-        ...locator.locateLine(line),
+        ...(written === undefined || isCollection(written.part.value)
+          ? locator.locateLine(line)
+          : locator.locateValue({ written, around: undefined }, value, line)),
         ...(path && { chartValue: { path, around: { before: "", after: "" }, isDefault: true } }),
       });
     }
-    const holder = origin ?? sibling;
+    const holder = origin ?? (ownLine?.isBlock ? search.findArgument(ownLine, locator.scope) : sibling);
     for (const child of listFields(field)) visit(child, line, holder && listChildren(holder).get(child.name));
   }
 

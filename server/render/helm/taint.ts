@@ -19,6 +19,9 @@ export interface TaintedBody {
   readonly lines: Map<KeyLine, Extent>;
   /** Actions that read the input, or run only under a condition that does. */
   readonly actions: Set<Action>;
+  /** The named templates that those actions include. */
+  readonly callees: Set<TaintedBody>;
+  readonly allActions: () => readonly Action[];
   /** The taint of output that has no key line around it in this body. */
   outside?: Extent;
   /** The line on which the input may decide whether an object exists. */
@@ -27,7 +30,7 @@ export interface TaintedBody {
   prints: boolean;
 }
 
-export type SourceTest = (action: Action, fileName: string) => boolean;
+export type ActionTest = (action: Action, fileName: string) => boolean;
 
 interface Body {
   /** The name after `define`. */
@@ -43,8 +46,8 @@ interface NamedBody extends Body {
 
 const maxIncludeDepth = 100;
 
-/** The bodies that the chart's template files reach. */
-export function analyzeTaint(templates: ChartFiles, isSource: SourceTest): readonly TaintedBody[] {
+/** `isFalse` recognizes conditions that the known values rule out, so that their blocks are skipped. */
+export function analyzeTaint(templates: ChartFiles, isSource: ActionTest, isFalse?: ActionTest): readonly TaintedBody[] {
   const bodies = [...templates].flatMap(([name, file]) => splitBodies(file).map((body) => ({ ...body, name, file })));
   const byName = groupBy(bodies, ({ defines, name }) => defines ?? baseName(name));
   const results = new Map<NamedBody, TaintedBody>();
@@ -57,6 +60,8 @@ export function analyzeTaint(templates: ChartFiles, isSource: SourceTest): reado
       isTopLevel: body.defines === undefined,
       lines: new Map(),
       actions: new Set(),
+      callees: new Set(),
+      allActions: () => body.tokens.flatMap(({ action }) => action ?? []),
       prints: false,
     };
     results.set(body, result);
@@ -65,7 +70,13 @@ export function analyzeTaint(templates: ChartFiles, isSource: SourceTest): reado
       const literals = text.split('"').filter((_, index) => index % 2 === 1);
       return literals.flatMap((one) => byName.get(one) ?? byName.get(baseName(one)) ?? []).map((one) => analyze(one, depth + 1));
     };
-    propagate(body, result, (action) => isSource(action, body.name), findIncluded);
+    propagate(
+      body,
+      result,
+      (action) => isSource(action, body.name),
+      (action) => isFalse?.(action, body.name) === true,
+      findIncluded,
+    );
     return result;
   }
 
@@ -112,6 +123,7 @@ interface Parent {
 
 interface Block {
   readonly isTainted: boolean;
+  readonly isSkipped: boolean;
   /** The innermost key line when the block began: those within it may not be printed. */
   readonly parent: Parent | undefined;
 }
@@ -123,6 +135,7 @@ function propagate(
   { tokens, file }: NamedBody,
   result: TaintedBody,
   isSource: (action: Action) => boolean,
+  isFalse: (action: Action) => boolean,
   findIncluded: (action: Action) => readonly TaintedBody[],
 ): void {
   if (!tokens.some(({ action }) => action && (isSource(action) || findIncluded(action).some(({ prints }) => prints)))) return;
@@ -154,19 +167,26 @@ function propagate(
   for (const { line, action } of tokens) {
     const inTaintedBlock = blocks.at(-1)?.isTainted === true;
     if (action === undefined) {
-      visitOutput(line, inTaintedBlock ? "value" : undefined);
+      if (!blocks.at(-1)?.isSkipped) visitOutput(line, inTaintedBlock ? "value" : undefined);
       continue;
-    }
-    const included = findIncluded(action).filter(({ prints }) => prints);
-    const isDirect = inTaintedBlock || isSource(action) || (action.code.match(/\$\w+/g) ?? []).some((name) => variables.has(name));
-    const isTainted = isDirect || included.length > 0;
-    if (isTainted) {
-      result.actions.add(action);
-      for (const name of findAssigned(action)) variables.add(name);
     }
     const keyword = readKeyword(action);
     if (keyword === "end" || keyword === "else") innermost = blocks.pop()?.parent;
-    if (keyword !== undefined && keyword !== "end") blocks.push({ isTainted, parent: innermost });
+    if (keyword === "end") continue;
+    if (blocks.at(-1)?.isSkipped || isFalse(action)) {
+      if (keyword !== undefined) blocks.push({ isTainted: inTaintedBlock, isSkipped: true, parent: innermost });
+      continue;
+    }
+    const included = findIncluded(action).filter(({ prints }) => prints);
+    const isDirect =
+      inTaintedBlock || isSource(action) || (action.code.match(/\$\w+|\.Values[.\w]*/g) ?? []).some((name) => variables.has(name));
+    const isTainted = isDirect || included.length > 0;
+    if (isTainted) {
+      result.actions.add(action);
+      for (const callee of findIncluded(action)) result.callees.add(callee);
+      for (const name of findAssigned(action)) variables.add(name);
+    }
+    if (keyword !== undefined) blocks.push({ isTainted, isSkipped: false, parent: innermost });
     if (!action.prints || /\bfail\b/.test(action.code)) continue;
     result.prints ||= isTainted;
     if (included.some(({ objectLine }) => objectLine !== undefined) && !keyLines.has(line)) result.objectLine ??= line;
@@ -175,11 +195,12 @@ function propagate(
   }
 }
 
-/** The variables that an action assigns or modifies in place. */
-function findAssigned({ code }: Action): readonly string[] {
+/** The variables and values that an action assigns or modifies in place. */
+function findAssigned({ code, text }: Action): readonly string[] {
   const assigned = code.slice(0, Math.max(code.indexOf("="), 0)).match(/\$\w+/g) ?? [];
   const modified = /\b(?:set|unset|merge|mergeOverwrite|mustMerge|mustMergeOverwrite) +(\$\w+)/.exec(code)?.[1];
-  return modified === undefined ? assigned : [...assigned, modified];
+  const [, map, key] = /\bset +\$?(\.Values[.\w]*) +"(\w+)"/.exec(text) ?? [];
+  return [...assigned, ...(modified === undefined ? [] : [modified]), ...(map === undefined ? [] : [`${map}.${key}`])];
 }
 
 /** The indentation of a line's output. A list item counts as deeper than a key in the same column, which is its parent. */

@@ -14,6 +14,8 @@ export interface TemplateLine {
   readonly key: Range;
   /** The rest of the line. */
   readonly value: Range;
+  /** Its value is an action that prints the lines below it. */
+  readonly isBlock?: boolean;
 }
 
 export interface KeyLine extends TemplateLine {
@@ -73,6 +75,7 @@ function parseKeyLine(file: ChartFile, { start, end, written, actions }: Line): 
     file: file.file,
     key: { start: from, end: key === undefined ? to : from + key.length },
     value,
+    isBlock: isBelow,
     commentAt: isBelow ? value.start : end,
   };
 }

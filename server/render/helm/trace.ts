@@ -7,8 +7,9 @@ import { findNamedTemplates } from "./failures.ts";
 import { createLocator } from "./locator.ts";
 import type { HelmInputs, HelmRun, RunChanges } from "./model.ts";
 import { createLineSentinels } from "./templateLines.ts";
+import { disableFailCalls } from "./unknownInputs.ts";
 import { createValueSearch } from "./valueSearch.ts";
-import { createValueSentinels, isEmpty, isTraceable } from "./valueSentinels.ts";
+import { createValueSentinels, isEmpty, isTraceable, isVersion } from "./valueSentinels.ts";
 import type { WrittenValue } from "./values.ts";
 import { findValueUsage } from "./valueUsage.ts";
 import { type HelmObject, matchObjects, parseOutput } from "./yaml.ts";
@@ -45,6 +46,7 @@ export async function traceFields(output: string, inputs: HelmInputs, run: HelmR
     (stderr) => findNamedTemplates(stderr).flatMap(({ printed }) => findTemplate(chart, printed)?.name ?? []),
   );
 
+  const lenient = disableFailCalls(inputs);
   const values = createValueSentinels();
   const tracingValues = selectValues(inputs).map((select) =>
     runTraced<YamlNode>(
@@ -54,7 +56,7 @@ export async function traceFields(output: string, inputs: HelmInputs, run: HelmR
           const content = values.insert(layer, (value) => select(value) && !rejected.has(value.part.node));
           if (content !== undefined) contents.set(layer.name, content);
         }
-        return contents.size === 0 ? undefined : { values: contents };
+        return contents.size === 0 ? undefined : { values: contents, edits: lenient };
       },
       (stderr) => values.findAll(stderr).map(({ part }) => part.node),
     ),
@@ -78,7 +80,7 @@ function selectValues({ templates }: HelmInputs): readonly ((value: WrittenValue
     isTraceable(value.part.value) && !["apiVersion", "kind"].includes(value.name) && !isCount(value);
   return [
     isSafe,
-    ...(compared.size > 0 ? [(value: WrittenValue): boolean => isSafe(value) && !compared.has(value.name)] : []),
+    ...(compared.size > 0 ? [(value: WrittenValue): boolean => isSafe(value) && (isVersion(value) || !compared.has(value.name))] : []),
     ({ name, part }) => isEmpty(part.value) && defaulted.has(name),
   ];
 }

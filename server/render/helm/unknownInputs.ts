@@ -4,7 +4,7 @@ import { isMap } from "../../../shared/fieldpath/value.ts";
 import { findScopes } from "./chart.ts";
 import { textOf } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
-import { analyzeTaint, type SourceTest, type TaintedBody } from "./taint.ts";
+import { type ActionTest, analyzeTaint, type TaintedBody } from "./taint.ts";
 import { type Action, findValueReferences, listActions, type Replacement, replaceInAction } from "./templateSyntax.ts";
 import { findValue, listChildren, listKeys, listRoots, qualifyKeys, startsWith, unknownValue, type WrittenValue } from "./values.ts";
 
@@ -23,10 +23,17 @@ export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
   const { release, capabilities, layers, templates, chart } = inputs;
   const found: TaintedInput[] = [];
 
-  function readsValues(test: (keys: readonly string[]) => boolean): SourceTest {
+  function readsValues(test: (keys: readonly string[]) => boolean): ActionTest {
     return ({ code }, name) =>
       findValueReferences(code).some((keys) => findScopes(chart, name).some((scope) => test(qualifyKeys(scope, keys))));
   }
+
+  const areValuesKnown = release.flags.length === 0 && layers.every((layer) => layer.unknown === undefined);
+  const isFalse: ActionTest = (action, name) =>
+    areValuesKnown &&
+    findRequiredValues(action).some((keys) =>
+      findScopes(chart, name).every((scope) => findValue(layers, qualifyKeys(scope, keys))?.part.value === false),
+    );
 
   function addCalls(pattern: RegExp, input: Omit<TaintedInput, "bodies">): void {
     const matches = (text: string): boolean => text.search(pattern) >= 0;
@@ -36,7 +43,7 @@ export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
     const viaValues = readsValues((keys) => paths.some((one) => overlaps(one, keys)));
     found.push({
       ...input,
-      bodies: analyzeTaint(templates, (action, name) => matches(action.code) || (paths.length > 0 && viaValues(action, name))),
+      bodies: analyzeTaint(templates, (action, name) => matches(action.code) || (paths.length > 0 && viaValues(action, name)), isFalse),
     });
   }
 
@@ -62,10 +69,23 @@ export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
     const isOverridden = (keys: readonly string[]): boolean => !isMap(findValue(layers.slice(index + 1), keys)?.part.value ?? new Map());
     const reads = readsValues((keys) => (unknown.paths ?? [[]]).some((one) => overlaps(one, keys)) && !isOverridden(keys));
     // A template that is computed may read any value.
-    const isSource: SourceTest = (action, name) => reads(action, name) || (/\btpl\b/.test(action.code) && unknown.paths === undefined);
+    const isSource: ActionTest = (action, name) => reads(action, name) || (/\btpl\b/.test(action.code) && unknown.paths === undefined);
     found.push({ kind: "values", name: describeValues(unknown.unknown), bodies: analyzeTaint(templates, isSource) });
   }
   return found;
+}
+
+/** The values that must be true for a condition to hold: its only operand, or those of an outermost `and`. */
+function findRequiredValues({ code }: Action): readonly (readonly string[])[] {
+  const operands = /^\{\{-? *if (and [^|]*|\$?\.Values[.\w]+ *-?)\}\}$/.exec(code)?.[1] ?? "";
+  let depth = 0;
+  return operands
+    .replace(/\((\$?\.Values[.\w]+)\)/g, " $1 ")
+    .split(/([()])/)
+    .flatMap((part) => {
+      depth += part === "(" ? 1 : part === ")" ? -1 : 0;
+      return depth === 0 ? findValueReferences(part) : [];
+    });
 }
 
 export function describeValues(origin: string): string {
@@ -89,20 +109,30 @@ export function findTemplatedValues({ layers }: HelmInputs, matches: (text: stri
     .flatMap(visit);
 }
 
-/** Disables the `fail` and `required` calls of these bodies that depend on the unknown input: it may well satisfy them. */
-export function disableChecks(bodies: readonly TaintedBody[]): TemplateEdits {
+/** Disables the `fail` and `required` calls among these actions. */
+export function disableChecks(bodies: readonly { readonly name: string; readonly actions: Iterable<Action> }[]): TemplateEdits {
   return bodies.flatMap(({ name, actions }) => [...actions].flatMap(disableCheck).map((edit) => ({ name, ...edit })));
 }
 
 /** Disables the checks next to a `lookup`, which only fail because it finds nothing offline. */
 export function disableLookupChecks(unknown: readonly TaintedInput[]): TemplateEdits {
   const bodies = unknown.find(({ kind }) => kind === "lookup")?.bodies ?? [];
-  return disableChecks(bodies.filter(({ actions }) => [...actions].some(({ code }) => code.search(lookupCall) >= 0)));
+  const lookingUp = bodies.filter(({ actions }) => [...actions].some(({ code }) => code.search(lookupCall) >= 0));
+  const callees = lookingUp.flatMap((body) => [...body.callees]).map(({ name, allActions }) => ({ name, actions: allActions() }));
+  // A helper that others use too must keep failing for them, unless it exists for upgrades.
+  return disableChecks([...lookingUp, ...callees.filter(({ actions }) => actions.some(({ code }) => code.includes(".IsUpgrade")))]);
 }
 
 /** Disables the checks that only an upgrade makes. */
 export function disableUpgradeChecks({ templates }: HelmInputs): TemplateEdits {
   return disableChecks(analyzeTaint(templates, ({ code }) => /\.Release\.Is(?:Upgrade|Install)\b/.test(code)));
+}
+
+/** For traced runs: a chart that validates its values would reject the sentinels. */
+export function disableFailCalls({ templates }: HelmInputs): TemplateEdits {
+  return [...templates].flatMap(([name, file]) =>
+    listActions(file).flatMap((action) => replaceInAction(action, failCall, 'and ""').map((edit) => ({ name, ...edit }))),
+  );
 }
 
 function disableCheck(action: Action): readonly Replacement[] {

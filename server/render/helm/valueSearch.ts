@@ -11,6 +11,8 @@ import { groupBy } from "./yaml.ts";
 export interface ValueSearch {
   /** The value that a line names and that equals what it rendered. */
   findOnLine(line: TemplateLine, rendered: Value, scope: ChartScope | undefined): WrittenValue | undefined;
+  /** The only value that a line computes its output from, such as the name of a resources preset. */
+  findArgument(line: TemplateLine, scope: ChartScope | undefined): WrittenValue | undefined;
   /** The keys of the value that a line prints with a fallback, as in `.Values.replicas | default 1`. */
   findDefaulted(line: TemplateLine, scope: ChartScope | undefined): readonly string[] | undefined;
   /** The effective value with this last key, where there is only one. */
@@ -53,6 +55,10 @@ export function createValueSearch({ templates, layers }: HelmInputs): ValueSearc
       const relative = (code.match(/[$.][\w.]*/g) ?? []).filter((chain) => !/\.[A-Z]/.test(chain) && chain.includes("."));
       const candidates = relative.flatMap((chain) => findEffective(chain.slice(chain.lastIndexOf(".") + 1), scope)).filter(isEqual);
       return candidates.length === 1 ? candidates[0] : undefined;
+    },
+    findArgument(line, scope) {
+      const [keys, other] = findValueReferences(readCode(line).join(" "));
+      return keys && other === undefined ? findValue(layers, qualifyKeys(scope, keys)) : undefined;
     },
     findDefaulted(line, scope) {
       const [code = "", other] = readCode(line);

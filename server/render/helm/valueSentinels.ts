@@ -26,13 +26,15 @@ export interface ValueSentinels {
 
 /** Helm prints longer numbers with an exponent. */
 const [firstNumber, lastNumber] = [710_000, 999_999];
-const sentinel = /ownval(\d+)z|(?<!\d)(\d{6})(?!\d)/g;
+const sentinel = /(?:ownval|999\.710\.)(\d+)z?|(?<!\d)(\d{6})(?!\d)/g;
 
 export function createValueSentinels(): ValueSentinels {
   const strings: WrittenValue[] = [];
   const numbers: WrittenValue[] = [];
 
   function createSentinel(written: WrittenValue): Value {
+    // Templates pass versions to semverCompare, which fails on anything else.
+    if (typeof written.part.value !== "number" && isVersion(written)) return `999.710.${strings.push(written) - 1}`;
     if (typeof written.part.value !== "number") return `ownval${strings.push(written) - 1}z`;
     return firstNumber + numbers.length > lastNumber ? written.part.value : firstNumber + numbers.push(written) - 1;
   }
@@ -79,6 +81,10 @@ export function createValueSentinels(): ValueSentinels {
       return found.length === 1 && last.end - last.start === text.length ? { written, around: undefined } : undefined;
     },
   };
+}
+
+export function isVersion({ name }: WrittenValue): boolean {
+  return /(?:tag|version)$/i.test(name);
 }
 
 export function isEmpty(value: Value): boolean {

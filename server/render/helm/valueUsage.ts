@@ -20,7 +20,7 @@ export function findValueUsage(templates: ChartFiles): ValueUsage {
   const namesIn = (pattern: RegExp): readonly string[] => actions.filter(({ code }) => pattern.test(code)).flatMap(listNames);
   // Setting these renames objects or takes other branches.
   const defaulted = namesIn(/\b(?:default|coalesce)\b/).filter(
-    (name) => !/name(?:space)?Override|existing|digest|sha|registry/i.test(name),
+    (name) => !/name(?:space)?Override|existing|digest|sha|registry|kubeVersion/i.test(name),
   );
   return { compared: new Set(namesIn(comparison)), counts: findCounts(templates), defaulted: new Set(["tag", ...defaulted]) };
 }
