@@ -1,9 +1,12 @@
 /** The fixes of a file's findings, with offsets in the whole file. */
+
 import type { Range } from "../../shared/manifest/model.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted } from "../../shared/ownership/words.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
-import type { FixTarget, Offer, SavedFile } from "../fixes/fix.ts";
-import { fixAll, offersFor } from "../fixes/fixes.ts";
+import type { FixTarget, SavedFile } from "../fixes/fix.ts";
+import { fixAll } from "../fixes/fixAll.ts";
+import { offersFor } from "../fixes/fixes.ts";
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import type { Analysis } from "./analysis.ts";
 import { listObjects } from "./fileObjects.ts";
@@ -11,6 +14,9 @@ import { findingsIn, indexed, locateFix, touches } from "./locations.ts";
 
 /** Nobody reads the fixes of more findings in one menu. */
 const maxAsked = 50;
+
+/** Simulating a fix parses its document again, so a selection in a long document gets the fixes of fewer findings. */
+const maxSimulatedText = 500_000;
 
 /** Whether an apply of the file would be refused for what others have set: then there may be a command to copy that names the file. */
 export function holdsConflict(analysis: Analysis, file: OpenFile): boolean {
@@ -26,16 +32,19 @@ export function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved:
     whole ??= { saved: savedFile(analysis, file, saved) };
     return whole.saved;
   };
+  const conflicting = (): readonly Snapshot[] =>
+    file.parts
+      .filter((_, index) => all[index]?.outcomes.some((outcome) => outcome?.verdict === "conflict"))
+      .slice(0, maxAsked)
+      .flatMap((part) => analysis.snapshots(file, part).filter((snapshot) => snapshot !== undefined));
   for (const [index, part] of file.parts.entries()) {
     if (!touches({ start: part.start, end: part.start + part.text.length }, range)) continue;
     const found = findingsIn(all[index], part, index);
     const among = indexed(found);
-    const seen = new Set<Offer["edits"]>();
-    const asked = found.filter((finding) => touches(finding.range, range)).slice(0, maxAsked);
+    const limit = Math.min(maxAsked, Math.ceil(maxSimulatedText / part.text.length));
+    const asked = found.filter((finding) => touches(finding.range, range)).slice(0, limit);
     for (const target of asked.length === 0 ? [] : targetsOf(analysis, file, part, asked)) {
-      for (const offer of offersFor({ ...target, file: asSaved })) {
-        if (seen.has(offer.edits)) continue;
-        seen.add(offer.edits);
+      for (const offer of offersFor({ ...target, file: asSaved, conflicting })) {
         const fix = locateFix(file, part, offer, among);
         fixes.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
       }
@@ -66,7 +75,8 @@ export function safeFixIn(
 /** Undefined where there is nothing. */
 export function asOne(fixes: readonly LocatedFix[]): LocatedFix | undefined {
   const [first] = fixes;
-  const findings = fixes.flatMap((fix) => fix.findings);
+  // One fix can resolve several findings, and is then proposed by each of them.
+  const findings = [...new Set(fixes.flatMap((fix) => fix.findings))];
   const title = `Fix all that is safe (${counted(findings.length, "finding")})`;
   return first && { ...first, title, findings, edits: fixes.flatMap(({ edits }) => edits) };
 }
@@ -75,10 +85,9 @@ function targetsOf(analysis: Analysis, file: OpenFile, part: YamlDocument, found
   // What is not finished is not edited, and not the base of any edit.
   if (part.lastValidParse != null) return [];
   const all = analysis.snapshots(file, part);
-  const document = all.filter((snapshot) => snapshot !== undefined);
   return found.flatMap(({ code, path, ordinal, item }) => {
     const snapshot = all[item];
-    return snapshot === undefined ? [] : [{ code, path, ordinal, snapshot, document }];
+    return snapshot === undefined ? [] : [{ code, path, ordinal, snapshot }];
   });
 }
 

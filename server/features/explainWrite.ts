@@ -2,6 +2,7 @@
  * What a write would do to the live object, in words: the verdict, each value that changes with who sets it then and did before, and who will not
  * leave it at that. So one sees why a controller and an apply undo each other.
  */
+
 import { extractApplied } from "../../shared/apply/extractApplied.ts";
 import { identityText } from "../../shared/apply/identity.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
@@ -10,7 +11,8 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, highest, leaves, pathsOf, union } from "../../shared/fieldpath/set.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { differingParts, maxWhole, partChanges, partsText } from "../../shared/ownership/changeText.ts";
+import { partChanges, partsText } from "../../shared/ownership/changeText.ts";
+import { shortenPair } from "../../shared/ownership/differingText.ts";
 import { pathsText } from "../../shared/ownership/groupByAncestor.ts";
 import { forces, knownManager, plainName, wayOf } from "../../shared/ownership/managers.ts";
 import { lastAppliedObject, ownersAt } from "../../shared/ownership/owners.ts";
@@ -136,8 +138,7 @@ function changeText(field: WrittenField): string {
     );
     return said.length === 0 ? "another order" : listed(said.map(([does, items]) => `${does} ${partsText(parts, items)}`));
   }
-  const isLong = typeof before === "string" && typeof after === "string" && Math.max(before.length, after.length) > maxWhole;
-  const [was, is] = isLong ? differingParts(before, after) : [shortValue(before, 40), shortValue(after, 40)];
+  const [was, is] = shortenPair(before, after);
   return `${was} becomes ${is}`;
 }
 

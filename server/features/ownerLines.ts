@@ -42,7 +42,7 @@ export function sharedLines(recorded: Recorded, path: FieldPath, value: Value): 
   const names = listed(others.map(({ entry }) => nameOf(recorded, entry)));
   const warning = applier.with === "server-side" && applier.force !== true ? ": another value here will conflict" : "";
   const records = others.filter((other) => !saysItsName(recorded, other)).map((other) => recordText(other, recorded));
-  return [`Also set by ${names}${whole} to the same value (${escaped(shortValue(value, 40))})${warning}`, ...records];
+  return [`Also set by ${names} to the same value (${escaped(shortValue(value, 40))})${warning}${whole}`, ...records];
 }
 
 interface Setters {
@@ -50,16 +50,20 @@ interface Setters {
   readonly own: readonly Owner[];
   /** Everybody else, who wrote last first. */
   readonly others: readonly Owner[];
-  /** ", with all of `selector`" where the field is set only as a part of that. */
+  /** " · atomic list, owned as a whole" for such a list or map, and for everything in it. */
   readonly whole: string;
 }
 
 function settersOf(recorded: Recorded, path: FieldPath): Setters {
   const { owners, at } = ownersAt(recorded.live, path, recorded.kind.type);
+  const { live, kind } = recorded;
+  const merging = mergeKind(typeAtPath(kind.type, at), valueAtPath(live.object, at, kind.type));
+  // Without a schema every list looks atomic; only an entry for the list itself confirms it.
+  const isAtomic = merging?.startsWith("atomic") === true && owners.length > 0;
   return {
     own: owners.filter(({ entry }) => isOwnEntry(recorded, entry)),
     others: owners.filter(({ entry }) => !isOwnEntry(recorded, entry)).sort((a, b) => timeOf(b) - timeOf(a)),
-    whole: at.length < path.length ? `, with all of ${code(shortPath(at))}` : "",
+    whole: isAtomic ? ` · ${at.length < path.length ? `${code(shortPath(at))} is an ` : ""}${merging}, owned as a whole` : "",
   };
 }
 
@@ -82,7 +86,7 @@ function recordText({ entry, sure }: Owner, { now }: Recorded, whole = ""): stri
   const { manager, operation, subresource, apiVersion, time } = entry;
   const details = [operation, subresource, sure ? "" : `as ${apiVersion}`].filter((detail) => detail !== "").join(", ");
   const when = time === undefined ? "" : ` · last write ${escaped(age(time, now))}`;
-  return `${code(manager)} (${escaped(details)})${whole}${when}`;
+  return `${code(manager)} (${escaped(details)})${when}${whole}`;
 }
 
 /** "Set by this file · `team-cd`, last apply 43 days ago" */
@@ -90,7 +94,7 @@ function ownText({ entry }: Owner, recorded: Recorded, whole = ""): string {
   const { applier, now } = recorded;
   const applied = applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
   const when = entry.time === undefined ? "" : `, last ${applied ? "apply" : "write"} ${escaped(age(entry.time, now))}`;
-  return `Set by this file${whole} · ${code(entry.manager)}${applied ? "" : ` (${entry.operation})`}${when}`;
+  return `Set by this file · ${code(entry.manager)}${applied ? "" : ` (${entry.operation})`}${when}${whole}`;
 }
 
 /**

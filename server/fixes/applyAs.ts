@@ -16,6 +16,7 @@ export const applyAs: Fix = {
     return [...new Set([...likely.slice(0, 3), "kubectl"])].map((manager) => ({
       title: withText(manager, (name) => `Applied by ${name} (adds a comment to the file)`),
       link: `Applied by ${manager}`,
+      declares: true,
       edits: [insertComment(document.text, at, `field-manager: ${manager}`)],
     }));
   },
@@ -33,9 +34,14 @@ export const recordPartial: Fix = {
       {
         title: "Mark the file as partial (adds a comment)",
         link: "Mark as partial",
+        declares: true,
         edits: [insertComment(text, at, "apply-partial: true")],
       },
-      { title: "Mark the file as the complete object (adds a comment)", edits: [insertComment(text, at, "apply-partial: false")] },
+      {
+        title: "Mark the file as the complete object (adds a comment)",
+        declares: true,
+        edits: [insertComment(text, at, "apply-partial: false")],
+      },
     ];
   },
 };

@@ -60,6 +60,5 @@ function afterwards(snapshot: Snapshot, { conflict, taken }: Contested): readonl
   const { live } = conflict;
   if (taken) return ["others decide"];
   if (live === undefined || !staysWithout(snapshot, conflict)) return [];
-  if (isList(live) && live.length > 1) return [live.length === 2 ? "live keeps both" : `live keeps all ${live.length}`];
-  return isList(live) || isMap(live) || String(live).length > 12 ? ["live keeps it"] : [`${shortValue(live)} stays`];
+  return isList(live) || isMap(live) || String(live).length > 12 ? ["stays in this cluster"] : [`${shortValue(live)} stays`];
 }

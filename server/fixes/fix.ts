@@ -11,8 +11,8 @@ export interface FixTarget {
   /** Which place of the path, where the text has several. */
   readonly ordinal: number;
   readonly snapshot: Snapshot;
-  /** All objects of the same document, this one included. */
-  readonly document: readonly Snapshot[];
+  /** The objects of the same apply that have conflicts: a force flag applies to all of them. */
+  readonly conflicting?: () => readonly Snapshot[];
   /** The whole file, where a command can name it: what is saved of it is what is applied. */
   readonly file?: () => SavedFile | undefined;
   /** Only a preferred offer is wanted: others need not be worked out. */
@@ -38,6 +38,12 @@ export interface Proposal {
   readonly onlyWhenAsked?: boolean;
   /** What others added to a list goes with it, and nobody adds it again: it comes last in every menu. */
   readonly drops?: boolean;
+  /** It keeps a value that the user has just typed, so it comes before the fixes that would undo that. */
+  readonly keepsEdit?: boolean;
+  /** The snapshot once the command has run. Edits are simulated from the text. */
+  readonly afterCommand?: () => Snapshot;
+  /** It declares how or whether the object is applied. The findings that follow describe that apply; the fix does not cause them. */
+  readonly declares?: true;
   readonly edits?: readonly TextEdit[];
   /** What to take out. Where that cannot be done as text, nothing is offered. */
   readonly removes?: readonly Removal[];

@@ -1,12 +1,9 @@
-/** All quick-fixes, and the ways to ask for them: for one finding, or "fix all that is safe". */
-import { drop, type Removal } from "../../shared/manifest/dropFields.ts";
-import type { Range, TextEdit } from "../../shared/manifest/model.ts";
-import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+/** All quick fixes, and which of them a finding gets. Invariant: the first one ends the finding, and none causes a new error. */
+
+import { drop } from "../../shared/manifest/dropFields.ts";
 import { applyAs, recordPartial } from "./applyAs.ts";
 import { cleanExport } from "./cleanExport.ts";
 import { createOnly } from "./createOnly.ts";
-import { dropAllConflicts } from "./dropAllConflicts.ts";
 import { dropField } from "./dropField.ts";
 import type { Fix, FixTarget, Offer } from "./fix.ts";
 import { force } from "./force.ts";
@@ -18,17 +15,14 @@ import { removeField } from "./removeField.ts";
 import { removeLive } from "./removeLive.ts";
 import { renameField } from "./renameField.ts";
 import { retypeValue } from "./retypeValue.ts";
+import { breaksCreation, causesNewError, endsFinding, simulateEdits } from "./simulate.ts";
 import { transferRecord } from "./transferRecord.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 
-/**
- * Every quick-fix there is, in the order in which a menu lists them: what keeps the user's edit, in the file or in the cluster, what follows the
- * cluster, what leaves a field to others.
- */
+/** In menu order: edits that follow the cluster, then leaving a field to others, then force. */
 export const fixes: readonly Fix[] = [
   transferRecord,
-  force,
   keepHandEdit,
   removeLive,
   useLiveValue,
@@ -42,27 +36,41 @@ export const fixes: readonly Fix[] = [
   cleanExport,
   createOnly,
   dropField,
-  dropAllConflicts,
   applyAs,
   recordPartial,
+  force,
 ];
 
-/** The ways to resolve a finding, the preferred one first; computed from the target's text, so never stale. */
+/** The simulated fixes of a finding in menu order. They are computed from the target's text, so they are never stale. */
 export function offersFor(target: FixTarget): readonly Offer[] {
-  const all = fixes.flatMap((fix) => offersOf(fix, target));
-  const offers = [...all.filter(({ drops }) => drops !== true), ...all.filter(({ drops }) => drops === true)];
-  const first = offers.find(({ preferred }) => preferred);
-  if (first === undefined) return offers;
-  return [first, ...offers.filter((offer) => offer !== first).map((offer) => (offer.preferred ? { ...offer, preferred: false } : offer))];
+  const tried = proposeFixes(target).map((offer) => ({ offer, result: tryOffer(target, offer) }));
+  const withResult = (wanted: Trial): Offer[] => tried.flatMap(({ offer, result }) => (result === wanted ? [offer] : []));
+  const [first, ...others] = withResult("ends").sort((a, b) => rankOf(a) - rankOf(b));
+  if (first === undefined) return [];
+  // A step that leaves the finding can still be needed: adding another manager's item to a list before forcing it.
+  const rest = [...others, ...withResult("remains")].sort((a, b) => Number(a.drops === true) - Number(b.drops === true));
+  return [first, ...rest.map((offer) => (offer.preferred ? { ...offer, preferred: false } : offer))];
 }
 
-/** The way to go for a finding, undefined where none is safe. `asked`: the user chose to have it fixed, as opposed to saving a file. */
-function preferredFor(target: FixTarget, asked: boolean): Offer | undefined {
-  for (const fix of fixes) {
-    const preferred = offersOf(fix, { ...target, preferredOnly: true }).find((offer) => asked || offer.onlyWhenAsked !== true);
-    if (preferred !== undefined) return preferred;
-  }
-  return undefined;
+function rankOf({ preferred, keepsEdit, drops }: Offer): number {
+  if (preferred) return 0;
+  return drops ? 3 : keepsEdit ? 1 : 2;
+}
+
+type Trial = "ends" | "remains" | "harms";
+
+function tryOffer(target: FixTarget, offer: Offer): Trial {
+  const { snapshot } = target;
+  if (offer.declares) return "ends";
+  const after = offer.afterCommand?.() ?? simulateEdits([snapshot], offer.edits)?.[0];
+  if (after === undefined || causesNewError(snapshot, after)) return "harms";
+  if (offer.removes !== undefined && breaksCreation(snapshot, after)) return "harms";
+  return endsFinding(snapshot, after, target) ? "ends" : "remains";
+}
+
+/** The fixes of a finding before they are simulated. */
+export function proposeFixes(target: FixTarget): readonly Offer[] {
+  return fixes.flatMap((fix) => offersOf(fix, target));
 }
 
 function offersOf(fix: Fix, target: FixTarget): readonly Offer[] {
@@ -86,49 +94,4 @@ function offersOf(fix: Fix, target: FixTarget): readonly Offer[] {
       },
     ];
   });
-}
-
-/**
- * "Fix all that is safe": the preferred fixes of a document's findings as one, its edits in text order; undefined where nothing can be done.
- * A parent that several of them empty together goes too, and two never write the same place. `asked`: see `preferredFor`.
- */
-export function fixAll(targets: readonly FixTarget[], asked: boolean): Pick<Offer, "edits" | "resolves"> | undefined {
-  const [first] = targets;
-  if (first === undefined) return undefined;
-  const removes = new Map<Snapshot, Removal[]>();
-  const writing: Offer[] = [];
-  const resolves: Offer["resolves"][number][] = [];
-  for (const target of targets) {
-    const offer = preferredFor(target, asked);
-    if (offer?.removes === undefined) {
-      if (offer !== undefined) writing.push(offer);
-      continue;
-    }
-    const all = removes.get(target.snapshot) ?? [];
-    all.push(...offer.removes);
-    removes.set(target.snapshot, all);
-    resolves.push(...offer.resolves);
-  }
-  const edits = [...removes].flatMap(([{ object, kind }, removals]) => drop(object, removals, kind.type).edits);
-  for (const offer of writing) {
-    if (offer.edits.length === 0 || offer.edits.some(({ range }) => edits.some((other) => touches(other.range, range)))) continue;
-    edits.push(...offer.edits);
-    resolves.push(...offer.resolves);
-  }
-  edits.sort((a, b) => a.range.start - b.range.start);
-  return edits.length > 0 && isWhole(first.snapshot.document, edits) ? { edits, resolves } : undefined;
-}
-
-/** Whether the text afterwards parses, and holds as many objects as before. */
-function isWhole({ text, objects }: Snapshot["document"], edits: readonly TextEdit[]): boolean {
-  let [after, done] = ["", 0];
-  for (const { range, newText } of edits) {
-    after += text.slice(done, range.start) + newText;
-    done = range.end;
-  }
-  return parseDocument(after + text.slice(done)).objects.length === objects.length;
-}
-
-function touches(a: Range, b: Range): boolean {
-  return a.start <= b.end && b.start <= a.end;
 }

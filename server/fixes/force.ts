@@ -1,4 +1,6 @@
 import { lastAppliedAnnotation, lastAppliedPath } from "../../shared/apply/lastApplied.ts";
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
@@ -6,12 +8,15 @@ import { partChanges } from "../../shared/ownership/changeText.ts";
 import { droppedFields, isPartial } from "../../shared/ownership/droppedFields.ts";
 import { applyCommand, fileTarget } from "../../shared/ownership/kubectlCommands.ts";
 import { forcingOf, knownManager } from "../../shared/ownership/managers.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
+import { outcomeOf } from "../../shared/ownership/outcome.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
 import { asUnrecorded, contestedAt, type FieldConflict, predict } from "../../shared/ownership/predict.ts";
-import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { currentObject, type LiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted } from "../../shared/ownership/words.ts";
+import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix, Proposal, SavedFile } from "./fix.ts";
-import { withField, withText, withValue } from "./titles.ts";
+import { withField, withText } from "./titles.ts";
 
 /**
  * Takes the field over the way its deployer does, under the deployer's own name: with another name the next ordinary apply would be refused.
@@ -24,34 +29,50 @@ import { withField, withText, withValue } from "./titles.ts";
 export const force: Fix = {
   id: "force",
   codes: ["apply-conflict", "self-conflict", "first-apply"],
-  offer({ snapshot, code, path, file, preferredOnly }) {
+  offer({ snapshot, code, path, file, conflicting, preferredOnly }) {
     const { applier, object } = snapshot;
     if (preferredOnly) return [];
     // That nothing is recorded is said of the whole object.
     const conflict = code === "first-apply" ? predict(asUnrecorded(snapshot)).conflicts[0] : contestedAt(snapshot, path)?.conflict;
     const forcing = applier.decided ? forcingOf(applier.manager) : undefined;
     if (conflict === undefined || forcing === undefined || isAutoscaled(conflict)) return [];
+    const affected = [snapshot, ...((["kubectl", "helm"].includes(forcing.by) && conflicting?.()) || [])];
+    const succeeds = affected.every((one) => outcomeOf(withForce(one)).verdict !== "refused");
+    const common = { keepsEdit: wasJustChanged(snapshot, conflict.path), afterCommand: () => withForce(snapshot) };
     if (forcing.by !== "kubectl") {
       const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
       const skips = forcing.by === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [skipCrds] : [];
-      return [...skips, { title: titles[forcing.by], copies: `${forcing.text}\n`, drops: predict(snapshot).conflicts.some(dropsItems) }];
+      if (!succeeds) return skips;
+      return [
+        ...skips,
+        { ...common, title: titles[forcing.by], copies: `${forcing.text}\n`, drops: predict(snapshot).conflicts.some(dropsItems) },
+      ];
     }
-    const saved = file?.();
+    const saved = succeeds ? file?.() : undefined;
     const copied = saved && forcedApply(saved);
     if (saved === undefined || copied === undefined) return formerName(snapshot, conflict);
     const [noun, copies] = copied;
     const conflicts = conflictsOf(saved);
     const more = conflicts.length - 1;
     const drops = conflicts.some(dropsItems);
-    const titled = (what: string): string => `Copy ${noun} to force ${what}${more === 0 ? "" : ` (and ${counted(more, "more field")})`}`;
-    const { sent, live } = conflict;
-    const isTelling = typeof sent === "string" && sent !== "" && object.kind !== "Secret";
-    return [
-      ...formerName(snapshot, conflict),
-      { title: isTelling ? withValue(sent, live, titled) : withField(conflict.path, titled), copies, drops },
-    ];
+    const titled = (what: string): string =>
+      `Copy ${noun} to force-apply ${what}${more === 0 ? "" : ` and ${counted(more, "more field")}`}`;
+    return [...formerName(snapshot, conflict), { ...common, title: withField(conflict.path, titled), copies, drops }];
   },
 };
+
+const withForce = memoize((snapshot: Snapshot): Snapshot => {
+  const { applier } = snapshot;
+  return applier.decided ? { ...asUnrecorded(snapshot), applier: { ...applier, force: true } } : snapshot;
+});
+
+/** Whether the user has changed the value since the file was opened, or in an export of the current live object. */
+function wasJustChanged({ object, kind, live, earlier }: Snapshot, path: FieldPath): boolean {
+  const [version, liveVersion] = [object.value, currentObject(live)].map((value) => stringAt(value, "metadata", "resourceVersion"));
+  if (version !== undefined && version === liveVersion) return true;
+  const [opened = object.value] = earlier?.() ?? [];
+  return !equalValues(valueAtPath(opened, path, kind.type) ?? null, valueAtPath(object.value, path, kind.type) ?? null);
+}
 
 /** kubectl's flag with the name under which all of the object was applied before, and would be again without this conflict. */
 function formerName(snapshot: Snapshot, { path, managers }: FieldConflict): readonly Proposal[] {
@@ -63,7 +84,7 @@ function formerName(snapshot: Snapshot, { path, managers }: FieldConflict): read
   const again: Snapshot = { ...snapshot, applier: { ...applier, manager: owner.manager } };
   if (contestedAt(again, path) !== undefined || !sendsAll(again)) return [];
   const title = withText(owner.manager, (name) => `Copy --field-manager=${name}, the name used before`);
-  return [{ title, preferred: true, copies: `--field-manager=${owner.manager}\n` }];
+  return [{ title, preferred: true, copies: `--field-manager=${owner.manager}\n`, afterCommand: () => again }];
 }
 
 function conflictsOf({ objects }: SavedFile): readonly FieldConflict[] {
@@ -108,7 +129,7 @@ function dropsItems({ live, sent, managers }: FieldConflict): boolean {
 }
 
 /** For CustomResourceDefinitions of a chart that came by kubectl: Helm then leaves them alone. */
-const skipCrds: Proposal = { title: "Copy Helm's flag to skip the chart's crds folder", copies: "--skip-crds\n" };
+const skipCrds: Proposal = { title: "Copy Helm's flag to skip the chart's crds folder", copies: "--skip-crds\n", declares: true };
 
 /** Of the ways that others than kubectl force. */
 const titles = {

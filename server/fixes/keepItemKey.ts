@@ -27,11 +27,11 @@ export const keepItemKey: Fix = {
     const keys = listed(writings.map(({ path: at, value }) => `${nameOf(at.at(-1))}: ${shortValue(value, 30)}`));
     return code === "moved-item"
       ? {
-          title: withText(keys, (text) => `Change the file to ${text} (as live)`),
+          title: withText(keys, (text) => `Use the live ${text}`),
           link: withText(keys, (text) => `Change to ${text}`),
           edits,
         }
-      : { title: withText(keys, (text) => `Add ${text} to the file (as live)`), link: withText(keys, (text) => `Add ${text}`), edits };
+      : { title: withText(keys, (text) => `Add the live ${text} to the file`), link: withText(keys, (text) => `Add ${text}`), edits };
   },
 };
 

@@ -5,12 +5,14 @@ import { byAncestor } from "../../shared/ownership/groupByAncestor.ts";
 import { handEditsOf } from "../../shared/ownership/handEdits.ts";
 import { liveTarget, operation, patchCommand } from "../../shared/ownership/kubectlCommands.ts";
 import { leftoversOf } from "../../shared/ownership/leftovers.ts";
+import { withoutFields } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted } from "../../shared/ownership/words.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { isProblem, itemElements } from "../../shared/typed/listItem.ts";
 import type { Fix, FixTarget } from "./fix.ts";
+import { withLive } from "./simulate.ts";
 import { withField } from "./titles.ts";
 
 /** A command that takes out of the live object what no apply of the file would: what somebody added there by hand, and what a former apply left. */
@@ -23,9 +25,10 @@ export const removeLive: Fix = {
     const paths = live === undefined ? [] : staying(target);
     const patch = live && removalPatch(snapshot, live.live, paths);
     const copies = live && patch && patchCommand(live, patch);
-    if (copies === undefined) return [];
+    if (live === undefined || copies === undefined) return [];
+    const afterCommand = (): Snapshot => withLive(snapshot, { object: withoutFields(live.live.object, paths, snapshot.kind.type) });
     const titled = (what: string): string => `Copy command to remove ${what} from the cluster`;
-    return { title: paths.length === 1 ? withField(path, titled) : titled(counted(paths.length, "field")), copies };
+    return { title: paths.length === 1 ? withField(path, titled) : titled(counted(paths.length, "field")), copies, afterCommand };
   },
 };
 

@@ -7,7 +7,7 @@ import type { Finding } from "../../shared/ownership/finding.ts";
 import { invalidFields } from "../../shared/ownership/invalidFields.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { maskSecret, saysSecret } from "../../shared/ownership/secrets.ts";
-import type { Applier, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { Applier, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { processDigest } from "../files/processDigest.ts";
 import { check } from "../rules/check.ts";
 
@@ -23,6 +23,12 @@ export function simulateEdits(snapshots: readonly Snapshot[], edits: readonly Te
     const value = object.hidesValues ? maskSecret(object.value, processDigest, saysSecret(object.source.root)) : object.value;
     return { ...snapshot, document, object: { ...object, value } };
   });
+}
+
+/** The snapshot after a command has changed the live object. */
+export function withLive(snapshot: Snapshot, change: Partial<LiveObject>): Snapshot {
+  const { live } = snapshot;
+  return live.state === "live" ? { ...snapshot, live: { ...live, live: { ...live.live, ...change } } } : snapshot;
 }
 
 type FindingId = Pick<Finding, "code" | "path">;

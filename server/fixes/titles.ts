@@ -1,7 +1,8 @@
 /** How the titles of fixes name fields and values: a menu shows about 60 characters, and the squiggle stands on the field anyway. */
+
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { differingParts, maxWhole } from "../../shared/ownership/changeText.ts";
+import { shortenPair } from "../../shared/ownership/differingText.ts";
 import { shortPath, shortValue } from "../../shared/ownership/words.ts";
 
 export const maxTitle = 60;
@@ -32,8 +33,8 @@ export function withText(text: string, title: (text: string) => string): string 
 /** A title with a value in it; of a long text the part in which it differs from the other value: "…:1.5.0". */
 export function withValue(value: Value, other: Value | undefined, title: (value: string) => string): string {
   const room = maxTitle - title("").length;
-  const isLong = typeof value === "string" && typeof other === "string" && Math.max(value.length, other.length) > maxWhole;
-  return title(isLong ? cut(differingParts(value, other)[0], room) : shortValue(value, room));
+  // Two characters are for the quotes or ellipses.
+  return title(cut(other === undefined ? shortValue(value, room) : shortenPair(value, other, room - 2)[0], room));
 }
 
 function cut(text: string, room: number): string {

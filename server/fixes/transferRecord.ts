@@ -13,6 +13,7 @@ import { contestedAt } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, listed } from "../../shared/ownership/words.ts";
 import type { Fix, FixTarget } from "./fix.ts";
+import { withLive } from "./simulate.ts";
 import { withText } from "./titles.ts";
 
 /**
@@ -37,7 +38,9 @@ export const transferRecord: Fix = {
       // The server refuses it for any other version than the one that it was worked out for.
       operation("replace", ["metadata", "resourceVersion"], version),
     ]);
-    return copies === undefined ? [] : { title: titleOf(records, removedNext(snapshot, after)), copies };
+    if (copies === undefined) return [];
+    const merged = withLive(snapshot, { managedFields: after });
+    return { title: titleOf(records, droppedForGood(merged).removed.length), copies, afterCommand: () => merged };
   },
 };
 
@@ -46,13 +49,6 @@ function titleOf(records: readonly ManagedFieldsEntry[], removed: number): strin
   if (removed > 0) return `${title} (will remove ${counted(removed, "field")})`;
   const names = listed([...new Set(records.map(({ manager }) => manager))]);
   return withText(names, (text) => `${title} of ${text}`);
-}
-
-/** How many fields the next apply removes or resets, once the records are these. */
-function removedNext(snapshot: Snapshot, managedFields: readonly ManagedFieldsEntry[]): number {
-  const { live } = snapshot;
-  if (live.state !== "live") return 0;
-  return droppedForGood({ ...snapshot, live: { ...live, live: { ...live.live, managedFields } } }).removed.length;
 }
 
 /** The records behind the finding that are ours, a client-side apply's or nobody's. */

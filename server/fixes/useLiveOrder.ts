@@ -20,7 +20,7 @@ export const useLiveOrder: Fix = {
     if (sorted.some(({ place }) => place < 0)) return [];
     const edits = writeValues(object, [{ path, value: sorted.map(({ value }) => value) }], kind.type);
     if (edits === undefined || edits.length === 0) return [];
-    return { title: withField(path, (name) => `Change the order of ${name} in the file (as live)`), link: "Change the order", edits };
+    return { title: withField(path, (name) => `Use the live order of ${name}`), link: "Change the order", edits };
   },
 };
 

@@ -6,7 +6,7 @@ import { dropFields } from "../../shared/manifest/dropFields.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { says, untriedEdits } from "../../shared/manifest/writeValues.ts";
-import { itemName } from "../../shared/ownership/changeText.ts";
+import { itemIdentity } from "../../shared/ownership/changeText.ts";
 import { spellingOf } from "../../shared/ownership/compareValues.ts";
 import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
@@ -65,25 +65,27 @@ function ways(path: FieldPath, live: Value, sent: Value, same: boolean): readonl
   // Where the file has nothing of its own, it says the same then.
   const isWithin = sent.every((item) => live.some((other) => equalValues(item, other)));
   if (isWithin && missing.length + sent.length === live.length) return [{ ...addition, value: live }];
-  return [{ ...addition, value: [...sent, ...missing] }, whole];
+  // In a command line the position gives a word its meaning, so only a flag with its value can be appended.
+  const isPositional = /\.(?:args|command)$/.test(printPath(path)) && missing.some((item) => !/^-[\w.-]+=/.test(String(item)));
+  return isPositional ? [whole] : [whole, { ...addition, value: [...sent, ...missing] }];
 }
 
-/** "Change the file to …:1.4.1 (as live)" */
+/** "Use the live value …:1.4.1" */
 export function liveTitle(path: FieldPath, live: Value, sent: Value, same = false): string {
-  const as = same ? "same value, as live" : "as live";
-  if (isMap(live) || isList(live)) return withField(path, (name) => `Change ${name} in the file (${as})`);
-  return withValue(live, sent, (value) => `Change the file to ${value} (${as})`);
+  const remark = same ? " (equivalent)" : "";
+  if (isMap(live) || isList(live)) return withField(path, (name) => `Use the live value of ${name}${remark}`);
+  return withValue(live, sent, (value) => `Use the live value ${value}${remark}`);
 }
 
 /** The same as a link. */
 export function liveLink(live: Value, sent: Value): string {
-  return isMap(live) || isList(live) ? "Change as live" : withValue(live, sent, (value) => `Change to ${value}`);
+  return isMap(live) || isList(live) ? "Use the live value" : withValue(live, sent, (value) => `Change to ${value}`);
 }
 
 /** The live items that the file lacks: none of its own has their name. */
 function missingItems(live: ValueList, sent: ValueList): ValueList {
-  const own = new Set(sent.map(itemName));
-  return live.filter((item) => !own.has(itemName(item)));
+  const own = new Set(sent.map(itemIdentity));
+  return live.filter((item) => !own.has(itemIdentity(item)));
 }
 
 /** "Add the missing toleration to the file" */

@@ -5,8 +5,8 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { type SpellingCause, spellingOf } from "./compareValues.ts";
 import type { DefaultsOf } from "./defaults.ts";
+import { shortenPair } from "./differingText.ts";
 import { composeMessage, type Statement } from "./finding.ts";
-import { hiddenBytes } from "./secrets.ts";
 import { listed, plural, shortPath, shortValue } from "./words.ts";
 
 /** The live value of a field and what a manifest says of it. */
@@ -34,38 +34,11 @@ export function changeText(of: DefaultsOf, change: Change): string {
 
 /** Both values; of long texts only where they differ: "live …:1.4.1, file …:1.5.0". */
 export function valuesText(live: Value | undefined, sent: Value | undefined): string {
-  if (typeof live === "string" && typeof sent === "string" && Math.max(live.length, sent.length) > maxWhole) {
-    const [before, now] = differingParts(live, sent);
-    return `live ${before}, file ${now}`;
-  }
-  const [before, now] = [live, sent].map((value) => (value === undefined ? "none" : shortValue(value, 40)));
+  const [before, now] =
+    live === undefined || sent === undefined
+      ? [live, sent].map((value) => (value === undefined ? "none" : shortValue(value, 40)))
+      : shortenPair(live, sent);
   return `live ${before}, file ${now}`;
-}
-
-/** Texts up to this length are shown as a whole. */
-export const maxWhole = 16;
-
-/** "…:1.4.1" and "…:1.5.0" */
-export function differingParts(live: string, sent: string): readonly [live: string, sent: string] {
-  const texts = [live, sent] as const;
-  if (texts.some((text) => hiddenBytes(text) !== undefined)) return [shortValue(live), shortValue(sent)];
-  let start = 0;
-  while (start < live.length && live[start] === sent[start]) start++;
-  let end = 0;
-  while (end < Math.min(live.length, sent.length) - start && live.at(-end - 1) === sent.at(-end - 1)) end++;
-  // A line of several counts as a whole; else it begins and ends where a word does.
-  const border = texts.some((text) => text.includes("\n")) ? /\n/ : /[\s/:@,;]/;
-  while (start > 0 && !border.test(live[start] ?? "") && !border.test(live[start - 1] ?? "")) start--;
-  if (start > 0 && /[:@]/.test(live[start - 1] ?? "")) start--;
-  while (end > 0 && !border.test(live.at(-end) ?? "")) end--;
-  const shown = texts.map((text) => {
-    const part = text.slice(start, text.length - end).trim();
-    const isCut = part.length > maxPart;
-    if (start === 0 && end === 0 && !isCut) return JSON.stringify(part);
-    const escaped = JSON.stringify(part.slice(0, maxPart)).slice(1, -1);
-    return `${start > 0 ? "…" : ""}${escaped}${end > 0 || isCut ? "…" : ""}`;
-  });
-  return [shown[0] ?? "", shown[1] ?? ""];
 }
 
 const maxPart = 40;
@@ -124,7 +97,7 @@ export function partChanges(live: Value | undefined, sent: Value | undefined): P
     noun: "key",
     lacks: [...live.keys()].filter((key) => !now.has(key)),
     adds: [...now.keys()].filter((key) => !live.has(key)),
-    differs: differs.map(([key, value]) => `${key} from ${shortValue(live.get(key) ?? null, 40)} to ${shortValue(value, 40)}`),
+    differs: differs.map(([key, value]) => `${key} from ${shortenPair(live.get(key) ?? null, value).join(" to ")}`),
   };
 }
 
@@ -138,19 +111,30 @@ function itemChanges(live: ValueList, sent: ValueList): PartChanges {
     else if (isMap(own) && isMap(item) && own.size < item.size)
       poorer.push(`${itemName(item)} without ${listed([...item.keys()].filter((key) => !own.has(key)))}`);
   }
-  const before = new Map(lost.map((item) => [itemName(item), item]));
-  const now = new Map(added.map((item) => [itemName(item), item]));
-  const differs = [...now].flatMap(([name, item]) => {
-    const other = before.get(name);
-    return other === undefined ? [] : [`${name}${changedKeys(other, item)}`];
-  });
+  const lacks: Value[] = [];
+  const differs: string[] = [];
+  const byName = new Map(added.map((item) => [itemIdentity(item), item]));
+  const changed = new Set<Value>();
+  for (const item of lost) {
+    const own = byName.get(itemIdentity(item));
+    if (own === undefined || changed.has(own)) lacks.push(item);
+    else {
+      changed.add(own);
+      differs.push(typeof own === "string" ? shortenPair(item, own).join(" to ") : `${itemName(own)}${changedKeys(item, own)}`);
+    }
+  }
   return {
     noun: "item",
-    lacks: [...before.keys()].filter((name) => !now.has(name)),
-    adds: [...now.keys()].filter((name) => !before.has(name)),
+    lacks: [...new Set(lacks.map(itemName))],
+    adds: [...new Set(added.filter((item) => !changed.has(item)).map(itemName))],
     // Beside other changes an item that says less is taken for one without the server's defaults.
     differs: lost.length + added.length === 0 ? poorer : differs,
   };
+}
+
+/** Equal for two versions of one item of an atomic list, such as `--log=info` and `--log=debug`. */
+export function itemIdentity(item: Value): string {
+  return (typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined) ?? itemName(item);
 }
 
 /** " in schema and served" */

@@ -8,6 +8,7 @@
  *     //- afterwards PATH     the value and the owners there, where the apply is accepted
  *     //- fix ID PART         the text after the fix of this id with this part in its title, or the case that has this text
  *     //- all that is safe    the text after the source action, the same way
+ *     //- without unowned fields   the text after "Remove Fields I Don't Own", the same way
  *     //- hover PART|OF TEXT  the hover where the bar stands; the part without the bar is the first such of the manifest
  *     //- status              of the file, as the status bar has it and its tooltip
  *
@@ -83,7 +84,7 @@ interface Asked {
 
 async function answerTo(question: string, asked: Asked): Promise<string> {
   const { session, uri, text } = asked;
-  const [, word = "", rest = ""] = /^(server says|all that is safe|\w+) ?(.*)$/.exec(question) ?? [];
+  const [, word = "", rest = ""] = /^(server says|all that is safe|without unowned fields|\w+) ?(.*)$/.exec(question) ?? [];
   switch (word) {
     case "findings":
       return listOf(await Promise.all((await session.diagnosticsOf(uri)).map((finding) => findingText(finding, asked))));
@@ -97,6 +98,8 @@ async function answerTo(question: string, asked: Asked): Promise<string> {
       return afterFix(rest, asked);
     case "all that is safe":
       return textAfter(await session.fixAllOf(uri, true), asked);
+    case "without unowned fields":
+      return textAfter(await session.unownedFieldsOf(uri, {}), asked);
     case "hover": {
       const at = text.indexOf(rest.replace("|", ""));
       if (at < 0 || !rest.includes("|")) throw new Error(`no place ${rest}`);
@@ -124,7 +127,7 @@ async function afterFix(wanted: string, asked: Asked): Promise<string> {
   );
 }
 
-function textAfter(fix: LocatedFix | undefined, { uri, text, id }: Asked): string {
+function textAfter(fix: Pick<LocatedFix, "edits" | "copies"> | undefined, { uri, text, id }: Asked): string {
   if (fix === undefined) return "not offered";
   const after = applied(text, fix.edits);
   const same = cases.find((other) => other.startsWith(id.slice(0, 3)) && has(other, uri) && readCase(other, uri) === after);
@@ -189,7 +192,7 @@ export function has(id: string, file: string): boolean {
   return existsSync(path.join(root, id, file));
 }
 
-function sessionOf(id: string): SessionFixture {
+export function sessionOf(id: string): SessionFixture {
   const { manager, force, offline } = applierOf(id);
   const apply = { manager, with: manager === "auto" ? "auto" : "server-side", force: force ? "on" : "off" };
   const live = has(id, "live.yaml") ? readCase(id, "live.yaml") : undefined;

@@ -146,6 +146,6 @@ describe("hover", () => {
     const text = widget("hovered", "plain:\n    - name: a");
     await playHistory(cluster, { definitions: [widgets], history: [{ by: "operator", apply: text }], manifest: text });
     const markdown = await hovered("reader", `# field-manager: ci\n${text.replace("- name: a", "- name: b")}`, "name: b");
-    for (const fact of ["with all of `plain`", "operator"]) expect(markdown).toContain(fact);
+    for (const fact of ["`plain` is an atomic", "operator"]) expect(markdown).toContain(fact);
   });
 });

@@ -35,53 +35,53 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
     {
       kubectl: "scale deployment/dev-store --replicas=4",
       at: "overlays/dev/kustomization.yaml: count: 1",
-      fixes: ["Change the file to 4 (as live)"],
+      fixes: ["Use the live value 4"],
     },
     {
       kubectl: "set image deployment/dev-store web=localhost:5000/store:v9",
       at: "overlays/dev/kustomization.yaml: newTag: latest",
-      fixes: ["Change the file to …:v9 (as live)"],
+      fixes: ["Use the live value …:v9"],
     },
     {
       kubectl: "set image deployment/dev-store cache=registry.example.org/cache:8",
       at: "base/store.yaml: image: registry.example.org/cache:7",
-      fixes: ["Change the file to …:8 (as live), also for 2 others"],
+      fixes: ["Use the live value …:8, also for 2 others"],
     },
     // The annotation is that of all objects.
     { kubectl: "annotate service/dev-store contact=me --overwrite", at: "overlays/dev/kustomization.yaml: contact: team-store", fixes: [] },
     {
       kubectl: `patch promotion/dev-autumn --type=merge -p {"spec":{"percent":50}}`,
       at: "base/access.yaml: percent: 15",
-      fixes: ["Change the file to 50 (as live), also for 2 others", "Remove percent from the file (50 stays), also for 2 others"],
+      fixes: ["Use the live value 50, also for 2 others", "Remove percent from the file (50 stays), also for 2 others"],
     },
   ],
   prod: [
     {
       kubectl: scale("store"),
       at: "overlays/prod/bigger.yaml: replicas: 6",
-      fixes: ["Write null for replicas (9 stays; 1 in a new cluster)", "Change the file to 9 (as live)"],
+      fixes: ["Write null for replicas (9 stays; 1 in a new cluster)", "Use the live value 9"],
     },
     { kubectl: "set env deployment/store --containers=web MODE=closed", at: "base/access.yaml: host: shop.example.org", fixes: [] },
     {
       kubectl: "set env deployment/store --containers=web REGION=south",
       at: "overlays/prod/bigger.yaml: value: north",
-      fixes: ['Change the file to "south" (as live)'],
+      fixes: ['Use the live value "south"'],
     },
     {
       kubectl: "set image deployment/store exporter=registry.example.org/exporter:3",
       at: "components/metrics/kustomization.yaml: image: registry.example.org/exporter:2.1",
-      fixes: ["Change the file to …:3 (as live)"],
+      fixes: ["Use the live value …:3"],
     },
     {
       kubectl: "set resources deployment/store --containers=web --limits=memory=2Gi",
       at: "overlays/prod/bigger.yaml: memory: 1Gi",
-      fixes: ['Change the file to "2Gi" (as live)'],
+      fixes: ['Use the live value "2Gi"'],
     },
     { kubectl: "label service/store stage=test --overwrite", at: "overlays/prod/kustomization.yaml: stage: prod", fixes: [] },
     {
       kubectl: `patch promotion/autumn --type=merge -p {"spec":{"percent":50}}`,
       at: "overlays/prod/kustomization.yaml: value: 5",
-      fixes: ["Change the file to 50 (as live)"],
+      fixes: ["Use the live value 50"],
     },
     // Without the list a replacement misses its place, and nothing can be built.
     { kubectl: `patch promotion/autumn --type=merge -p {"spec":{"steps":[]}}`, at: "base/access.yaml: steps:", fixes: [] },
@@ -93,34 +93,34 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
     {
       kubectl: `patch configmap/store-banner -p {"data":{"TEXT":"closed"}}`,
       at: "overlays/prod/kustomization.yaml: - TEXT=welcome",
-      fixes: ['Change the file to "closed" (as live)'],
+      fixes: ['Use the live value "closed"'],
     },
   ],
   staging: [
     {
       kubectl: "annotate service/store-staging on-call=me --overwrite",
       at: "overlays/staging/transformers.yaml: on-call: nobody",
-      fixes: ['Change the file to "me" (as live)'],
+      fixes: ['Use the live value "me"'],
     },
     {
       kubectl: "scale deployment/store-staging --replicas=9",
       at: "overlays/staging/operations.yaml: value: 3",
-      fixes: ["Change the file to 9 (as live)"],
+      fixes: ["Use the live value 9"],
     },
     {
       kubectl: "set image deployment/store-staging web=registry.example.org/store:1.6.0",
       at: "overlays/staging/operations.yaml: value: registry.example.org/store:1.5.0-rc1",
-      fixes: ["Change the file to …:1.6.0 (as live)"],
+      fixes: ["Use the live value …:1.6.0"],
     },
     {
       kubectl: "set env deployment/store-staging --containers=web STAGE=test",
       at: "overlays/staging/operations.yaml: value: staging",
-      fixes: ['Change the file to "test" (as live)'],
+      fixes: ['Use the live value "test"'],
     },
     {
       kubectl: "set resources deployment/store-staging --containers=web --limits=memory=1Gi",
       at: "overlays/staging/smaller.yaml: memory: 64Mi",
-      fixes: ['Change the file to "1Gi" (as live)'],
+      fixes: ['Use the live value "1Gi"'],
     },
   ],
 };

@@ -1,7 +1,8 @@
 /** Fixture in, verdict out. Exact both ways: what is missing fails, and so does what was not expected. */
 import { expect } from "vitest";
 import type { Offer, SavedFile } from "../../server/fixes/fix.ts";
-import { fixAll, offersFor } from "../../server/fixes/fixes.ts";
+import { fixAll } from "../../server/fixes/fixAll.ts";
+import { offersFor } from "../../server/fixes/fixes.ts";
 import { check } from "../../server/rules/check.ts";
 import { lineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
@@ -64,7 +65,7 @@ export function commandsOf(source: string): Readonly<Record<string, string>> {
 /** "Fix all that is safe" turns the manifest into `after`; undefined where there is nothing that is. */
 export function checkFixAll(source: string, after: string | undefined, asked = true): void {
   const { snapshots, text } = readFixture(source);
-  const targets = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot, document: snapshots })));
+  const targets = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
   const all = fixAll(targets, asked);
   expect(all && applied(text, all.edits)).toBe(after === undefined ? undefined : filledIn(after));
 }
@@ -90,7 +91,7 @@ export function applied(text: string, edits: readonly TextEdit[]): string {
 function findingsOf({ snapshots }: Fixture): { snapshot: Snapshot; finding: Finding; offers: readonly Offer[] }[] {
   const file = (): SavedFile => ({ source: ["-f", "/shop/web.yaml"], objects: snapshots });
   return snapshots.flatMap((snapshot) =>
-    check(snapshot).map((finding) => ({ snapshot, finding, offers: offersFor({ ...finding, snapshot, document: snapshots, file }) })),
+    check(snapshot).map((finding) => ({ snapshot, finding, offers: offersFor({ ...finding, snapshot, file }) })),
   );
 }
 

@@ -60,18 +60,6 @@ export const textFixes: readonly FixScenario[] = [
     holds: [[replicas, 5]],
   },
   {
-    title: "all conflicting fields are dropped at once",
-    history: [...scaled("fi-drop-all"), { by: "kubectl-edit", merge: "spec: {minReadySeconds: 9}" }],
-    manifest: deployment("fi-drop-all", { spec: "replicas: 3\nminReadySeconds: 1" }),
-    manager: "ci",
-    code: "apply-conflict",
-    fix: "drop-all-conflicts",
-    holds: [
-      [replicas, 5],
-      [["spec", "minReadySeconds"], 9],
-    ],
-  },
-  {
     title: "all that is safe: an autoscaler's replicas, what an export left, a status",
     history: scaled("fi-all"),
     manifest: `${deployment("fi-all", {

@@ -70,7 +70,7 @@ export const liveFixes: readonly FixScenario[] = [
     manifest: deployment("fi-list", { pod: "tolerations:\n  # cheap\n  - key: spot\n    operator: Exists\n  - key: mine" }),
     manager: "ci",
     code: "apply-conflict",
-    fix: "use-live-value as live",
+    fix: "use-live-value Use the live",
     holds: [
       [
         ["spec", "template", "spec", "tolerations"],

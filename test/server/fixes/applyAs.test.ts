@@ -69,7 +69,7 @@ data: { a: x, b: old }${live}
   const [given] = snapshots;
   const [finding] = given === undefined ? [] : check(given);
   if (given === undefined || finding === undefined) throw new Error("nothing found");
-  const [offer] = offersFor({ ...finding, snapshot: given, document: snapshots });
+  const [offer] = offersFor({ ...finding, snapshot: given });
   expect(documentsOf(applied(text, offer?.edits ?? []))[0]?.objects[0]?.directives.manager).toBe("operator");
 });
 

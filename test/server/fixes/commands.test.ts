@@ -51,18 +51,18 @@ spec:
     ["of others nobody knows how", "manager=kapp-server-side-fieldmanager", undefined],
   ])("%s", (_, manifest, copied) => expect(commandsOf(conflict({ manifest })).force).toBe(copied));
 
-  test("the title says what wins, and how many conflicts the command takes", () => {
-    expect(fixTitles(conflict({}))[0]).toMatch(/ …:1$/);
+  test("the title names the field, and how many conflicts the command takes", () => {
+    expect(fixTitles(conflict({})).at(-1)).toMatch(/\.image$/);
     const two = conflict({ labels: ", tier: front" }).replace(
       "image: registry.example.dev/shop/app:1",
       "image: $0registry.example.dev/shop/app:1",
     );
-    expect(fixTitles(two)[0]).toMatch(/ …:1 .*\b1 more field\b/);
+    expect(fixTitles(two).at(-1)).toMatch(/image and 1 more field$/);
   });
 
   test("of a saved live object nobody knows the context: the user's own apply needs the flag alone", () => {
     expect(commandsOf(conflict({ live: "" })).force).toBe("--force-conflicts\n");
-    expect(fixTitles(conflict({ live: "" }))[0]).toBe("Copy flag to force …:1");
+    expect(fixTitles(conflict({ live: "" })).at(-1)).toBe("Copy flag to force-apply containers[app].image");
   });
 
   test.each([
@@ -77,11 +77,11 @@ spec:
     ["nobody holds the annotation on record", conflict({ annotation: lastApplied("") })],
   ])("not with %s", (_, fixture) => expect(commandsOf(fixture.replace("image: reg", "image: $0reg")).force).toBeUndefined());
 
-  test("it comes last where it drops items that nobody adds again", () => {
+  test("even for an edited value it comes last where it drops items that nobody adds again", () => {
+    const head = 'kind: PodTemplate\nmetadata:\n  resourceVersion: "7"\ntemplate:\n  spec:\n    tolerations:';
     const fixture = (owner: string): string =>
-      `\n//- manifest\nkind: Pod\nspec:\n  tolerations: [{ key: a }]\n//- live\nspec:\n  tolerations: # @${owner}\n    - key: a\n    - key: b`;
-    const last = (owner: string): number => fixIds(fixture(owner)).indexOf("force") - fixIds(fixture(owner)).length;
-    expect([last("kubectl-patch=Update"), last("injector=Update") < -1]).toEqual([-1, true]);
+      `\n//- manifest\n${head} $0[{ key: a }]\n//- live\n${head} # @${owner}\n      - key: a\n      - key: b`;
+    expect([fixIds(fixture("kubectl-patch=Update")).at(-1), fixIds(fixture("injector=Update"))[0]]).toEqual(["force", "force"]);
   });
 
   test("a CustomResourceDefinition that came by kubectl can be left out of a chart", () => {
@@ -101,7 +101,7 @@ spec:
 
   test("of a Secret without its value", () => {
     const fixture = "\n//- manifest\nkind: Secret\ndata: {a: eDE=}\n//- live context=prod\ndata:\n  a: eDI=   # @ops\n";
-    expect(fixTitles(fixture)[0]).toMatch(/data\.a$/);
+    expect(fixTitles(fixture).at(-1)).toMatch(/force-apply data\.a$/);
     expect(commandsOf(fixture).force).toBe(command("--field-manager=ci "));
   });
 });

@@ -122,12 +122,12 @@ spec:
         - name: app
           image: app:2   # @kubectl-set=Update
 `),
-  ).toEqual(["force", "use-live-value"]);
+  ).toEqual(["use-live-value", "force"]);
 });
 
 test.each([
   ["the definition, which others use", "a: &value x\n  b: *value", ["force"]],
-  ["one use of it", "z: &value x\n  a: *value", ["force", "drop-field"]],
+  ["one use of it", "z: &value x\n  a: *value", ["drop-field", "force"]],
 ])("an anchor: %s", (_, data, offered) => {
   expect(
     fixIds(`

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fixAll } from "../../../server/fixes/fixes.ts";
+import { fixAll } from "../../../server/fixes/fixAll.ts";
 import { check } from "../../../server/rules/check.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { checkFixAll } from "../../support/check.ts";
@@ -105,7 +105,7 @@ test("of thousands of conflicts it is told in no time that none is safe to fix",
   const recorded = live.replace('"namespace": "shop"', `"namespace": "shop", "managedFields": [${JSON.stringify(record)}]`);
   const document = parseDocument(own);
   const snapshots = document.objects.map((object) => snapshot(document, object, savedLive(objectOf(recorded)), applier("ci")));
-  const targets = snapshots.flatMap((given) => check(given).map((finding) => ({ ...finding, snapshot: given, document: snapshots })));
+  const targets = snapshots.flatMap((given) => check(given).map((finding) => ({ ...finding, snapshot: given })));
   expect(targets.length).toBe(keys.length);
   // About 0.1 s; what is quadratic takes many.
   expect(cpuMsOf(() => expect(fixAll(targets, true)).toBeUndefined())).toBeLessThan(1_000);

@@ -13,7 +13,7 @@ const folder = path.resolve(import.meta.dirname, "../../data/rules");
 
 describe.each(readdirSync(folder))("%s", (file) => {
   const { snapshots } = readFixture(readFileSync(path.join(folder, file), "utf8"));
-  const asked = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot, document: snapshots })));
+  const asked = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
 
   test("at most one is preferred, and stands first", () => {
     for (const target of asked) {
@@ -57,7 +57,7 @@ describe("a title fits a menu", () => {
 function titlesOfExamples(): readonly string[] {
   return readdirSync(folder).flatMap((file) => {
     const { snapshots } = readFixture(readFileSync(path.join(folder, file), "utf8"));
-    const targets = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot, document: snapshots })));
+    const targets = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
     return targets.flatMap((target) => offersFor(target).map(({ title }) => title));
   });
 }

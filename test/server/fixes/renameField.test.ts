@@ -30,7 +30,7 @@ types:
 
 test.each([
   ["by the cluster's schema it is the way to go", "replica: 3", ["★ rename-field", "remove-field"]],
-  ["a value that would not fit", "replica: three", ["rename-field", "remove-field"]],
+  ["a value that would not fit", "replica: three", ["remove-field"]],
   ["a map that is used elsewhere too", "other: &it\n  replica$0: 3\nspec: *it", ["rename-field"]],
 ])("%s", (_, text, offered) => expect(fixIds(widget(text))).toEqual(offered));
 

@@ -63,7 +63,7 @@ test("where the file only adds to a map, what it adds is not taken out unasked",
   const offered = fixIds(
     "\n//- manifest\nkind: Service\nspec:\n  selector:\n    app: shell\n    track: stable\n//- live\nspec:\n  selector: # @ops=Update\n    app: shell\n",
   );
-  expect(offered).toEqual(["force", "use-live-value", "drop-field"]);
+  expect(offered).toEqual(["use-live-value", "drop-field", "force"]);
 });
 
 test.each([
@@ -131,7 +131,7 @@ spec:
     - { key: new, value: "on" }
     - { key: spot, operator: Exists }
 `,
-    "use-live-value as live",
+    "use-live-value Use the live",
     `kind: Pod\nspec:\n  tolerations:${after}`,
   ),
 );

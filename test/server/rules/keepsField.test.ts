@@ -140,18 +140,18 @@ types:
 test("an account that the server copies back from its old name stays, and default resets it", () => {
   const source = `
 //- manifest
-kind: Pod
-spec:
-  containers: [{ name: app, image: "app:1" }]$0
+kind: PodTemplate
+template:
+  spec:
+    containers: [{ name: app, image: "app:1" }]
 //- live
-spec:
-  containers:
-  - name: app             # @ci
-    image: app:1          # @ci
-  serviceAccountName: ci  # @ci
-  serviceAccount: ci
+template:
+  spec:
+    containers:
+    - name: app             # @ci
+      image: app:1          # @ci
+    serviceAccountName: ci  # @ci
+    serviceAccount: ci
 `;
-  checkDiagnostics(
-    source.replace("$0", "").replace("spec:\n", 'spec:\n^^^^ warning keeps-field 💡 serviceAccountName (live "ci") … Write "default"\n'),
-  );
+  checkDiagnostics(source.replace("spec:\n", 'spec:\n  ^^^^ warning keeps-field 💡 serviceAccountName (live "ci") … Write "default"\n'));
 });

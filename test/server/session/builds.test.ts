@@ -126,7 +126,7 @@ test("hovers speak of the built object, and fixes write what makes it right", as
   await it.session.settled(base);
   const hover = await it.session.hoverAt(base, deployment.indexOf("replicas"));
   expect(hover?.markdown).toContain("kube-controller-manager");
-  expect(hover?.fixes).toContainEqual({ title: "Change the file to 5 (as live)", link: "Change to 5" });
+  expect(hover?.fixes).toContainEqual({ title: "Use the live value 5", link: "Change to 5" });
   const saidOf = async (name: string, text: string, word: string) => (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
   expect(await saidOf(base, deployment, "image")).toBe('overlays/prod sets "shop/web:1.5.0" instead \\(kustomization.yaml, line 5\\)');
   expect(await saidOf(prod, overlay("1.5.0", "shop"), "resources")).toBeUndefined();

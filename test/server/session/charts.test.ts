@@ -92,7 +92,7 @@ test("findings, hovers and fixes stand at the value, or at the template's line",
   expect(await hover("shop/values.yaml", values, "replicas")).toBeUndefined();
 
   const [fix] = await it.session.fixesAt(environment, rangeOf(prod, '"replicas"'));
-  expect(fix).toMatchObject({ title: "Change the file to 5 (as live)", edits: [{ range: rangeOf(prod, "3"), newText: "5" }] });
+  expect(fix).toMatchObject({ title: "Use the live value 5", edits: [{ range: rangeOf(prod, "3"), newText: "5" }] });
 });
 
 test("the editor asks again once a release is named, and once it is not any more", async () => {
