@@ -8,6 +8,7 @@ import { registerCommands } from "./commands.ts";
 import { openConnections } from "./connections.ts";
 import { isManifest, mayBeValues } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
+import { registerFetchConsent } from "./fetchConsent.ts";
 import { registerFixes } from "./fixes/removeUnowned.ts";
 import { showLiveObjects } from "./liveObjects.ts";
 import { createManagerColors } from "./owners/colors.ts";
@@ -21,7 +22,8 @@ export function activate(context: vscode.ExtensionContext): void {
   let server: Server | undefined;
   const liveObjects = showLiveObjects((params) => server?.liveObject(params));
   const commands = registerCommands({ log, connections, liveObjects, server: () => server });
-  context.subscriptions.push(log, connections, liveObjects, commands, registerSample(context));
+  const fetchConsent = registerFetchConsent(context.workspaceState);
+  context.subscriptions.push(log, fetchConsent, connections, liveObjects, commands, registerSample(context));
 
   const answersChanged = new vscode.EventEmitter<void>();
   const load = async (): Promise<Server> => {
@@ -32,6 +34,7 @@ export function activate(context: vscode.ExtensionContext): void {
       ruleDocs: vscode.Uri.joinPath(context.extensionUri, "docs/rules"),
       log,
       connections,
+      onHostNeeded: fetchConsent.onHostNeeded,
       liveObjects,
       onAnswersChanged: () => answersChanged.fire(),
     });

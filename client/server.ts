@@ -1,4 +1,5 @@
 /** The language server as the rest of the extension sees it. What goes wrong is in the log; nothing pops up. */
+
 import * as vscode from "vscode";
 import {
   type ApplyWorkspaceEditParams,
@@ -58,6 +59,7 @@ import {
   verifyRequest,
   visibleNotification,
 } from "../shared/messages.ts";
+import { type HostNeededParams, hostNeededNotification } from "../shared/protocol/fetch.ts";
 import type { Connections } from "./connections.ts";
 import { languages } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
@@ -99,6 +101,7 @@ export interface ServerOptions {
   /** The folder with a page for each rule. */
   readonly ruleDocs: vscode.Uri;
   readonly log: vscode.LogOutputChannel;
+  readonly onHostNeeded: (host: string) => void;
   readonly connections: Connections;
   readonly liveObjects: LiveObjects;
   readonly onAnswersChanged: () => void;
@@ -107,7 +110,7 @@ export interface ServerOptions {
 const section = "fieldOwnership";
 
 /** Starts the language server, and stops it when disposed. */
-export function startServer({ module, ruleDocs, log, connections, liveObjects, onAnswersChanged }: ServerOptions): Server {
+export function startServer({ module, ruleDocs, log, connections, liveObjects, onAnswersChanged, onHostNeeded }: ServerOptions): Server {
   const watch = watchServer(log);
   const identities = (): readonly string[] => connections.list().map(({ identity }) => identity);
   // Asked at every start: much may have changed when a server that crashed is started anew.
@@ -165,6 +168,7 @@ export function startServer({ module, ruleDocs, log, connections, liveObjects, o
   const listening = vscode.Disposable.from(
     showStatus(client),
     watch.start(client),
+    client.onNotification(hostNeededNotification, ({ host }: HostNeededParams) => onHostNeeded(host)),
     client.onNotification(liveObjectsNotification, ({ uris }: LiveObjectsParams) => {
       onAnswersChanged();
       return liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri)));

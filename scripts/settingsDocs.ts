@@ -51,7 +51,7 @@ function page(): string {
 }
 
 function whoMaySet({ restricted, scope }: Setting<unknown>): string {
-  if (scope === "application") return " User settings only: no workspace can set it.";
+  if (scope === "application" || scope === "machine") return " User settings only: no workspace can set it.";
   return restricted ? " An untrusted workspace cannot set it." : "";
 }
 

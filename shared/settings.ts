@@ -11,6 +11,11 @@ export interface Settings {
   readonly "verify.onSave": boolean;
   readonly "rules.severities": Readonly<Record<string, string>>;
   readonly "owners.inline": "currentLine" | "all" | "off";
+  readonly "fetch.allowedHosts": readonly string[];
+  readonly "fetch.mirrors": Readonly<Record<string, string>>;
+  readonly "tools.kubectl": string;
+  readonly "tools.kustomize": string;
+  readonly "tools.helm": string;
   /** No setting: our client says here which choice of a cluster came with the workspace's files instead of the user's settings. */
   readonly "cluster.chosenByWorkspace"?: "kubeconfig" | "context";
 }
@@ -22,8 +27,9 @@ export interface Setting<T> {
   readonly values?: readonly T[];
   /** The workspace may not choose it until it is trusted. */
   readonly restricted?: true;
-  /** `application`: no workspace may choose it, trusted or not. `resource`: each folder of a workspace may choose its own. */
-  readonly scope?: "application" | "resource";
+  /** `application`: no workspace may choose it, trusted or not. `machine`: the same, but per machine.
+   * `resource`: each folder of a workspace may choose its own. */
+  readonly scope?: "application" | "machine" | "resource";
 }
 
 /** Every setting with its default; `contributes.configuration` of package.json is generated from it. */
@@ -100,4 +106,39 @@ export const settings: { readonly [Name in keyof Settings]: Setting<Settings[Nam
     description:
       "Where a note at the end of the line names other managers of a field. Editors other than VS Code show it as an inlay hint on all such lines, unless this is `off`.",
   },
+  "fetch.allowedHosts": {
+    default: [],
+    restricted: true,
+    scope: "application",
+    description:
+      'Hosts from which trusted workspaces may download charts and kustomize bases, such as `ghcr.io`. "Allow Fetching" and "Revoke Fetching" edit this list.',
+  },
+  "fetch.mirrors": {
+    default: {},
+    restricted: true,
+    scope: "application",
+    description: 'Mirrors for downloads, by address prefix: `{"oci://ghcr.io": "oci://registry.example.com/ghcr"}`.',
+  },
+  "tools.kubectl": {
+    default: "",
+    restricted: true,
+    scope: "machine",
+    description: "Path of the `kubectl` that builds kustomizations. Empty: the one on `PATH`.",
+  },
+  "tools.kustomize": {
+    default: "",
+    restricted: true,
+    scope: "machine",
+    description: "Path of a `kustomize` to use instead of `kubectl kustomize`. Empty: only used if there is no `kubectl`.",
+  },
+  "tools.helm": {
+    default: "",
+    restricted: true,
+    scope: "machine",
+    description: "Path of the `helm` that renders and pulls charts. Empty: the one on `PATH`.",
+  },
 };
+
+export const defaultSettings = Object.fromEntries(
+  Object.entries(settings).map(([name, setting]) => [name, setting.default]),
+) as unknown as Settings;

@@ -1,9 +1,11 @@
 /** Finds the apply units of a workspace and renders them. */
+
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import type { ApplyUnit, NotChecked } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
+import type { SourceResolver } from "../sources/model.ts";
 import type { UnitCatalog } from "./model.ts";
 import { withReleases } from "./releases.ts";
 import { createRenderings, type Renderings } from "./renderings.ts";
@@ -16,6 +18,8 @@ export interface CatalogOptions {
   readonly chosen?: string | undefined;
   /** The environment in which helm is looked for; default the process's. */
   readonly env?: NodeJS.ProcessEnv;
+  /** Finds remote charts and bases. Without it they are not checked. */
+  readonly sources?: SourceResolver;
 }
 
 export function createCatalog(files: Files, options: CatalogOptions = {}): UnitCatalog & Renderings {

@@ -1,5 +1,7 @@
 /** The options that the shared flags stand for. */
+
 import type { ways } from "../../shared/manifest/pathRules.ts";
+import type { FetchPolicy } from "../sources/policy.ts";
 
 /** Where live objects and schemas come from. */
 export interface ClusterOptions {
@@ -12,6 +14,7 @@ export interface ClusterOptions {
   readonly useFileContext: boolean;
   readonly namespace: string | undefined;
   readonly kubeconfig: string | undefined;
+  readonly requestTimeoutMs?: number | undefined;
 }
 
 /** What `check` was asked for. */
@@ -23,6 +26,8 @@ export interface CheckOptions extends ClusterOptions {
   readonly kustomize: string | undefined;
   /** What Helm makes of a chart is checked. */
   readonly chart: ChartFlags | undefined;
+  /** Absent: nothing is downloaded. */
+  readonly fetch?: FetchPolicy;
   readonly fieldManager: string | undefined;
   /** Undefined: found out for each object. */
   readonly applyWith: (typeof ways)[number] | undefined;

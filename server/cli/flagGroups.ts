@@ -1,6 +1,9 @@
 /** The flags that several commands share. */
+
 import { ways } from "../../shared/manifest/pathRules.ts";
 import type { CheckOptions, ClusterOptions } from "./arguments.ts";
+import { parseTimeout } from "./duration.ts";
+import { fetchFlags } from "./fetchFlags.ts";
 import { type Flag, type FlagGroup, UsageError } from "./flags.ts";
 
 /** Passed on to `helm template` unchanged. */
@@ -21,12 +24,13 @@ const chartFlags: readonly Flag[] = [
 ];
 
 /** What is applied: files, a kustomization or a chart. */
-export const inputFlags: FlagGroup<Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "chart">> = {
+export const inputFlags: FlagGroup<Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "chart" | "fetch">> = {
   flags: [
     { name: "filename", short: "f", value: "PATH", description: "a manifest, a folder of manifests, or - for stdin (repeatable)" },
     { name: "recursive", short: "R", description: "include subfolders" },
     { name: "kustomize", short: "k", value: "FOLDER", description: "a kustomization" },
     ...chartFlags,
+    ...fetchFlags.flags,
   ],
   read(given) {
     const inputs = [...given.positionals, ...given.list("filename")];
@@ -39,7 +43,7 @@ export const inputFlags: FlagGroup<Pick<CheckOptions, "inputs" | "recursive" | "
     if (misplaced !== undefined) throw new UsageError(`--${misplaced.name} is for a chart: say --helm CHART`);
     const passed = helmFlags.flatMap(({ name }) => given.list(name).map((value) => `--${name}=${value}`));
     const chart = folder === undefined ? undefined : { folder, values: given.list("values"), release: given.string("release"), passed };
-    return { inputs, recursive: given.boolean("recursive"), kustomize, chart };
+    return { inputs, recursive: given.boolean("recursive"), kustomize, chart, ...fetchFlags.read(given) };
   },
 };
 
@@ -50,6 +54,7 @@ export const clusterFlags: FlagGroup<ClusterOptions> = {
     { name: "context", value: "NAME", description: "the kubeconfig context (default: the current one)" },
     { name: "use-file-context", description: "allow the contexts that .field-ownership.yaml names" },
     { name: "kubeconfig", value: "FILE", description: "the kubeconfig file" },
+    { name: "request-timeout", value: "TIME", description: "how long to wait for one response; 0 for no limit (default: 30s)" },
     { name: "live", value: "PATH", description: "use saved live objects (kubectl get -o yaml --show-managed-fields), not a cluster" },
     { name: "crds", value: "PATH", description: "CRDs of kinds that the cluster does not have (repeatable)" },
   ],
@@ -60,6 +65,10 @@ export const clusterFlags: FlagGroup<ClusterOptions> = {
     useFileContext: given.boolean("use-file-context"),
     namespace: given.string("namespace"),
     kubeconfig: given.string("kubeconfig"),
+    requestTimeoutMs: given
+      .list("request-timeout")
+      .map((text) => parseTimeout(text, "--request-timeout"))
+      .at(-1),
   }),
 };
 

@@ -62,9 +62,9 @@ function currentFolder(): string | undefined {
   }
 }
 
-async function cluster(): Promise<Cluster> {
+async function cluster(requestTimeoutMs?: number): Promise<Cluster> {
   try {
-    return (await import("../cluster/main.ts")).createCluster();
+    return (await import("../cluster/main.ts")).createBatchCluster(requestTimeoutMs);
   } catch (error) {
     // What is wrong with the program, not with a cluster: the session has no words for it.
     printLine(environment.stderr, `error: cannot load the cluster client on Node ${process.versions.node}: ${String(error)}`);

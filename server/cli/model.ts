@@ -18,7 +18,7 @@ export interface Environment {
   readonly stderr: (text: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
   readonly now: () => number;
-  readonly cluster: () => Promise<Cluster>;
+  readonly cluster: (requestTimeoutMs?: number) => Promise<Cluster>;
   readonly version: () => string;
 }
 

@@ -3,12 +3,13 @@
 import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import path from "node:path";
-import { settings } from "../../shared/settings.ts";
+import { defaultSettings, settings } from "../../shared/settings.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import type { FilesOptions } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
 import type { WorkspaceOptions } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
+import { createCliResolver } from "./fetchFlags.ts";
 import { extensions } from "./inputs.ts";
 import type { Environment } from "./model.ts";
 
@@ -22,11 +23,13 @@ export function toWorkspaceOptions(
   environment: Pick<Environment, "cluster" | "now" | "variables">,
 ): WorkspaceOptions {
   const cluster = async (): Promise<Cluster> => {
-    const whole = await environment.cluster();
+    const whole = await environment.cluster(options.requestTimeoutMs);
     return options.useFileContext ? whole : ownContextsOnly(whole);
   };
+  const env = { ...process.env, ...environment.variables };
   return {
     settings: {
+      ...defaultSettings,
       "apply.manager": options.fieldManager ?? settings["apply.manager"].default,
       "apply.with": options.applyWith ?? settings["apply.with"].default,
       "apply.force": options.forceConflicts ? "on" : settings["apply.force"].default,
@@ -36,15 +39,13 @@ export function toWorkspaceOptions(
       "cluster.kubeconfig": options.kubeconfig ?? "",
       "cluster.context": options.context ?? "",
       "cluster.namespace": options.namespace ?? "",
-      "verify.onSave": false,
       "owners.inline": "off",
-      "rules.severities": {},
     },
     flags: true,
     together: options.recursive ? "found" : "applied",
     trusted: true,
     disk: saved,
-    catalog: { env: { ...process.env, ...environment.variables } },
+    catalog: { env, sources: createCliResolver(options.fetch, saved.repositoryRoots ?? saved.roots, env) },
     ...(options.live === undefined ? { cluster } : {}),
     now: environment.now,
     debounceMs: 0,

@@ -7,6 +7,7 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createBackoff } from "../common/backoff.ts";
+import { orAborted } from "../common/orAborted.ts";
 import { createSemaphore } from "../common/semaphore.ts";
 import { readAnswer, reasonOf, retryAfterMs } from "./answers.ts";
 import type { Credentials } from "./credentials.ts";
@@ -167,16 +168,6 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     },
     close: () => endpoint.close(),
   };
-}
-
-/** The promise's result; undefined as soon as `signal` fires, while the work goes on for others. */
-function orAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  return new Promise((resolve, reject) => {
-    const leave = (): void => resolve(undefined);
-    if (signal.aborted) leave();
-    signal.addEventListener("abort", leave, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", leave));
-  });
 }
 
 interface Health {

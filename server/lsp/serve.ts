@@ -11,6 +11,7 @@ import {
   TextDocumentSyncKind,
 } from "vscode-languageserver";
 import type { InitializationOptions } from "../../shared/messages.ts";
+import { type HostNeededParams, hostNeededNotification } from "../../shared/protocol/fetch.ts";
 import type { Cluster, Log } from "../cluster/ports.ts";
 import { safeStack } from "../common/safeStack.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
@@ -40,7 +41,13 @@ export function serve(connection: Connection, ports: ServerPorts): void {
       });
     });
     const settings = initialized.then(() => (client.configuration ? firstSettings(connection, params, log) : undefined));
-    const session = startSession(params, ports, settings, log);
+    const onHostNeeded = (host: string): void => {
+      if (!isOurClient(params.initializationOptions)) return;
+      connection
+        .sendNotification(hostNeededNotification, { host } satisfies HostNeededParams)
+        .catch((error: unknown) => log("warn", safeStack(error)));
+    };
+    const session = startSession(params, ports, settings, log, onHostNeeded);
     handle(connection, client, session, params.workspaceFolders ?? []);
     connection.onShutdown(async () => (await session).dispose());
     return {
@@ -64,6 +71,7 @@ async function startSession(
   ports: ServerPorts,
   asked: Promise<AllSettings | undefined>,
   log: Log,
+  onHostNeeded: (host: string) => void,
 ): Promise<Session> {
   await new Promise((resolve) => setImmediate(resolve));
   const { openSession } = await import("../service/factory.ts");
@@ -90,6 +98,7 @@ async function startSession(
     log,
     now: ports.now,
     keepsFresh: true,
+    onHostNeeded,
     ...ports.timing,
   });
 }

@@ -1,26 +1,42 @@
 /** The one place that wires the disk, the catalog and the analysis together, for the editor and the command line alike. */
+
 import { type CatalogOptions, createCatalog } from "../catalog/catalog.ts";
 import { createFiles, type FilesOptions } from "../files/files.ts";
 import type { OwnershipService } from "../model/plan.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
+import { createEditorSources, type EditorSources } from "./editorSources.ts";
 import { createOwnershipService } from "./ownershipService.ts";
 import { createSession } from "./session.ts";
 
 export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "renderings" | "openService"> {
   readonly disk: FilesOptions;
   readonly catalog?: CatalogOptions;
+  /** Told of each host that a session may not download from, but needs. */
+  readonly onHostNeeded?: (host: string) => void;
 }
 
 /** A session follows open files as they are edited. */
 export function openSession(options: WorkspaceOptions): Session {
-  const { files, catalog } = openWorkspace(options);
-  return createSession({
+  const sources: EditorSources = createEditorSources({
+    env: options.catalog?.env ?? process.env,
+    current: () => ({ settings: session.settings(), trusted: files.reach().trusted, roots: files.reach().repositoryRoots }),
+    onChange: () => session.filesChanged(),
+    onConsentNeeded: (host) => options.onHostNeeded?.(host),
+  });
+  const { env, background, waiting } = sources;
+  const { files, catalog } = openWorkspace({ ...options, catalog: { sources: background, ...options.catalog, env } });
+  const session: Session = createSession({
     ...options,
     files,
     renderings: catalog,
     openService: (current) =>
-      openService({ ...current, catalog: options.catalog ?? {}, disk: { ...options.disk, roots: files.reach().repositoryRoots } }),
+      openService({
+        ...current,
+        catalog: { sources: waiting, ...options.catalog, env },
+        disk: { ...options.disk, roots: files.reach().repositoryRoots },
+      }),
   });
+  return sources.attach(session);
 }
 
 /** A service plans whole units once. */

@@ -1,14 +1,21 @@
 /** Charts and bases that are not in the repository. Fetching is a step of its own: renderers only look into the cache. */
 
 export type RemoteSource =
-  /** `repository`: an http(s):// or oci:// address, or the name of one of the user's Helm repositories. `version` may be a range. */
+  /** `repository`: an http(s):// or oci:// address, or the name of one of the user's Helm repositories. `version` may be a range or an OCI digest. */
   | { readonly kind: "chart"; readonly repository: string; readonly chart: string; readonly version?: string }
   | { readonly kind: "git"; readonly url: string; readonly ref?: string }
   | { readonly kind: "file"; readonly url: string };
 
 export type SourceLookup =
   /** `path`: the unpacked chart, the checkout or the file, read-only. `resolved`: the version or commit. */
-  | { readonly state: "cached"; readonly path: string; readonly resolved: string; readonly fetchedAt: number }
+  | {
+      readonly state: "cached";
+      readonly path: string;
+      readonly resolved: string;
+      readonly fetchedAt: number;
+      /** For a range, branch or file, which can change: what it resolved to, and when. */
+      readonly note?: string;
+    }
   /** Not fetched yet, refused, or the fetch failed. */
   | { readonly state: "missing"; readonly reason: string; readonly nextStep: string };
 

@@ -92,7 +92,7 @@ async function explainWrite(options: WriteOptions, environment: Environment): Pr
 
   let loaded: Promise<Cluster> | undefined;
   const cluster = (): Promise<Cluster> => {
-    loaded ??= environment.cluster();
+    loaded ??= environment.cluster(options.requestTimeoutMs);
     return loaded;
   };
   const offline: readonly NamedKind[] = [

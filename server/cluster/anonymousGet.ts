@@ -1,0 +1,15 @@
+/** A GET without credentials, through the same proxies and system certificate authorities as requests to a cluster. */
+import type { IncomingMessage } from "node:http";
+import { createAgent } from "./agent.ts";
+import { sendRequest } from "./http.ts";
+import { clusterEntry } from "./kubeconfigFile.ts";
+import { routeOf } from "./route.ts";
+
+/** Does not follow redirects. The caller reads or destroys the response. */
+export async function getAnonymously(url: URL, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<IncomingMessage> {
+  const route = routeOf({ cluster: clusterEntry(url.host, new Map([["server", url.origin]]), "", []), user: undefined }, env);
+  if ("problem" in route) throw new Error(route.problem);
+  const agent = createAgent(route.value, { authority: "", certificate: "", key: "" });
+  const headers = { "User-Agent": "kubernetes-field-ownership", Connection: "close" };
+  return sendRequest({ method: "GET", url, body: undefined, agent, headers }, signal);
+}

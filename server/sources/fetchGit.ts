@@ -1,0 +1,64 @@
+/** Fetches one commit with the user's own git into a bare repository. Nothing is checked out, so no hook, filter or submodule runs. */
+import os from "node:os";
+import path from "node:path";
+import { filterSearchPath, findProgramOutside } from "../files/findProgram.ts";
+import type { Address } from "./address.ts";
+import { describeFailure, FetchError } from "./fetchError.ts";
+import { type FetchContext, type Fetched, runFetchProgram, toFileName } from "./fetcher.ts";
+import { exportTree, type Git } from "./gitTree.ts";
+
+/** Git sets these for its hooks. Inherited, they would point the fetch at the user's own repository. */
+const repositoryVariables =
+  /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|NAMESPACE|PREFIX|SHALLOW_FILE|GRAFT_FILE|QUARANTINE_PATH|OBJECT_DIRECTORY|ALTERNATE_OBJECT_DIRECTORIES)$/;
+/** `unpackLimit` keeps the download in one file, whose size is limited. */
+const config = [`core.hooksPath=${os.devNull}`, "core.fsmonitor=false", "gc.auto=0", "maintenance.auto=false", "fetch.unpackLimit=1"];
+
+export async function fetchGit(address: Address, context: FetchContext): Promise<Fetched> {
+  const remote = address.scpForm ?? address.url.href;
+  const git = createGit(remote, context);
+  await git(["init", "--quiet", "--bare", "--template="]);
+  const revision = await fetchRevision(git, remote, address.version || "HEAD");
+  const commit = await git(["rev-parse", "--verify", `${revision}^{commit}`]).then(
+    (output) => output.toString().trim(),
+    () => Promise.reject(new FetchError("the repository has no such commit", "Correct the ref")),
+  );
+  const name = toFileName(address.url);
+  const bytes = await exportTree(git, commit, path.join(context.destination, name), context.limits.git);
+  return { name, digest: commit, resolved: commit, bytes };
+}
+
+/** Returns the local name of what was fetched. */
+async function fetchRevision(git: Git, remote: string, ref: string): Promise<string> {
+  const fetch = ["fetch", "--quiet", "--no-tags", "--no-recurse-submodules"];
+  try {
+    await git([...fetch, "--depth=1", "--", remote, ref]);
+  } catch (error) {
+    // A static file server has no shallow fetch, and an abbreviated commit can only be found in the history.
+    if (!(error instanceof FetchError) || !/shallow|remote ref|unadvertised|not our ref/.test(error.message)) throw error;
+    if (/^[\da-f]{7,40}$/.test(ref)) {
+      await git([...fetch, "--", remote, "refs/heads/*:refs/heads/*", "refs/tags/*:refs/tags/*"]);
+      return ref;
+    }
+    await git([...fetch, "--", remote, ref]);
+  }
+  return "FETCH_HEAD";
+}
+
+function createGit(remote: string, context: FetchContext): Git {
+  const program = findProgramOutside("git", context.roots, context.env);
+  if (program === undefined) throw new FetchError("git was not found in PATH", "Install Git");
+  const env = {
+    ...Object.fromEntries(Object.entries(context.env).filter(([name]) => !repositoryVariables.test(name))),
+    PATH: filterSearchPath(context.roots, context.env),
+    GIT_DIR: path.join(context.scratch, "repository"),
+    GIT_ALLOW_PROTOCOL: "https:http:ssh:git",
+    GIT_TERMINAL_PROMPT: "0",
+    GCM_INTERACTIVE: "never",
+    LC_ALL: "C",
+  };
+  return async (args, options) => {
+    const result = await runFetchProgram(program, [...config.flatMap((entry) => ["-c", entry]), ...args], context, { env, ...options });
+    if (result.exitCode === 0) return result.output;
+    throw describeFailure(result.stderr, `Log in so that "git ls-remote ${remote}" works without a prompt`);
+  };
+}

@@ -1,0 +1,89 @@
+/** What the fetchers of charts, Git repositories and files share. */
+import { createHash } from "node:crypto";
+import { type ProgramEnd, type ProgramRun, runProgram } from "../files/runProgram.ts";
+import type { ArchiveLimits } from "./archive.ts";
+import { FetchError, networkAdvice, vendorAdvice } from "./fetchError.ts";
+import type { FetchPolicy } from "./policy.ts";
+
+export interface FetchLimits {
+  readonly chart: ArchiveLimits;
+  readonly git: ArchiveLimits;
+  readonly fileBytes: number;
+  readonly cacheBytes: number;
+  /** For one download. */
+  readonly maxMs: number;
+}
+
+const mebibyte = 2 ** 20;
+
+export const defaultFetchLimits: FetchLimits = {
+  chart: { maxBytes: 100 * mebibyte, maxFiles: 10_000 },
+  git: { maxBytes: 512 * mebibyte, maxFiles: 50_000 },
+  fileBytes: 32 * mebibyte,
+  cacheBytes: 2048 * mebibyte,
+  maxMs: 180_000,
+};
+
+export interface FetchContext {
+  /** An empty folder for the fetcher's own use. */
+  readonly scratch: string;
+  /** The folder that becomes the cache entry. */
+  readonly destination: string;
+  /** The workspace's folders, whose programs never run. */
+  readonly roots: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  readonly policy: FetchPolicy;
+  readonly limits: FetchLimits;
+  readonly signal: AbortSignal;
+}
+
+/** What a fetcher wrote into its destination. */
+export interface Fetched {
+  /** The file or folder. */
+  readonly name: string;
+  /** Equal for equal content. */
+  readonly digest: string;
+  /** The version or commit. */
+  readonly resolved: string;
+  readonly bytes: number;
+}
+
+export const readOnlyMode = 0o444;
+
+/** Disk usage, in which even an empty file takes a block. */
+export function sumDiskUsage(sizes: readonly number[]): number {
+  return sizes.reduce((sum, size) => sum + Math.max(size, 4096), 0);
+}
+
+export function describeTooLarge(maxBytes: number): FetchError {
+  return new FetchError(`it is larger than ${Math.ceil(maxBytes / mebibyte)} MiB`, vendorAdvice);
+}
+
+/** Neither helm nor git limits a download, so the shell caps each file (1 GiB at most) and, where it can, the heap (2 GiB). */
+const withLimits = 'ulimit -f 1048576 2>/dev/null; ulimit -d 2097152 2>/dev/null; exec "$0" "$@"';
+
+/** Runs helm or git in the scratch folder. Throws unless it exits by itself. */
+export async function runFetchProgram(
+  program: string,
+  args: readonly string[],
+  { scratch, limits, signal }: Pick<FetchContext, "scratch" | "limits" | "signal">,
+  options: Pick<ProgramRun, "env" | "input"> & { readonly maxBytes?: number },
+): Promise<ProgramEnd> {
+  const run = { cwd: scratch, maxMs: limits.maxMs, maxBytes: 32 * mebibyte, signal, ...options };
+  const result = await (process.platform === "win32"
+    ? runProgram(program, args, run)
+    : runProgram("/bin/sh", ["-c", withLimits, program, ...args], run));
+  if (result.failure === undefined) return result;
+  if (result.failure === "ETIMEDOUT") throw new FetchError(`the download did not finish within ${limits.maxMs / 1000} s`, networkAdvice);
+  if (result.failure === "EFBIG" || result.failure === "SIGXFSZ") throw new FetchError("it is too large", vendorAdvice);
+  throw new FetchError(`${program} did not finish (${result.failure})`, "Try again");
+}
+
+export function sha256(content: string | Buffer): string {
+  return createHash("sha256").update(content).digest("hex");
+}
+
+/** A file name that is safe on every platform, from the last segment of an address. */
+export function toFileName({ pathname }: URL): string {
+  return /^\w[\w.-]{0,99}$/.exec(pathname.split("/").at(-1) ?? "")?.[0].replace(/\.git$/, "") ?? "source";
+}
