@@ -11,7 +11,7 @@ import { foldersFrom, matchesAny, nameWithin, refusalOf } from "./findFiles.ts";
 import { changesObjects, createGitOps, type GitOps, type GitOpsObject } from "./gitOps.ts";
 import { createKustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
-import { type ChartRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
+import { type ChartRelease, type ConfiguredRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
 import { inTime, type OnUnread, readRegularFile } from "./regularFile.ts";
 import { createSavedObjects, type SavedObject, type SavedObjects, type SavedQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
@@ -79,6 +79,8 @@ export interface Files {
   rulesOf(file: string): FileRules | undefined;
   /** The release that a file of a chart is applied as, if `.field-ownership.yaml` names it, or a single Flux or Argo CD object makes it. */
   releaseOf(file: string): ChartRelease | undefined;
+  /** The releases in `.field-ownership.yaml` that a file of a chart, or a values file, is a part of. */
+  configuredReleasesOf(file: string): readonly ConfiguredRelease[];
   /** Whether Flux installs charts of the repository. */
   hasHelmReleases: GitOps["hasHelmReleases"];
   /** Those that the Flux and Argo CD objects in a file make. */
@@ -203,6 +205,7 @@ export function createFiles(initial: FilesOptions): Files {
         return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
       }),
     rulesOf,
+    configuredReleasesOf: (file) => projectConfigs.releasesOf(path.resolve(file), repositoryRoots()),
     releaseOf: (file) => projectConfigs.releaseOf(path.resolve(file), repositoryRoots()) ?? releaseMadeOf(path.resolve(file)),
     hasHelmReleases: gitOps.hasHelmReleases,
     releasesIn: (file) =>

@@ -4,10 +4,11 @@
  * ignores and names of all of them hold.
  */
 import path from "node:path";
-import { fixedFolder, type Glob, parseGlob } from "../../shared/manifest/glob.ts";
+import { type Glob, parseGlob } from "../../shared/manifest/glob.ts";
 import { lineIndex } from "../../shared/manifest/lineIndex.ts";
 import { type PathRule, type PathRules, type RulesProblem, readPathRules } from "../../shared/manifest/pathRules.ts";
-import { foldersFrom, isWithin, nameWithin, toSlashes } from "./findFiles.ts";
+import { listReleaseEntries, type ReleaseEntry, selectReleases } from "./configuredReleases.ts";
+import { foldersFrom, nameWithin, toSlashes } from "./findFiles.ts";
 import type { GitOpsObject } from "./gitOps.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import type { OnUnread } from "./regularFile.ts";
@@ -33,6 +34,14 @@ export interface ProjectConfigs {
   of(file: string, repositoryRoots: readonly string[]): FileRules | undefined;
   /** The release that a file of a chart, or one with its values, is a part of. */
   releaseOf(file: string, repositoryRoots: readonly string[]): ChartRelease | undefined;
+  /** The releases that a file of a chart, or a values file, is a part of, in the order of their entries. */
+  releasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
+}
+
+export interface ConfiguredRelease extends ReleaseEntry {
+  readonly rules: FileRules;
+  /** Of the `.field-ownership.yaml`. */
+  readonly text: string;
 }
 
 /** A chart with its name and values in the cluster. */
@@ -56,6 +65,23 @@ const [maxBytes, maxInAll] = [1024 * 1024, 64 * 1024 * 1024];
 
 export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
   const read = createParsedFiles({ parse: rulesIn, maxBytes, maxInAll, onUnread, unreadable });
+  const releases = new WeakMap<ProjectConfig, readonly ConfiguredRelease[]>();
+
+  function findNearest(file: string, repositoryRoots: readonly string[]): readonly [file: string, ProjectConfig] | readonly [] {
+    for (const name of namesFrom(path.dirname(file), setOf(repositoryRoots))) {
+      const config = read.get(name);
+      if (config !== undefined) return [name, config];
+    }
+    return [];
+  }
+
+  function releasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
+    const [configFile, config] = findNearest(file, repositoryRoots);
+    if (configFile === undefined || config === undefined) return [];
+    const all = releases.get(config) ?? listReleases(config, configFile, repositoryRoots);
+    releases.set(config, all);
+    return selectReleases(all, file);
+  }
 
   return {
     refresh(folders, repositoryRoots, within) {
@@ -63,22 +89,39 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
       return read.refresh(files, within);
     },
     of(file, repositoryRoots) {
-      const ruleFile = namesFrom(path.dirname(file), setOf(repositoryRoots)).find((name) => read.get(name) !== undefined);
-      const found = ruleFile && read.get(ruleFile);
-      if (!found) return undefined;
-      const name = toSlashes(path.relative(path.dirname(ruleFile), file));
-      return { file: ruleFile, ...problemsOf(found, nameWithin(ruleFile, repositoryRoots)), ...rulesFor(found, name) };
+      const [configFile, config] = findNearest(file, repositoryRoots);
+      if (configFile === undefined || config === undefined) return undefined;
+      // A values file belongs to the cluster and namespace of its release.
+      const release = releasesOf(file, repositoryRoots).findLast(({ values }) => values.includes(file));
+      const problems = problemsOf(config, nameWithin(configFile, repositoryRoots));
+      return release?.rules ?? { file: configFile, ...problems, ...mergeRules(config, matchEntries(config, configFile, file)) };
     },
-    releaseOf(file, repositoryRoots) {
-      const ruleFile = namesFrom(path.dirname(file), setOf(repositoryRoots)).find((name) => read.get(name) !== undefined);
-      const around = path.dirname(ruleFile ?? "");
-      const releases = ((ruleFile && read.get(ruleFile)?.rules) || []).flatMap(({ path: pattern, release: name, values = [] }) => {
-        const chart = path.resolve(around, fixedFolder(pattern.replace(/^\//, "")));
-        return name === undefined ? [] : { chart, name, values: values.map((one) => path.resolve(around, one)) };
-      });
-      return releases.findLast(({ chart, values }) => values.includes(file) || isWithin(file, chart));
-    },
+    releaseOf: (file, repositoryRoots) => releasesOf(file, repositoryRoots).at(-1),
+    releasesOf,
   };
+}
+
+function matchEntries({ patterns }: ProjectConfig, configFile: string, file: string): (index: number) => boolean {
+  const name = toSlashes(path.relative(path.dirname(configFile), file));
+  return (index) => patterns[index]?.test(name) === true;
+}
+
+function listReleases(config: ProjectConfig, file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
+  const entries = listReleaseEntries(config.rules, path.dirname(file));
+  const indexes = new Set(entries.map(({ index }) => index));
+  const problems = problemsOf(config, nameWithin(file, repositoryRoots));
+  const byIdentity = new Map<string, ConfiguredRelease>();
+  for (const entry of entries) {
+    const matches = matchEntries(config, file, entry.anchor);
+    // The entries of later releases of the same chart match too, but configure only those.
+    const applies = (index: number): boolean => index === entry.index || (!(index > entry.index && indexes.has(index)) && matches(index));
+    const rules = { file, ...problems, ...mergeRules(config, applies) };
+    // A later entry for the same release replaces the earlier one.
+    const identity = JSON.stringify([entry.anchor, entry.name, rules.namespace, rules.context]);
+    byIdentity.delete(identity);
+    byIdentity.set(identity, { ...entry, rules, text: config.text });
+  }
+  return [...byIdentity.values()];
 }
 
 /** Where the rule file of a folder may be, the nearest first. */
@@ -128,10 +171,10 @@ function problemsOf({ text, problems }: ProjectConfig, name: string): Pick<FileR
   return { ...(error !== undefined && { error }), warnings: texts("warning") };
 }
 
-function rulesFor({ rules, patterns }: ProjectConfig, name: string): Partial<FileRules> {
+function mergeRules({ rules }: ProjectConfig, applies: (index: number) => boolean): Partial<FileRules> {
   let merged: Partial<FileRules> = {};
   for (const [index, { path: pattern, ...rule }] of rules.entries()) {
-    if (patterns[index]?.test(name) !== true) continue;
+    if (!applies(index)) continue;
     const { applyWith: _with, force: _force, ...rest } = merged;
     const both = {
       ...((merged.severities || rule.severities) && { severities: { ...merged.severities, ...rule.severities } }),

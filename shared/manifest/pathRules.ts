@@ -13,7 +13,7 @@ import { endWithComments } from "./dropFields.ts";
 import { globProblem } from "./glob.ts";
 import { startOfLine } from "./lineIndex.ts";
 import { locate } from "./locate.ts";
-import type { ManifestProblem, TextEdit } from "./model.ts";
+import type { ManifestProblem, Range, TextEdit } from "./model.ts";
 import { lostKeyProblem, wordRange } from "./parseDocument.ts";
 import { printFlow } from "./printYaml.ts";
 
@@ -32,6 +32,8 @@ export interface PathRule {
   readonly overlay?: string;
   /** The name of the Helm release that the chart in the folder of `path` is. */
   readonly release?: string;
+  /** The release's chart where `path` names its values instead. `range` is that of the key `version`, or else `chart`. */
+  readonly chart?: { readonly reference: string; readonly version?: string; readonly range: Range };
   /** Files with its values, relative to the folder of this file; the last wins. */
   readonly values?: readonly string[];
   /** The severity of findings, by code. */
@@ -91,7 +93,7 @@ export type ChosenRule = Pick<PathRule, "path"> &
     | Required<Pick<PathRule, "manager" | "applyWith">>
     | Required<Pick<PathRule, "namespace">>
     | Required<Pick<PathRule, "overlay">>
-    | (Required<Pick<PathRule, "release">> & { readonly namespace?: string; readonly values?: string })
+    | (Required<Pick<PathRule, "release">> & Partial<Record<"namespace" | "values" | "chart" | "version", string>>)
   );
 
 /**
@@ -103,7 +105,8 @@ export function addRule(text: string, rule: ChosenRule): readonly TextEdit[] | u
   const edits = isBroken ? undefined : ruleEdits(text, rule);
   if (edits === undefined) return undefined;
   const after = edits.reduceRight((old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end), text);
-  const last = new Map(Object.entries(readPathRules(after).rules.at(-1) ?? {}));
+  const added = readPathRules(after).rules.at(-1);
+  const last = new Map(Object.entries({ ...added, chart: added?.chart?.reference, version: added?.chart?.version }));
   return Object.entries(rule).every(([key, value]) => String(last.get(key)) === String(value)) ? edits : undefined;
 }
 
@@ -146,6 +149,9 @@ function sameRule({ value }: Entry, { path, ...chosen }: ChosenRule): readonly T
   const own = said.get("path");
   const entries = Object.entries(chosen);
   if (said.size !== entries.length + 1 || own?.kind !== "scalar" || own.text !== path) return undefined;
+  // A release with other values is one more release of the chart.
+  const values = said.get("values");
+  if ("release" in chosen && values?.kind === "scalar" && values.text !== chosen.values) return undefined;
   const edits = entries.flatMap(([key, text]): readonly TextEdit[] => {
     const written = said.get(key);
     return written?.kind === "scalar" ? [{ range: { start: written.start, end: written.end }, newText: printFlow(text) }] : [];
@@ -153,7 +159,7 @@ function sameRule({ value }: Entry, { path, ...chosen }: ChosenRule): readonly T
   return edits.length === entries.length ? edits.sort((a, b) => a.range.start - b.range.start) : undefined;
 }
 
-const textKeys = ["path", "context", "namespace", "manager", "applyWith", "overlay", "release"];
+const textKeys = ["path", "context", "namespace", "manager", "applyWith", "overlay", "release", "chart", "version"];
 const knownKeys: ReadonlySet<string> = new Set([...textKeys, "values", "force", "partial", "severities", "ignores", "aliases", "us"]);
 const ignoreKeys: ReadonlySet<string> = new Set(["code", "reason", "field", "until"]);
 
@@ -196,8 +202,10 @@ class Reading {
       this.word(at, item, key),
     );
     const values = item.has("values") ? this.texts([...at, ...fieldPath("values")], item.get("values") ?? null) : undefined;
+    const chart = this.chart(at, item);
     return {
       path,
+      ...(chart !== undefined && { chart }),
       ...(context !== undefined && { context }),
       ...(namespace !== undefined && { namespace }),
       ...(manager !== undefined && { manager }),
@@ -212,6 +220,16 @@ class Reading {
       ...(aliases !== undefined && { aliases }),
       ...(us !== undefined && { us }),
     };
+  }
+
+  /** Mistakes are warnings, as they were while these keys were unknown. */
+  private chart(at: FieldPath, item: ValueMap): PathRule["chart"] {
+    const [reference, version] = [item.get("chart"), item.get("version")];
+    const key = [...at, ...fieldPath(version === undefined ? "chart" : "version")];
+    if (reference === undefined) return version === undefined ? undefined : this.leftOut(key, "version needs the key chart");
+    if (typeof reference !== "string" || reference === "") return this.leftOut(key, "chart must be REPO/NAME, an address or a path");
+    if (version !== undefined && typeof version !== "string") return this.leftOut(key, "version must be a string: put it in quotes");
+    return { reference, ...(version !== undefined && { version }), range: this.rangeOf(key) };
   }
 
   /** What findings look like is no reason to use nothing of the file: mistakes here are warnings. */
@@ -296,13 +314,17 @@ class Reading {
     this.add("error", path, message);
   }
 
-  /** At the key, or at the list item. */
   private add(severity: RulesProblem["severity"], path: FieldPath, message: string): void {
+    this.problems.push({ severity, message, range: this.rangeOf(path) });
+  }
+
+  /** Of the key, or of the list item. */
+  private rangeOf(path: FieldPath): Range {
     const { text, root } = this;
     const place =
       root.kind === "map" ? locate({ source: { text, root } }, path, deducedType).find(({ effective }) => effective) : undefined;
     const written = place?.value.start === place?.value.end ? place?.entry : place?.value;
     const range = place?.key ?? written ?? root;
-    this.problems.push({ severity, message, range: wordRange(text, range.start, range.end) });
+    return wordRange(text, range.start, range.end);
   }
 }

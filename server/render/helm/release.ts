@@ -1,6 +1,7 @@
 /** A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data. */
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { DeployerObject } from "../../files/gitOps.ts";
+import type { FileRules } from "../../files/projectConfig.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import type { LocatedValue } from "../locatedValues.ts";
 import type { Capabilities } from "../renderer.ts";
@@ -27,6 +28,8 @@ export interface Release {
   readonly hasUnknownVersion?: boolean;
   /** Overrides those of the cluster. */
   readonly capabilities?: Capabilities;
+  /** For a release from `.field-ownership.yaml`, what that file configures for it. Releases of one chart may differ in this. */
+  readonly rules?: FileRules;
   /** The Flux or Argo CD object that declares the release. */
   readonly by?: DeployerObject;
 }
