@@ -15,6 +15,11 @@ export const createOnly: Fix = {
     const path = fieldPath("metadata", "annotations", option.key);
     const edits = writeValues(object, [{ path, value: option.value }], kind.type);
     if (edits === undefined) return [];
-    return { title: `Change the file to ${option.label} (${policy?.tool} only creates it)`, link: `Change to ${option.label}`, edits };
+    return {
+      title: `Change the file to ${option.label} (${policy?.tool} only creates it)`,
+      link: `Change to ${option.label}`,
+      declares: true,
+      edits,
+    };
   },
 };

@@ -85,7 +85,11 @@ const withCluster = (suite: string): Launch => ({
     }
     const { folder, url, kubeconfig, kubectlPath, authority } = server;
     const address = JSON.stringify({ folder, url, kubeconfig, kubectlPath, authority });
-    return { env: { KUBECONFIG: kubeconfig, EDITOR_TEST_CLUSTER: address }, actions: absence(server), done: () => server.stop() };
+    return {
+      env: { KUBECONFIG: kubeconfig, EDITOR_TEST_CLUSTER: address },
+      actions: { ...absence(server), createInEmptyCluster },
+      done: () => server.stop(),
+    };
   },
 });
 
@@ -242,6 +246,18 @@ export const launches: readonly Launch[] = [
   kustomize,
   moves,
 ];
+
+/** Applies a file to a new server, and returns the created object as JSON. */
+async function createInEmptyCluster(file: string): Promise<string> {
+  const server = await startServer();
+  try {
+    const { code, stdout, stderr } = await server.kubectl(["apply", "--server-side", "-f", file, "-o", "json"]);
+    if (code !== 0) throw new Error(stderr);
+    return stdout;
+  } finally {
+    await server.stop();
+  }
+}
 
 function absence(server: TestServer): Actions {
   let back: Promise<void> | undefined;

@@ -18,6 +18,7 @@ import {
   writeFile,
 } from "./editor.ts";
 import { insist, picture, shows, statusBar } from "./page.ts";
+import { removeUnownedSteps } from "./removeUnowned.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -102,6 +103,8 @@ export const run: () => Promise<void> = suite({
     assert.equal(live.stdout, "4 registry.example.test/web:1.0.0");
     await vscode.workspace.fs.delete(workspaceFile("forced.yaml"));
   },
+
+  ...removeUnownedSteps(cluster),
 
   "a path may mean another context, which is connected to on its own": async () => {
     await writeFile(".field-ownership.yaml", "paths:\n- path: web.yaml\n  context: elsewhere\n");

@@ -71,6 +71,9 @@ export const clusterRequests = (): Promise<string[]> => ask("clusterRequests") a
 export const serverLeaves = (): Promise<unknown> => ask("serverLeaves");
 export const serverReturns = (): Promise<unknown> => ask("serverReturns");
 
+/** Applies a file to a new API server, and returns the created object as JSON. */
+export const createInEmptyCluster = (file: string): Promise<string> => ask("createInEmptyCluster", file).then(String);
+
 /** Prints a line in the runner's output. */
 export const note = (text: string): Promise<unknown> => ask("note", text);
 

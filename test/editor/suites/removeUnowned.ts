@@ -1,0 +1,111 @@
+/** "Remove Fields I Don't Own" from start to end, as steps of a suite that is connected to a real server. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { env } from "node:process";
+import * as vscode from "vscode";
+import type { ClusterClient } from "../../cluster/connect.ts";
+import { findings, hover, open, openHover, pictures, putCaret, workspaceFile, writeFile } from "./editor.ts";
+import { click, createInEmptyCluster, hides, insist, picture, press, shows } from "./page.ts";
+import { eventually } from "./suite.ts";
+
+const manifest = `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: api
+spec:
+  replicas: 2
+  selector:
+    matchLabels:
+      app: api
+  template:
+    metadata:
+      labels:
+        app: api
+    spec:
+      containers:
+        - name: app
+          image: registry.example.test/api:1.0
+          args: [--port=8080, --log=info]
+          resources:
+            limits:
+              memory: 256Mi
+`;
+
+const fieldRow = ".part.panel .monaco-list-row";
+
+export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<string, () => Promise<void>>> {
+  async function kubectl(...args: readonly string[]): Promise<string> {
+    const { code, stdout, stderr } = await cluster.kubectl(args);
+    assert.equal(code, 0, stderr);
+    return stdout;
+  }
+  const apply = (file: string): Promise<string> => kubectl("apply", "--server-side", "-f", workspaceFile(file).fsPath);
+  const readSpec = async (): Promise<object> => JSON.parse(await kubectl("get", "deployment/api", "-o", "json")).spec;
+  const autoscale = (replicas: number): Promise<string> =>
+    kubectl(
+      ...["patch", "deployment/api", "--subresource=scale", "--type=merge", "--field-manager=kube-controller-manager"],
+      `--patch={"spec":{"replicas":${replicas}}}`,
+    );
+
+  return {
+    "the diff of unowned fields follows the checkboxes, and Cancel leaves the file alone": async () => {
+      await writeFile("api.yaml", manifest);
+      await apply("api.yaml");
+      await autoscale(4);
+      const editor = { ...env, KUBE_EDITOR: "sed -i -e s/log=info/log=debug/ -e s/256Mi/512Mi/" };
+      execFileSync(cluster.kubectlPath, ["edit", "deployment/api"], { env: editor, cwd: cluster.folder });
+      const document = await open("api.yaml");
+      await eventually("three conflicts", () => assert.deepEqual(listErrors(document), ["replicas", "args", "memory"]));
+      await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+      await shows(".part.panel .message", "A new cluster would lack replicas (defaults to 1).");
+      await shows(fieldRow, "limits.memory");
+      assert.equal(previewedText(), manifest.replace("  replicas: 2\n", ""));
+      await pictures("remove-unowned");
+      await click(`${fieldRow}:has-text("limits.memory") .monaco-checkbox`, "");
+      await shows(".part.panel .message", "and containers[app].resources.limits.memory");
+      await eventually("a diff without the limit", () => previewedText()?.endsWith("--log=info]\n"));
+      await click(".part.panel .action-label", "Cancel");
+      await hides(fieldRow, "limits.memory");
+      assert.equal(document.getText(), manifest);
+    },
+
+    "an export has hovers and squiggles, and becomes a manifest for this cluster and an empty one": async () => {
+      await writeFile("export.yaml", await kubectl("get", "deployment/api", "-o", "yaml"));
+      await autoscale(5);
+      const before = await readSpec();
+      const document = await open("export.yaml");
+      await eventually("two errors", () => assert.deepEqual(listErrors(document), ["resourceVersion", "replicas"]));
+      assert.match(await hover(document, "args:", "kubectl edit"), /atomic list, owned as a whole/);
+      await openHover(document, "replicas:", "kube-controller-manager");
+      await picture("export-hover");
+      await insist(async () => {
+        putCaret(document, "kind:");
+        await press("Escape", "Control+.");
+        await shows(".action-widget .monaco-list-row.focused", "Turn into a manifest");
+        await press("Enter");
+        await shows(fieldRow, "Defaults");
+      });
+      await pictures("turn-into-manifest");
+      await press("Control+Enter");
+      await eventually("the saved manifest", () => !document.getText().includes("uid:") && !document.isDirty);
+      await hides(fieldRow, "Defaults");
+      await eventually("no error", () => assert.deepEqual(listErrors(document), []));
+      await picture("export-as-manifest");
+      assert.doesNotMatch(document.getText(), /status|replicas|dnsPolicy|strategy/);
+
+      await apply("export.yaml");
+      assert.deepEqual(await readSpec(), before);
+      assert.deepEqual(JSON.parse(await createInEmptyCluster(document.uri.fsPath)).spec, { ...before, replicas: 1 });
+    },
+  };
+}
+
+function listErrors(document: vscode.TextDocument): readonly string[] {
+  return findings(document).flatMap(({ severity, range }) =>
+    severity === vscode.DiagnosticSeverity.Error ? [document.getText(range)] : [],
+  );
+}
+
+function previewedText(): string | undefined {
+  return vscode.window.visibleTextEditors.find(({ document }) => document.uri.scheme === "field-ownership-fixed")?.document.getText();
+}
