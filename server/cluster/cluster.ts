@@ -3,6 +3,7 @@
 import { bundledKind } from "../../shared/schema/bundled.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { createSemaphore, type Semaphore } from "../common/semaphore.ts";
+import { createCapabilityReader } from "./capabilities.ts";
 import { type Connection, connect } from "./connection.ts";
 import { createDiscovery, type Discovery, type FoundResource } from "./discovery.ts";
 import { createDryRuns, type DryRuns } from "./dryRun.ts";
@@ -23,6 +24,7 @@ import { createWatching, type Watching } from "./watching.ts";
 interface ClusterLink {
   readonly connection: Connection;
   readonly discovery: Discovery;
+  readonly readCapabilities: ReturnType<typeof createCapabilityReader>;
   readonly openApi: OpenApi;
   readonly objects: LiveObjects;
   readonly watching: Watching;
@@ -125,6 +127,10 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
       const opened = open(target);
       return "problem" in opened ? undefined : opened.value.link.discovery.called(name, signal);
     },
+    async capabilities(target, signal) {
+      const opened = open(target);
+      return "problem" in opened ? {} : opened.value.link.readCapabilities(signal);
+    },
     async dryRun(target, key, request, signal) {
       const found = await find(target, key, signal);
       if ("place" in found) return found.link.dryRuns.run(found.place, request, signal);
@@ -181,6 +187,7 @@ function linkTo(target: UsableTarget, { env, limits, log, schemas }: ClusterOpti
     value: {
       connection,
       discovery,
+      readCapabilities: createCapabilityReader(connection, discovery),
       openApi,
       objects,
       watching: createWatching(connection, objects, slots),

@@ -34,6 +34,8 @@ export interface Discovery {
   called(name: string, signal: AbortSignal): Promise<KindName | undefined>;
   /** Each kind that can be listed and deleted, at its preferred version. Undefined where the server has no aggregated discovery. */
   listableKinds(signal: AbortSignal): Promise<readonly ListableKind[] | undefined>;
+  /** Each group version, alone and with each of its kinds; undefined where the server does not list them all. */
+  listApiVersions(signal: AbortSignal): Promise<readonly string[] | undefined>;
   /** The next question asks the server. */
   forget(): void;
 }
@@ -107,6 +109,15 @@ export function createDiscovery(connection: Connection): Discovery {
         }
       }
       return [...found.values()].filter(({ verbs }) => verbs.includes("list") && verbs.includes("delete"));
+    },
+    async listApiVersions(signal) {
+      const roots = await Promise.all(
+        ["/api", "/apis"].map((root) => lists.get(root, signal, (flight) => listAll(connection, root, flight))),
+      );
+      if (roots.some((root) => root?.state !== "ok")) return undefined;
+      return roots
+        .flatMap((root) => (root?.state === "ok" ? [...root.versions] : []))
+        .flatMap(([version, kinds]) => (kinds === "stale" ? [] : [version, ...[...kinds.keys()].map((kind) => `${version}/${kind}`)]));
     },
     forget: lists.forgetAll,
   };

@@ -120,6 +120,14 @@ export type DryRunAnswer =
   | { readonly state: "answered"; readonly outcome: DryRunOutcome }
   | { readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "off"; readonly message: string };
 
+/** What a chart can ask about its cluster. An absent part is unknown. */
+export interface Capabilities {
+  /** Such as "v1.34.3". */
+  readonly kubeVersion?: string;
+  /** Such as "apps/v1" and "apps/v1/Deployment". */
+  readonly apiVersions?: readonly string[];
+}
+
 /** A release of Helm, as its objects are marked with it. */
 export interface HelmRelease {
   readonly name: string;
@@ -171,6 +179,8 @@ export interface Cluster {
   kind(target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<ClusterKind | undefined>;
   /** The kind that kubectl would take for this name, such as `widgets` or `widgets.shop.example.org`; undefined where the cluster tells of none. */
   kindCalled(target: ClusterTarget, name: string, signal: AbortSignal): Promise<KindName | undefined>;
+  /** Empty where the cluster cannot be asked. */
+  capabilities(target: ClusterTarget, signal: AbortSignal): Promise<Capabilities>;
   /** Asks the server what it would do with an apply, without doing it. Only where a user wants to know. */
   dryRun(target: ClusterTarget, key: ObjectKey, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
   /** The releases that Deployments are marked with, in all namespaces that the user may list; only where a user wants to choose one. */

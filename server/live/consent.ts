@@ -105,6 +105,10 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
         const { target } = checked(cluster, asked);
         return target && cluster.kindCalled(target, name, signal);
       },
+      async capabilities(asked, signal) {
+        const { target } = checked(cluster, asked);
+        return target === undefined ? {} : cluster.capabilities(target, signal);
+      },
       async dryRun(asked, key, request, signal) {
         const { target, refusal } = checked(cluster, asked);
         return refusal ?? cluster.dryRun(target, key, request, signal);

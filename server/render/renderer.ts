@@ -1,4 +1,5 @@
 /** The interface that kustomize and Helm rendering share. */
+import type { Capabilities } from "../cluster/ports.ts";
 import type { SourceResolver } from "../sources/model.ts";
 import type { Rendering } from "./model.ts";
 
@@ -19,12 +20,4 @@ export interface RenderContext {
   readonly sources?: SourceResolver;
   /** Asks the target cluster. It is called only for a chart that depends on the answer. */
   readonly capabilities?: () => Promise<Capabilities>;
-}
-
-/** What a chart can ask about its cluster. An absent part is unknown. */
-export interface Capabilities {
-  /** Such as "v1.34.3". */
-  readonly kubeVersion?: string;
-  /** Such as "apps/v1" and "apps/v1/Deployment". */
-  readonly apiVersions?: readonly string[];
 }

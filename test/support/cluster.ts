@@ -77,6 +77,7 @@ export function playedCluster(namespaces: Readonly<Record<string, "missing" | "t
       return undefined;
     },
     kindCalled: async () => undefined,
+    capabilities: async () => ({}),
     prioritize: () => undefined,
     watch: () => () => undefined,
     dryRun: async () => ({ state: "off", message: "not played" }),

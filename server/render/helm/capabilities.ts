@@ -1,7 +1,8 @@
 /** Makes `helm template` answer `.Capabilities` as the target cluster would. */
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { bundledKind, bundledVersion } from "../../../shared/schema/bundled.ts";
-import type { Capabilities, RenderContext } from "../renderer.ts";
+import type { Capabilities } from "../../cluster/ports.ts";
+import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, textOf } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 

@@ -1,6 +1,6 @@
 /** The types that the steps of rendering a chart share. */
 
-import type { Capabilities } from "../renderer.ts";
+import type { Capabilities } from "../../cluster/ports.ts";
 import type { Chart } from "./chart.ts";
 import type { ChartFiles } from "./chartFiles.ts";
 import type { Release } from "./release.ts";

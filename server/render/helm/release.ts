@@ -1,10 +1,10 @@
 /** A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data. */
 import type { Range } from "../../../shared/manifest/model.ts";
+import type { Capabilities } from "../../cluster/ports.ts";
 import type { DeployerObject } from "../../files/gitOps.ts";
 import type { FileRules } from "../../files/projectConfig.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import type { LocatedValue } from "../locatedValues.ts";
-import type { Capabilities } from "../renderer.ts";
 
 export interface Release {
   /** The absolute path of the chart's folder or `.tgz`. With `remote`, its folder within that source: "" unless it is a Git repository. */

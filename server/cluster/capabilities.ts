@@ -1,0 +1,24 @@
+/** The server's version and everything that it serves, as Helm gives them to a chart. Counterpart in Go: Helm's action.GetVersionSet. */
+import { stringAt } from "../../shared/fieldpath/value.ts";
+import type { Connection } from "./connection.ts";
+import type { Discovery } from "./discovery.ts";
+import type { Capabilities } from "./ports.ts";
+import { singleFlightCache } from "./singleFlightCache.ts";
+
+const keepMs = 600_000;
+const keepFailureMs = 5_000;
+
+export function createCapabilityReader(connection: Connection, discovery: Discovery): (signal: AbortSignal) => Promise<Capabilities> {
+  const versions = singleFlightCache<Capabilities>(({ kubeVersion }) => (kubeVersion === undefined ? keepFailureMs : keepMs), 1);
+
+  async function readVersion(signal: AbortSignal): Promise<Capabilities> {
+    const response = await connection.get("/version", signal);
+    const kubeVersion = response.state === "ok" ? stringAt(response.body, "gitVersion") : undefined;
+    return kubeVersion !== undefined && /^v?\d[\w.+-]{2,100}$/.test(kubeVersion) ? { kubeVersion } : {};
+  }
+
+  return async (signal) => {
+    const [version, apiVersions] = await Promise.all([versions.get("", signal, readVersion), discovery.listApiVersions(signal)]);
+    return { ...version, ...(apiVersions !== undefined && { apiVersions }) };
+  };
+}
