@@ -74,7 +74,7 @@ function paragraphs(code: string): readonly string[] {
 
 function comments(): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
-  for (const file of readdirSync(rulesFolder)) {
+  for (const file of readdirSync(rulesFolder).filter((entry) => entry.endsWith(".ts"))) {
     const text = readFileSync(path.join(rulesFolder, file), "utf8");
     for (const [, comment = "", code = ""] of text.matchAll(
       /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\nexport const \w+: Rule = \{\s+code: "([^"]+)"/g,

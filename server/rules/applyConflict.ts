@@ -1,17 +1,21 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { field } from "../../shared/fieldpath/pathElement.ts";
+import { field, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, pathsOf } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { partChanges, partsText, sameMeaning, valuesText } from "../../shared/ownership/changeText.ts";
 import { staysWithout } from "../../shared/ownership/droppedFields.ts";
+import { exclusionsOf } from "../../shared/ownership/excludedFields.ts";
 import { type Advice, adviseRemoval } from "../../shared/ownership/finding.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
-import { forcingOf, knownManager } from "../../shared/ownership/managers.ts";
+import { invalidFields } from "../../shared/ownership/invalidFields.ts";
+import { knownManager } from "../../shared/ownership/managers.ts";
 import { isApplyOf, isOwnButNotApply, isSelfConflict, recordedLeaves } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listed, serverSideFailure, shortPath, shortValue, whoSet } from "../../shared/ownership/words.ts";
+import { adviseOptOut } from "./advice/platforms.ts";
+import { getForceOption } from "./advice/tool.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
@@ -36,7 +40,7 @@ function describe(snapshot: Snapshot, conflict: FieldConflict): Found {
     path,
     verdict: serverSideFailure(snapshot),
     detail: reasonText(snapshot, conflict),
-    ...adviceOn(snapshot, conflict),
+    ...(adviceOn(snapshot, conflict) ?? { advice: adviseChoice(snapshot, conflict) }),
     managers,
     certainty,
     related: differingPlaces(conflict),
@@ -107,16 +111,23 @@ function adviceOn(snapshot: Snapshot, conflict: FieldConflict): Advice | undefin
   const { path, managers, live } = conflict;
   const { applier } = snapshot;
   if (!applier.decided) return undefined;
-  if (managers.some((owner) => isOwnButNotApply(snapshot, owner))) return { advice: "An older record of this file covers it too" };
+  if (invalidFields(snapshot).some((invalid) => isAtOrBelow(invalid.path, path)))
+    return { advice: "Use the live value: the server rejects the file's value even with force" };
+  if (exclusionsOf(snapshot).some((exclusion) => isAtOrBelow(exclusion.path, path)))
+    return { advice: "Make this change with kubectl edit first: force would leave a field that it excludes" };
+  if (isAtOrBelow(path, [field("status")])) return adviseRemoval(": controllers write it", "status from the file");
+  const optOut = adviseOptOut(snapshot, managers);
+  if (optOut !== undefined) return { advice: optOut };
+  if (managers.some((owner) => isOwnButNotApply(snapshot, owner)))
+    return { advice: `An older record of this file covers it too. ${adviseChoice(snapshot, conflict)}` };
   if (isFilledAnyway(snapshot, path, managers)) return adviseRemoval();
   const spelling = sameMeaning(snapshot, conflict)?.advice;
   if (spelling !== undefined) return { advice: spelling };
-  const forcing = forcingOf(applier.manager);
+  const forcing = getForceOption(snapshot);
   const isOnRecord = snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry));
   const isNobodys = managers.every((owner) => knownManager(owner)?.kind === "nobody");
   if (isNobodys && isOnRecord) return { advice: "Merge the old record: force would take only what changes now" };
-  if (isNobodys && forcing !== undefined)
-    return { advice: `Force this apply once (${forcing.by === "kubectl" ? "--force-conflicts" : forcing.text})` };
+  if (isNobodys && forcing !== undefined) return { advice: `Force this apply once (${forcing})` };
   const [owner] = managers;
   if (managers.length === 1 && owner !== undefined && appliedAllOfIt(snapshot, owner))
     return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
@@ -127,6 +138,17 @@ function adviceOn(snapshot: Snapshot, conflict: FieldConflict): Advice | undefin
     `: the cluster keeps it. Forcing drops that until ${whoSet(snapshot, managers)} adds it back`,
     `the ${what} from the file`,
   );
+}
+
+/** Only the user knows which value is right. Force is no answer to an autoscaler, which writes the field again. */
+function adviseChoice(snapshot: Snapshot, { managers, live, sent }: FieldConflict): string {
+  const force = managers.some((owner) => knownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
+  const parts = partChanges(live, sent);
+  // Copying the missing items does not end the conflict while the file has items of its own.
+  if (force !== undefined && parts !== undefined && parts.lacks.length > 0 && parts.adds.length > 0)
+    return `Use the live value, or add its ${parts.noun}s to yours and apply once with ${force}`;
+  const follow = live === undefined ? "Leave the field out" : "Use the live value";
+  return force === undefined ? follow : `${follow}, or overwrite it with ${force}`;
 }
 
 /** Whether each of them fills the field in by itself, on every cluster that it runs in. */

@@ -1,7 +1,7 @@
-import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { stringAt, textsAt, type Value } from "../../shared/fieldpath/value.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { stringAt, textsAt } from "../../shared/fieldpath/value.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
+import { findLateFinalizers } from "../../shared/ownership/stateRefusals.ts";
 import { age, listed } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -15,30 +15,26 @@ export const beingDeleted: Rule = {
   code: "being-deleted",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    const { live, object, kind, now } = snapshot;
+    const { live, now } = snapshot;
     const current = currentObject(live);
     const since = stringAt(current, "metadata", "deletionTimestamp");
     if (since === undefined) return;
-    const present = finalizersOf(current);
+    const present = textsAt(current, "metadata", "finalizers");
     const waits = present.length === 0 ? "" : `, waits for ${listed(present)}`;
     report({
       path: fieldPath("kind"),
       verdict: "reverted",
       detail: `this object is being deleted (asked for ${age(since, now)}${waits})`,
+      advice: "Wait until it is gone, then apply",
     });
-    for (const name of finalizersOf(object.value)) {
-      const path: FieldPath = [...fieldPath("metadata", "finalizers"), { kind: "value", value: name }];
-      if (present.includes(name) || touchesPlaceholder(object, path, kind.type)) continue;
+    for (const { name, path } of findLateFinalizers(snapshot)) {
       report({
         path,
         severity: "error",
         verdict: "fails",
         detail: `this object is being deleted and takes no new finalizer (${name})`,
+        advice: "Wait until it is gone, then apply",
       });
     }
   },
 };
-
-function finalizersOf(object: Value | undefined): readonly string[] {
-  return textsAt(object, "metadata", "finalizers");
-}

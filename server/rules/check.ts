@@ -1,6 +1,7 @@
 /**
  * Runs the rules over one object, and decides what becomes of what they say: its severity, its place in the text, and whether the user
- * ignores it. Invariants: only documents that parse have findings, in text order; a field has one finding, that of the rule listed first.
+ * ignores it. Invariants: only documents that parse have findings, in text order; a field has one finding, the first error or else that of the
+ * rule listed first.
  */
 
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
@@ -42,8 +43,10 @@ function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
       const field = printPath(found.path);
       // What is said of the object as a whole does not compete with other rules.
       const key = field === ".kind" ? code : `${place.ordinal} ${field}`;
-      const finding = findings.get(key) ?? foundInText(wishes, rule, { ...found, ...place });
-      if (finding !== undefined) findings.set(key, finding);
+      const earlier = findings.get(key);
+      if (earlier?.severity === "error") return;
+      const finding = foundInText(wishes, rule, { ...found, ...place });
+      if (finding !== undefined && (earlier === undefined || finding.severity === "error")) findings.set(key, finding);
     });
   }
   return findings;

@@ -1,6 +1,7 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { shortPath, whoSet } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
+import { adviseOptOut } from "./advice/platforms.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -21,7 +22,13 @@ export const contestedField: Rule = {
       if (times < 2 || valueAtPath(object.value, path, kind.type) === undefined || touchesPlaceholder(object, path, kind.type)) continue;
       const others = whoSet(snapshot, between, 4);
       const detail = `${others} overwrite each other's ${shortPath(path)} (${times} times since the file was opened)`;
-      report({ path, verdict: "reverted", detail, managers: between });
+      report({
+        path,
+        verdict: "reverted",
+        detail,
+        advice: adviseOptOut(snapshot, between) ?? "Set the field in only one of them",
+        managers: between,
+      });
     }
   },
 };

@@ -1,10 +1,13 @@
 import { type FieldPath, field, fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { isList, stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { type DefinedVersion, definedVersions, isDefinition, type MergeChange, mergeChanges } from "../../shared/ownership/crdMerging.ts";
 import type { Statement } from "../../shared/ownership/finding.ts";
+import { currentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { findRemovedStoredVersions } from "../../shared/ownership/stateRefusals.ts";
 import { listed, plural } from "../../shared/ownership/words.ts";
-import type { Rule } from "./rule.ts";
+import { quoteCommand } from "./advice/tool.ts";
+import type { Found, Rule } from "./rule.ts";
 
 /**
  * This change of a CustomResourceDefinition changes what the `managedFields` of its objects mean: a list or map merges in another way than
@@ -15,6 +18,8 @@ import type { Rule } from "./rule.ts";
  * until then others can take items without a conflict. With new keys, the records match no item any more. When a version is removed that a
  * record names, every server-side apply of that object fails.
  *
+ * Removing a version that `status.storedVersions` still lists is an error: the API server rejects the definition.
+ *
  * What to do: keep the definition as it is, or change it while nobody has applied such objects yet. Keep an old version with `served:
  * false` until no record names it.
  */
@@ -24,13 +29,13 @@ export const crdOwnershipChange: Rule = {
   check(snapshot, _prediction, report) {
     const { object, live, applier, kind } = snapshot;
     if (!isDefinition(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask)) return;
-    const say = (path: FieldPath, statement: Statement): void => report({ path, ...statement });
+    const say = (path: FieldPath, statement: Omit<Found, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
     const [sent, current] = [definedVersions(object.value), definedVersions(live.live.object)];
     if (sent.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return;
     const names = new Set(sent.map(({ name }) => name));
     const gone = current.filter(({ name }) => !names.has(name));
-    if (sent.length > 0 && gone.length > 0) say(fieldPath("spec", "versions"), describeRemoved(group, gone, live.live.object));
+    if (sent.length > 0 && gone.length > 0) say(fieldPath("spec", "versions"), describeRemoved(snapshot, group, gone));
     for (const version of sent) {
       const before = current.find(({ name }) => name === version.name);
       if (before === undefined) continue;
@@ -42,6 +47,8 @@ export const crdOwnershipChange: Rule = {
     }
   },
 };
+
+const keepMerging = "Keep the live merge settings if several managers write these objects";
 
 /** For a version: what changes beyond that is said once. */
 const maxFindings = 5;
@@ -57,6 +64,7 @@ function describeChange({ name, what, live, sent, becomes }: MergeChange): State
   return {
     verdict: "changes",
     detail: `change how ${name.slice(1)} merges in existing objects (live ${live}, file ${sent}): ${consequence}`,
+    advice: keepMerging,
   };
 }
 
@@ -65,23 +73,44 @@ function describeMany(version: DefinedVersion, changes: readonly MergeChange[]):
   return {
     verdict: "changes",
     detail: `change how ${changes.length} lists and maps of version ${version.name} merge in existing objects (${listed(places, 5)})`,
+    advice: keepMerging,
   };
 }
 
-function describeRemoved(group: string, gone: readonly DefinedVersion[], live: Value): Statement {
-  const names = gone.map(({ name }) => name);
-  const stored = valueAt(live, "status", "storedVersions");
-  const refused = names.filter((name) => isList(stored) && stored.includes(name));
-  const versions = listed(names.map((name) => `${group}/${name}`));
-  return refused.length > 0
-    ? { verdict: "fails", detail: `${versions} can't go while status.storedVersions names ${listed(refused)}` }
-    : {
-        verdict: "changes",
-        detail: `remove ${versions}: objects that were last written at ${plural(names.length, "it", "them")} take no server-side apply then`,
-        advice: `Keep ${plural(names.length, "it", "them")} with served: false`,
-      };
+function describeRemoved(snapshot: Snapshot, group: string, gone: readonly DefinedVersion[]): Omit<Found, "path"> {
+  const stored = findRemovedStoredVersions(snapshot);
+  if (stored.length > 0) {
+    const detail = `${listed(stored)} can't be removed while status.storedVersions lists ${plural(stored.length, "it", "them")}`;
+    return { severity: "error", verdict: "fails", detail, advice: adviseStorageMigration(snapshot, stored) };
+  }
+  const them = plural(gone.length, "it", "them");
+  return {
+    verdict: "changes",
+    detail: `remove ${listed(gone.map(({ name }) => `${group}/${name}`))}: server-side apply then fails for objects last written at ${them}`,
+    advice: `Keep ${them} with served: false`,
+  };
+}
+
+/** Rewriting an object stores it at the current storage version, so that must be a version that stays. */
+function adviseStorageMigration(snapshot: Snapshot, removed: readonly string[]): string {
+  const live = currentObject(snapshot.live);
+  const versions = valueAt(live, "spec", "versions");
+  const storage = stringAt(isList(versions) ? versions.find((version) => valueAt(version, "storage") === true) : undefined, "name");
+  if (storage === undefined || removed.includes(storage))
+    return `Keep ${listed(removed)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`;
+  const rewrite = quoteCommand(snapshot, () => [
+    ["get", snapshot.object.name ?? "", "-A", "-ojson"],
+    ["replace", "-f-"],
+  ]);
+  const patch = JSON.stringify({ status: { storedVersions: [storage] } });
+  const update = quoteCommand(snapshot, (resource) => [["patch", resource, "--subresource=status", "--type=merge", "-p", patch]]);
+  return `First rewrite the stored objects with ${rewrite ?? "kubectl replace"}, then update the list with ${update ?? "kubectl patch"}`;
 }
 
 function describeUnserved(version: string): Statement {
-  return { verdict: "changes", detail: `stop serving ${version}: kubectl can't apply files at that version then` };
+  return {
+    verdict: "changes",
+    detail: `stop serving ${version}: kubectl can't apply files at that version then`,
+    advice: "Move your manifests to a served version first",
+  };
 }

@@ -40,7 +40,7 @@ export const duplicateItem: Rule = {
         ordinal: validationError.item.equalBefore,
         verdict: harm === undefined ? serverSideFailure(snapshot) : "changes",
         detail: `${harm === undefined ? "" : `${harm}: `}${shortPath(path)} is there twice${judgedBy(snapshot, validationError.kind)}`,
-        advice: isVariable ? "Containers see the last one: remove the first" : undefined,
+        advice: isVariable ? "Containers see the last one: remove the first" : "Remove one of them",
         ...schemaCertainty(snapshot, validationError.kind),
         ...(!isRefused && { severity: "warning" }),
         related: [{ path, ordinal: 0, message: "the first one" }],

@@ -25,8 +25,8 @@ export const excludedField: Rule = {
       report({
         path,
         verdict: "fails",
-        detail: `${shortPath(path)} can't stand beside ${shortPath(stays)}, which stays in the cluster (${because})`,
-        advice: "Remove it there first",
+        detail: `${shortPath(path)} can't be combined with ${shortPath(stays)}, which stays in the cluster (${because})`,
+        advice: "Change both fields in the cluster first, in one kubectl edit",
         managers: keepers,
       });
     }

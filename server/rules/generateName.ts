@@ -3,7 +3,7 @@ import { hookReason } from "../../shared/ownership/deployers.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The manifest leaves the object's name to the server, so `kubectl apply` refuses it. There is no object that it could be applied to. Hooks
+ * The manifest leaves the object's name to the server, so it is meant for `kubectl create`. `kubectl apply` needs a name. Hooks
  * of Helm and Argo CD are not reported, since those are created.
  *
  * What to do: use `kubectl create`, or give the object a name.
@@ -16,9 +16,9 @@ export const generateName: Rule = {
     if (object.name !== undefined || object.generateName === undefined || hookReason(object.value) !== undefined) return;
     report({
       path: fieldPath("metadata", "generateName"),
-      verdict: "fails",
-      detail: "the server makes up this object's name",
-      advice: "Use kubectl create, or give it a name",
+      verdict: "note",
+      detail: "This file is for kubectl create: generateName makes a new object each time",
+      advice: "To use kubectl apply, give it a name",
     });
   },
 };

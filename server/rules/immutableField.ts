@@ -1,3 +1,4 @@
+import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
 import { mayBecomeLive } from "../../shared/manifest/placeholders.ts";
@@ -7,6 +8,7 @@ import { isPartlyModelled } from "../../shared/ownership/outcome.ts";
 import { schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, shortPath, shortValue } from "../../shared/ownership/words.ts";
+import { adviseOnImmutable, findNewSelectorLabel } from "./advice/immutable.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
@@ -21,7 +23,8 @@ import type { Found, Rule } from "./rule.ts";
  * `kustomize.toolkit.fluxcd.io/force: enabled` for Flux, `argocd.argoproj.io/sync-options: Force=true,Replace=true` for Argo CD, which also
  * recreates a binding whose `roleRef` changes. It is a warning where that depends on the version of the controller.
  *
- * What to do: write the live value, or delete the object and create it again.
+ * What to do: write the live value, or recreate the object as the message says. `kubectl delete --cascade=orphan` keeps the pods of a
+ * workload running. Never delete a claim, a volume or a CRD for this.
  */
 export const immutableField: Rule = {
   code: "immutable-field",
@@ -31,26 +34,27 @@ export const immutableField: Rule = {
     if (!applier.decided || live.state !== "live" || live.stale !== undefined) return;
     for (const change of findImmutableChanges(snapshot)) {
       if (mayBecomeLive(object, change.path, kind.type, change.live)) continue;
-      report({ path: change.path, ...(change.byDefinition && schemaCertainty(snapshot)), ...describe(snapshot, change) });
+      const label = findNewSelectorLabel(snapshot, change);
+      report({
+        path: change.path,
+        ...(label !== undefined && { causePath: fieldPath("spec", "selector", "matchLabels", label) }),
+        ...(change.byDefinition && schemaCertainty(snapshot)),
+        ...describe(snapshot, change),
+      });
     }
   },
 };
 
 function describe(snapshot: Snapshot, change: ImmutableChange): Omit<Found, "path"> {
-  const { recreation, advice } = snapshot.policy ?? {};
+  const { recreation } = snapshot.policy ?? {};
   const reason = reasonText(snapshot, change);
   if (recreation === undefined) {
-    const failure = { detail: reason, advice: holdsData(snapshot.object.kind) ? undefined : advice?.recreate };
+    const failure = { detail: reason, advice: adviseOnImmutable(snapshot, change) };
     return isPartlyModelled(snapshot) ? { ...failure, verdict: "mayFail", severity: "warning" } : { ...failure, verdict: "fails" };
   }
   const detail = `delete the object and create it again: ${reason}. ${recreation.because}`;
   if (!recreation.dependsOnVersion) return { verdict: "changes", detail, severity: "information" };
   return { verdict: "changes", detail, severity: "warning", advice: "If your version fails instead, delete the object first" };
-}
-
-/** Recreating these kinds loses data, so it is not advised. */
-function holdsData(kind: string): boolean {
-  return ["PersistentVolumeClaim", "PersistentVolume", "Namespace", "CustomResourceDefinition"].includes(kind);
 }
 
 /** "image can't change once the object exists (live a, file b)"; a definition may say why in its own words. */

@@ -2,11 +2,12 @@ import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.
 import { isList } from "../../shared/fieldpath/value.ts";
 import { movedItems } from "../../shared/ownership/droppedFields.ts";
 import { invalidFields } from "../../shared/ownership/invalidFields.ts";
-import type { InvalidField } from "../../shared/ownership/kindRules.ts";
 import { isApplyOf, ownersAt } from "../../shared/ownership/owners.ts";
 import { schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { InvalidField } from "../../shared/ownership/validation/model.ts";
 import { shortPath, shortValue, whoSet } from "../../shared/ownership/words.ts";
+import type { BrokenBound } from "../../shared/schema/bounds.ts";
 import { bundledKind } from "../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
@@ -16,7 +17,8 @@ import type { Rule } from "./rule.ts";
  * have the same name.
  *
  * Custom kinds are checked against their definition (`required`, `enum`, `minimum`, …), built-in kinds against what a real server refused.
- * Only what the apply would change is checked.
+ * That includes object and port names, port ranges, negative counts and fields that exclude each other. Only what the apply would change is
+ * checked, and only a dry run finds everything: CEL rules, admission webhooks, quotas and the rest of the validation.
  *
  * What to do: write the field, or another value. Where the live object has the other item, remove it there.
  */
@@ -30,7 +32,13 @@ export const invalidField: Rule = {
       // The rule moved-item says it in its own finding.
       if (movedItems(snapshot).some(({ to }) => isAtOrBelow(found.path, to))) continue;
       const certainty = isCustom && { certainty: schemaCertainty(snapshot).certainty };
-      report({ path: found.path, verdict: "fails", detail: invalidText(snapshot, found), ...certainty });
+      report({
+        path: found.path,
+        verdict: "fails",
+        detail: invalidText(snapshot, found),
+        advice: adviseOnInvalid(snapshot, found),
+        ...certainty,
+      });
     }
   },
 };
@@ -62,12 +70,61 @@ export function invalidText(snapshot: Snapshot, { path, problem }: InvalidField)
       return `${name} is ${shortValue(problem.value)}, and there is no such volume`;
     case "noneOf":
       return `${name} needs one of ${problem.fields.join(", ")}`;
+    case "excluded":
+      return `${name} can't be combined with ${problem.label}`;
+    case "invalidName":
+      return `${shortValue(problem.value)} is not a valid ${path.length === 2 ? `${object.kind} name` : `name for ${name}`}`;
     case "noBase64":
-      return `${name} is not base64${snapshot.object.kind === "Secret" ? ": plain text belongs in stringData" : ""}`;
+      return `${name} is not base64`;
     case "selectsOthers":
       return `the selector wants pods with the label ${problem.label}: ${shortValue(problem.value)}, and the template lacks it`;
   }
 }
+
+export function adviseOnInvalid(snapshot: Snapshot, { problem }: InvalidField): string {
+  switch (problem.kind) {
+    case "missing":
+      return "Add it to the file";
+    case "notAllowed":
+      return adviseOnValue(problem);
+    case "sameName":
+      return isHere(snapshot, problem.other) ? "Rename one of them" : "Use another name, or change the old item with kubectl edit first";
+    case "unnamedPort":
+      return "Give every port a name";
+    case "noSuchVolume":
+      return "Add the volume, or correct the name";
+    case "excluded":
+      return "Remove one of them";
+    case "invalidName":
+      return /^\d+$/.test(problem.value) ? "Write a port number without quotes, or a name with a letter" : `Use ${problem.format}`;
+    case "noneOf":
+      return "Add one of them";
+    case "noBase64":
+      return snapshot.object.kind === "Secret" ? "Encode it: plain text belongs in stringData" : "Encode it with base64";
+    case "selectsOthers":
+      return "Add the label to the pod template";
+  }
+}
+
+function adviseOnValue({ keyword, value, bound }: BrokenBound): string {
+  if (keyword === "enum") {
+    const meant = isList(bound) ? bound.find((allowed) => String(allowed).toLowerCase() === String(value).toLowerCase()) : undefined;
+    return meant === undefined ? "Use one of the allowed values" : `Write ${shortValue(meant)}`;
+  }
+  return adviceByKeyword[keyword] ?? "Correct the value";
+}
+
+const adviceByKeyword: Readonly<Record<string, string>> = {
+  minimum: "Raise it",
+  maximum: "Lower it",
+  maxLength: "Shorten it",
+  label: 'Use letters, digits, "-", "_" and ".", or make it an annotation',
+  frozen: "Keep the live value, or give the Job a new name",
+  unbound: "Keep the live value until the claim is bound",
+  once: "Change or remove one of them",
+  operator: "Remove the values, or use In or NotIn",
+  limit: "Lower the request, or raise the limit",
+};
 
 /** What a value may be, by the keyword of the schema or the check that refuses it. */
 const bounds: Readonly<Record<string, (bound: string) => string>> = {
@@ -78,10 +135,10 @@ const bounds: Readonly<Record<string, (bound: string) => string>> = {
   maxLength: (max) => `, which is longer than ${max}`,
   minItems: (min) => `, and needs ${min} or more items`,
   maxItems: (max) => `, and takes no more than ${max} items`,
-  label: () => ", which is no valid label",
+  label: () => ", which is not a valid label value",
   frozen: (before) => `, and never changes from ${before}`,
   unbound: (before) => `, and stays ${before} until the claim has a volume`,
-  schedule: () => ", which is no schedule (minute hour day month weekday)",
+  schedule: () => ", which is not a cron schedule (minute hour day month weekday)",
   once: () => ", which may be there only once",
   operator: (operator) => `, but the operator ${operator} takes no values`,
   limit: (limit) => `, which is more than its limit of ${limit}`,

@@ -1,9 +1,10 @@
-import { kubectlManager } from "../../shared/apply/lastApplied.ts";
+import { kubectlManager, lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { lastAppliedOf } from "../../shared/clientside/lastApplied.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { clientName, longAnnotation, serverSideWay } from "../../shared/ownership/clientSideApply.ts";
 import { lastAppliedObject } from "../../shared/ownership/owners.ts";
+import { quoteCommand } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -29,6 +30,7 @@ export const annotationTooLarge: Rule = {
       path: fieldPath("kind"),
       verdict: "failsIf",
       detail: `without ${serverSideWay(snapshot)}: the file is too large for kubectl's last-applied annotation`,
+      advice: "Apply it server-side, which needs no annotation",
       severity: isClientSide ? "error" : "warning",
     });
   },
@@ -63,19 +65,21 @@ export const secretInAnnotation: Rule = {
  * The live object's last-applied annotation is no JSON, so plain `kubectl apply` fails before it sends anything: it reads there what it sent last.
  * Somebody has edited or cut the annotation.
  *
- * What to do: write it anew with `kubectl apply set-last-applied -f FILE`, or apply with `--server-side`.
+ * What to do: remove the annotation. The next apply writes it again.
  */
 export const unreadableLastApplied: Rule = {
   code: "unreadable-last-applied",
   severity: "error",
-  check({ applier, live }, _prediction, report) {
+  check(snapshot, _prediction, report) {
+    const { applier, live } = snapshot;
     if (!applier.decided || applier.with !== "client-side" || live.state !== "live" || live.stale !== undefined) return;
     if (lastAppliedOf(live.live.object).problem === undefined) return;
+    const command = quoteCommand(snapshot, (resource) => [["annotate", resource, `${lastAppliedAnnotation}-`]]);
     report({
       path: fieldPath("kind"),
       verdict: "fails",
       detail: "the last-applied annotation in the cluster can't be read",
-      advice: 'Run "kubectl apply set-last-applied" first',
+      advice: `Remove it first with ${command ?? "kubectl annotate"}`,
     });
   },
 };

@@ -3,6 +3,7 @@ import { byAncestor, fieldsText, type Group } from "../../shared/ownership/group
 import { type Leftover, leftoversOf } from "../../shared/ownership/leftovers.ts";
 import { plainName, writesWholeObjects } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { plural } from "../../shared/ownership/words.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
@@ -32,11 +33,17 @@ function describe(snapshot: Snapshot, group: Group<Leftover>): Found {
   const [first] = group;
   const managers = [...new Set(group.map(({ by }) => by))];
   const leftover = `${fieldsText(group, first.live)}, left over from ${formerApplies(snapshot, first)}`;
-  const found = { path: first.path, managers };
+  const them = plural(group.length, "it", "them");
+  const found = { path: first.path, managers, advice: `To keep ${them}, add ${them} to the file` };
   if (isAdopted(snapshot, first.by))
     return { ...found, verdict: "changes", detail: `delete ${leftover}: ${snapshot.policy?.adoption?.because}` };
   if (first.clientSide) return { ...found, verdict: "changes", detail: `delete ${leftover}, if kubectl applies it. Other tools leave it` };
-  return { ...found, verdict: "keeps", detail: `delete ${leftover}` };
+  return {
+    ...found,
+    verdict: "keeps",
+    detail: `delete ${leftover}`,
+    advice: `Remove ${them} with kubectl edit, or add ${them} to the file`,
+  };
 }
 
 /** "an older release", "kubectl apply", "older applies as old-cd" */

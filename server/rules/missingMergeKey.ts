@@ -29,6 +29,7 @@ export const missingMergeKey: Rule = {
         path: validationErrorPath(validationError),
         verdict: serverSideFailure(snapshot),
         detail: describe(snapshot, validationError),
+        advice: "Complete the item, or check its dash and indentation",
         ...schemaCertainty(snapshot, validationError.kind),
       });
     }

@@ -3,7 +3,7 @@ import { movedItems } from "../../shared/ownership/droppedFields.ts";
 import { invalidFields } from "../../shared/ownership/invalidFields.ts";
 import { shortPath, whoSet } from "../../shared/ownership/words.ts";
 import { sets } from "./applyConflict.ts";
-import { invalidText } from "./invalidField.ts";
+import { adviseOnInvalid, invalidText } from "./invalidField.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -28,11 +28,14 @@ export const movedItem: Rule = {
         keepers.length > 0
           ? `add ${own} and leave ${old}, which ${who} ${sets(managers)} too`
           : `delete ${old} and add ${own}${losers.length > 0 ? `, without what ${who} set in it` : ": its key has changed"}`;
+      const rescue = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
+      const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : rescue;
       const invalid = invalidFields(snapshot).find(({ path }) => isAtOrBelow(path, to));
       report({
         path: to,
         verdict: invalid === undefined ? "changes" : "fails",
         detail: invalid === undefined ? consequence : invalidText(snapshot, invalid),
+        advice: invalid === undefined ? advice : adviseOnInvalid(snapshot, invalid),
         managers,
         severity: invalid !== undefined ? "error" : managers.length > 0 ? "warning" : "hint",
       });

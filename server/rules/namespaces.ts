@@ -20,6 +20,7 @@ export const namespaceMismatch: Rule = {
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",
       detail: `the file says namespace ${object.namespace ?? ""}, and -n says ${namespaceFlag}`,
+      advice: "Drop the flag, or make the two agree",
     });
   },
 };
@@ -41,6 +42,7 @@ export const namespaceMissing: Rule = {
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",
       detail: `context ${live.source.context} has no namespace ${namespaceText(live.source)}`,
+      advice: snapshot.policy?.advice?.createNamespace ?? "Create the namespace first, or correct its name",
     });
   },
 };
@@ -61,6 +63,7 @@ export const namespaceTerminating: Rule = {
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",
       detail: `namespace ${namespaceText(live.source)} is being deleted in context ${live.source.context}`,
+      advice: "Wait until it is gone, then create it again",
     });
   },
 };

@@ -33,7 +33,11 @@ export const nullValue: Rule = {
       const name = shortPath(path);
       const say = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {
         if (touchesPlaceholder(object, path, kind.type)) return;
-        report({ path, verdict, detail, managers });
+        const advice =
+          managers.length === 0
+            ? "Write the value that you want, or leave the field out"
+            : "Remove those entries where they are set, or with kubectl edit";
+        report({ path, verdict, detail, advice, managers });
       };
       const filledIn = written === null ? defaultOf(snapshot, after, path) : undefined;
       if (filledIn !== undefined) {

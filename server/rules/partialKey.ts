@@ -22,6 +22,7 @@ export const partialKey: Rule = {
         path,
         verdict: "changes",
         detail: `add an item beside ${beside}: this one has no ${listed(missing)}`,
+        advice: `Add ${listed(missing)} to it`,
       });
     }
   },

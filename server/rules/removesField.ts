@@ -5,6 +5,7 @@ import { droppedForGood, type RemovedField, removalTexts } from "../../shared/ow
 import { byAncestor, type Group, pathsText } from "../../shared/ownership/groupByAncestor.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listed, plural, shortValue } from "../../shared/ownership/words.ts";
+import { describeForgetting } from "./advice/lastApplied.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
@@ -68,11 +69,16 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): Found {
  * How a client-side apply is kept from resetting a field that the file leaves to others. Helm's note of what it sent last can't be edited, so there
  * it happens once.
  */
-function wayOut({ applier }: Snapshot, group: Group<RemovedField>): string | undefined {
-  const [{ live, becomes, others }] = group;
-  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return undefined;
-  if (applier.with === "client-side") return `Run "kubectl apply edit-last-applied" first and ${shortValue(live, 40)} stays`;
-  return others.length === 0 ? undefined : "This happens once";
+function wayOut(snapshot: Snapshot, group: Group<RemovedField>): string | undefined {
+  const { applier } = snapshot;
+  const [{ path, live, becomes, others }] = group;
+  if (!group.some(isSerious)) return undefined;
+  const them = plural(group.length, "it", "them");
+  const restore = `To keep ${them}, add ${them} to the file`;
+  if (applier.decided && applier.with === "replace") return `${restore}, or sync without Replace=true`;
+  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return restore;
+  if (applier.with === "client-side") return `To keep ${shortValue(live, 40)}, first ${describeForgetting(snapshot, path)}`;
+  return others.length === 0 ? restore : "This happens once, so upgrade at a quiet time";
 }
 
 function isSerious({ path, becomes, others }: RemovedField): boolean {

@@ -40,7 +40,7 @@ export function removalOf(objects: readonly RemovedObject[]): Statement & Pick<F
       detail: `delete ${listed(namesOf(reason))}, no longer in the files: ${reason}`,
     };
   const detail = `delete ${listed(deleted)}: ${plural(deleted.length, "it is", "they are")} no longer part of ${objects[0]?.unit}`;
-  return { path, severity: "warning", verdict: "changes", detail };
+  return { path, severity: "warning", verdict: "changes", detail, advice: removalAdvice(objects).at(-1) };
 }
 
 /** For the hover, which has nothing else to say of an object that stands in no file. */

@@ -30,6 +30,7 @@ export const reordersList: Rule = {
         path,
         verdict: "changes",
         detail: `reorder ${shortPath(path)}, and ${whoSet(snapshot, others)} will put the old order back${restart}`,
+        advice: "Write the items in the live order",
         managers: others,
         severity: rollsOut ? "warning" : "information",
       });

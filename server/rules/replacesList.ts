@@ -1,7 +1,9 @@
 import { partChanges, partsText } from "../../shared/ownership/changeText.ts";
+import type { Advice } from "../../shared/ownership/finding.ts";
 import { type FieldConflict, overwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { plural, shortPath, whoSet } from "../../shared/ownership/words.ts";
+import { adviseOnOverwrite } from "./advice/overwrite.ts";
 import { differingPlaces, isEdit, isStandingWriter } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
@@ -27,7 +29,7 @@ export const replacesList: Rule = {
         path,
         verdict: "changes",
         detail,
-        advice: advise(snapshot, conflict),
+        ...advise(snapshot, conflict),
         managers,
         certainty,
         related: differingPlaces(conflict),
@@ -36,9 +38,10 @@ export const replacesList: Rule = {
   },
 };
 
-function advise({ policy }: Snapshot, { path }: FieldConflict): string | undefined {
-  const option = policy?.advice?.createOnly;
-  return option && `${option.insteadOf} does not help, since ${shortPath(path)} is replaced as a whole: use ${option.label}`;
+function advise(snapshot: Snapshot, conflict: FieldConflict): Advice {
+  const option = snapshot.policy?.advice?.createOnly;
+  if (option === undefined) return adviseOnOverwrite(snapshot, conflict);
+  return { advice: `${option.insteadOf} does not help, since ${shortPath(conflict.path)} is replaced as a whole: use ${option.label}` };
 }
 
 function describe(snapshot: Snapshot, { path, managers }: FieldConflict, lost: string, them: string): string {

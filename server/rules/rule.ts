@@ -18,7 +18,7 @@ export interface Rule {
  * What a rule says. Where its squiggle goes follows from the path; `.kind` stands for the whole object. An absent field is marked at its
  * nearest ancestor in the text, so a rule about absent fields reports once per ancestor. Without `certainty` it is certain.
  */
-export interface Found extends Statement, Pick<Finding, "path">, Partial<Pick<Finding, "managers" | "certainty">> {
+export interface Found extends Statement, Pick<Finding, "path">, Partial<Pick<Finding, "managers" | "certainty" | "causePath">> {
   /** Instead of the rule's own severity. */
   readonly severity?: Severity;
   /** Which place of the path is meant, where the text has several; without it the one that kubectl sends. */

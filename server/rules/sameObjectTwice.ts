@@ -25,12 +25,13 @@ export const sameObjectTwice: Rule = {
     const lost = lostFields(snapshot);
     const detail =
       lost.length === 0
-        ? `write this object twice: ${beforeIn ?? "this file"} has it before, and this text wins`
+        ? `write this object twice: ${beforeIn ?? "this file"} defines it earlier, and this one wins`
         : `delete ${pathsText(lost)}: only ${beforeIn === undefined ? "the same object above" : `the same object in ${beforeIn}`} has ${plural(lost.length, "it", "them")}`;
     report({
       path: fieldPath("metadata", "name"),
       verdict: "changes",
       detail,
+      advice: "Merge the two documents, or rename one object",
     });
   },
 };

@@ -41,7 +41,7 @@ export const serverSetField: Rule = {
     const [uid, liveUid] = [object.value, currentObject(live)].map((value) => stringAt(value, "metadata", "uid"));
     const isOther = uid !== undefined && liveUid !== undefined && uid !== liveUid;
     if (isOther && !has(kind.resetFields, fieldPath("metadata")))
-      say(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail: "uid is that of another object", ...adviseRemoval() });
+      say(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail: "uid belongs to another object", ...adviseRemoval() });
     for (const name of ["creationTimestamp", "generation", "selfLink"]) {
       const value = valueAt(object.value, "metadata", name) ?? null;
       if (value !== null) say(fieldPath("metadata", name), "hint", { verdict: "ignores", detail: `${name}: only the server sets it` });

@@ -23,7 +23,7 @@ export const staleResourceVersion: Rule = {
     report({
       path,
       verdict: "failsEvenForced",
-      detail: "resourceVersion is that of an older state",
+      detail: "resourceVersion is out of date",
       ...adviseRemoval(),
     });
   },

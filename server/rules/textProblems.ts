@@ -18,7 +18,7 @@ export const yamlProblem: Rule = {
   code: "yaml-problem",
   severity: "error",
   check(snapshot, _prediction, report) {
-    for (const problem of textProblems(snapshot, "bad-object")) report({ ...problem });
+    for (const problem of textProblems(snapshot, "bad-object")) report({ ...problem, advice: "Correct the value" });
   },
 };
 
@@ -32,7 +32,7 @@ export const yamlDuplicateKey: Rule = {
   code: "yaml-duplicate-key",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    for (const problem of textProblems(snapshot, "duplicate-key")) report({ ...problem });
+    for (const problem of textProblems(snapshot, "duplicate-key")) report({ ...problem, advice: "Merge the two, or remove one" });
   },
 };
 
@@ -45,7 +45,8 @@ export const textAfterDocumentEnd: Rule = {
   code: "text-after-document-end",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    for (const problem of textProblems(snapshot, "text-after-document-end")) report({ ...problem, path: fieldPath("kind") });
+    for (const problem of textProblems(snapshot, "text-after-document-end"))
+      report({ ...problem, path: fieldPath("kind"), advice: "Start the next document with ---, or remove the text" });
   },
 };
 

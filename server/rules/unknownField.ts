@@ -27,7 +27,7 @@ export const unknownField: Rule = {
         path,
         verdict: isDropped ? "note" : "fails",
         detail: `${isDropped ? `${clientName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describe(snapshot, path)}${judgedBy(snapshot)}`,
-        advice: meant === undefined ? undefined : `Did you mean ${meant}?`,
+        advice: meant === undefined ? "Check its indentation, or remove it" : `Did you mean ${meant}?`,
         ...schemaCertainty(snapshot),
         ...(isDropped && { severity: "warning" }),
       });
@@ -35,9 +35,9 @@ export const unknownField: Rule = {
   },
 };
 
-/** "replicaz is no field of spec" */
+/** "replicaz is not a field of spec" */
 function describe({ object }: Snapshot, path: FieldPath): string {
   const parent = path.slice(0, -1);
   const around = parent.length === 0 ? object.kind : shortPath(parent);
-  return `${shortPath(path.slice(-1))} is no field of ${around}`;
+  return `${shortPath(path.slice(-1))} is not a field of ${around}`;
 }

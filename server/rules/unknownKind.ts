@@ -18,6 +18,7 @@ export const unknownKind: Rule = {
       path: fieldPath("kind"),
       verdict: "fails",
       detail: `context ${live.source.context} has no kind ${object.kind} at ${object.apiVersion}`,
+      advice: "Install its CRD first, or correct apiVersion and kind",
     });
   },
 };

@@ -3,6 +3,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, serverSideFailure, whoSet } from "../../shared/ownership/words.ts";
+import { quoteCommand } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -30,6 +31,7 @@ export const unreadableOwners: Rule = {
         path,
         verdict: serverSideFailure(snapshot),
         detail: `forced or not, the server can't read ${counted(problems.length, "record")} of who set what (${first})`,
+        advice: `Reset managedFields with ${quoteCommand(snapshot, (resource) => [["patch", resource, "--type=merge", "-p", resetPatch]]) ?? "kubectl patch"}`,
       });
     } else if (unserved !== undefined) {
       const { apiVersion } = unserved;
@@ -38,12 +40,15 @@ export const unreadableOwners: Rule = {
         severity: "warning",
         verdict: "mayFail",
         detail: `what ${whoSet(snapshot, [unserved])} set is recorded at ${apiVersion}, which is no longer served`,
+        advice: `Keep ${apiVersion} in the CRD with served: false`,
         managers: [unserved],
         certainty: { kind: "serverDecides", reason: `only the server knows whether its definition still lists ${apiVersion}` },
       });
     }
   },
 };
+
+const resetPatch = '{"metadata":{"managedFields":[{}]}}';
 
 /** A record of the object's group at a version that is not served. */
 function unservedRecord({ kind, object }: Snapshot, records: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {

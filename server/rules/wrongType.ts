@@ -44,13 +44,13 @@ function describeUnreadable({ object, kind }: Snapshot, path: FieldPath): Statem
   const form = [...forms].find(([type]) => name.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
   const meant = typeof value === "string" && name.endsWith("Quantity") ? intendedQuantity(value) : undefined;
   const found = object.hidesValues ? "" : `, not ${shortValue(value, 40)}`;
-  const advice = meant === undefined || object.hidesValues ? undefined : `Did you mean ${meant}?`;
+  const advice = meant === undefined || object.hidesValues ? "Write it in that form" : `Did you mean ${meant}?`;
   return { verdict: "fails", detail: `${shortPath(path)} must be ${form}${found}`, advice };
 }
 
 const forms: ReadonlyMap<string, string> = new Map([
   ["Quantity", "an amount like 500m or 2Gi"],
-  ["IntOrString", "a whole number or a text"],
+  ["IntOrString", "an integer or a string"],
 ]);
 
 /** "1GiB", "1gi" and "512 MB" with the suffix that Kubernetes knows; undefined where none is near. */
@@ -87,10 +87,12 @@ function foundText({ object, kind }: Snapshot, path: FieldPath): string {
   return text === undefined || text === String(value) ? `not ${shortValue(value)}` : `and kubectl reads ${text} as ${shortValue(value)}`;
 }
 
-function adviseType({ object, kind }: Snapshot, path: FieldPath): string | undefined {
+function adviseType({ object, kind }: Snapshot, path: FieldPath): string {
   const text = scalarAt(object, path, kind.type)?.node.text;
-  if (text === undefined || expectedType({ object, kind }, path) !== typeNames.string) return undefined;
-  return object.kind === "Secret" || object.hidesValues ? undefined : `Write ${JSON.stringify(text)}`;
+  const expected = expectedType({ object, kind }, path);
+  if (text === undefined || expected === typeNames.list || expected === typeNames.map) return "Check its dashes and indentation";
+  if (expected !== typeNames.string) return `Write ${expected}, without quotes`;
+  return object.kind === "Secret" || object.hidesValues ? "Quote it" : `Write ${JSON.stringify(text)}`;
 }
 
 function hiddenValue(value: Value): string {

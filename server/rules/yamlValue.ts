@@ -26,7 +26,7 @@ export const yamlValue: Rule = {
       report({
         path,
         verdict: "changes",
-        detail: `set ${shortPath(path)} to ${shortValue(value)}: kubectl reads ${node.text} so`,
+        detail: `set ${shortPath(path)} to ${shortValue(value)}: that is how kubectl reads ${node.text}`,
         advice: "Quote it if you mean the text",
       });
     }

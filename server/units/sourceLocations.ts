@@ -53,7 +53,7 @@ export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): rea
 export function locateFinding(analysis: Analysis, build: Build, finding: LocatedFinding): PlannedFinding {
   const [part, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
   const type = part && analysis.snapshots(build.file, part)[finding.item]?.kind.type;
-  const source = object && type && nearestSource(object, finding.path, type);
+  const source = object && type && nearestSource(object, finding.causePath ?? finding.path, type);
   const shown = source && type && (isOutside(build, source) ? nearestShown(build, object, finding.path, type) : source);
   const { file, range } = shown ? toLocation(shown) : locateOrigin(build, finding.document);
   const notes = [...(source ? describeSetter(build, source) : []), ...describeOtherUnits(build)];
@@ -184,7 +184,7 @@ function describeOtherUnits({ alsoIn }: Build): readonly string[] {
 /** Removing a line from a patch or a values file only uncovers the value below it, so that advice holds only in the object's own file. */
 function adaptRemoval({ removalResult }: Advice, object: RenderedObject, source: Source): Advice {
   if (removalResult === undefined || isOwn(object, source)) return {};
-  return { advice: source.isMerged ? `Write null instead${removalResult}` : undefined };
+  return { advice: source.isMerged ? `Write null instead${removalResult}` : `Stop rendering the field${removalResult}` };
 }
 
 /** Whether a file sets it in which nothing is shown of this build. */

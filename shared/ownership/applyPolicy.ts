@@ -94,6 +94,8 @@ export interface ReleaseIdentity {
 export interface PolicyAdvice {
   /** How to have the object recreated for an immutable change. */
   readonly recreate?: string | undefined;
+  /** How to leave a field to another manager while the manifest keeps it. */
+  readonly ignoreField?: string;
   readonly createNamespace?: string;
   /** The option that switches to server-side apply. */
   readonly serverSideOption?: string;

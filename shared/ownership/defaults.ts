@@ -88,7 +88,9 @@ function fill(filler: Filler, value: Value, type: SchemaType, name: string, live
   }
   if (before !== undefined && isSame(filled, before)) return before;
   for (const key of candidates(filler.of, name, type)) {
-    if (value.has(key)) continue;
+    // Go cannot tell an empty string from an absent one unless the field is a pointer.
+    const isZero = value.get(key) === "" && isBuiltIn(filler.of) && goFieldsOf(type.type).written.get(key) === "";
+    if (value.has(key) && !isZero) continue;
     const found = fieldDefault(filler.of, name, type, key, value);
     const was = before?.get(key);
     if (found === "unknown") filler.sure = false;

@@ -31,7 +31,7 @@ export interface Statement {
   readonly verdict: FindingVerdict;
   /** Continues the verdict: "the autoscaler sets replicas (live 5, file 3)". */
   readonly detail: string;
-  /** What to do with the tool in use: a sentence without a final period. */
+  /** What to do with the tool in use: a sentence without a final period, commands in backticks. Every error and warning has it. */
   readonly advice?: string | undefined;
   /** Present if the advice is to remove the field, which a patch does differently. Continues that advice: ": 5 stays". */
   readonly removalResult?: string | undefined;
@@ -73,6 +73,8 @@ export interface Finding extends Statement {
   readonly code: string;
   readonly severity: Severity;
   readonly path: FieldPath;
+  /** The part of an atomic field that causes the finding. In a rendered object another file may set it. */
+  readonly causePath?: FieldPath;
   /** Which place of the path, where it occurs more than once in the text. */
   readonly ordinal: number;
   /** The composed statement, including the advice. */

@@ -5,12 +5,14 @@
  * Invariant: a built-in field that is not in the table is not claimed to be immutable. What the manifest leaves out counts only where the apply
  * removes it, not where the server keeps it or fills it in, as it does in volumeClaimTemplates; another spelling of one amount is no change.
  */
+
 import { asStored } from "../apply/asStored.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { has, pathsOf } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
+import { touchesPlaceholder } from "../manifest/placeholders.ts";
 import { bundledKind } from "../schema/bundled.ts";
 import data from "../schema/immutable.json" with { type: "json" };
 import type { ImmutableRule, SchemaType } from "../schema/model.ts";
@@ -19,9 +21,13 @@ import { typeBelow, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { indexItems } from "../typed/listItem.ts";
 import { type Difference, firstDifference, isEmpty, pairs } from "./compareValues.ts";
-import { droppedFields } from "./droppedFields.ts";
+import { type DefaultsOf, withDefaults } from "./defaults.ts";
+import { droppedFields, isPartial, objectAfter } from "./droppedFields.ts";
 import { withoutIgnored } from "./ignoredFields.ts";
+import { findLostValues } from "./lostValues.ts";
 import { memoize } from "./memoize.ts";
+import { atomicAncestor } from "./owners.ts";
+import { predict } from "./predict.ts";
 import { hiddenAsData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -37,17 +43,37 @@ export const findImmutableChanges: (snapshot: Snapshot) => readonly ImmutableCha
     return frozen === undefined ? [] : [{ ...frozen, path, live, sent: undefined }];
   });
   const changed = takingEffect(written, [...changedByTable(written), ...changedByRule(written)]);
-  return [...changed.map((change) => asWritten(change, object.value)), ...removed];
+  const found = [...changed.map((change) => asWritten(change, object.value)), ...removed];
+  for (const lost of findLostImmutables(snapshot, written)) if (!found.some(({ frozen }) => frozen === lost.frozen)) found.push(lost);
+  return found;
 });
 
+/** Immutable values that the manifest empties, or leaves out of an atomic field. */
+function findLostImmutables(snapshot: Snapshot, written: Written): readonly ImmutableChange[] {
+  const { object, kind, applier, duplicates } = snapshot;
+  // Admission fills in much of a Pod again, and `droppedFields` covers what a replacement loses.
+  if (object.kind === "Pod" || !applier.decided || applier.with === "replace" || duplicates !== undefined) return [];
+  const after = predict(snapshot).verdict === "refused" ? undefined : objectAfter(snapshot);
+  if (after === undefined) return [];
+  return findLostValues(snapshot, hiddenAsData(after), written.live).flatMap((lost) => {
+    const frozen = immutableByTable(written, lost.path) ?? immutableByRule(written, lost.path);
+    if (frozen === undefined || touchesPlaceholder(object, lost.path.slice(0, -1), kind.type)) return [];
+    // The rest of a partial manifest may send what this one leaves out.
+    const isSent = valueAtPath(object.value, atomicAncestor(kind.type, lost.path) ?? lost.path, kind.type) !== undefined;
+    return isSent || !isPartial(snapshot) ? [{ ...frozen, ...lost }] : [];
+  });
+}
+
 /** What the server drops or replaces on the way in changes nothing. */
-function takingEffect({ object, kind }: Written, changes: readonly ImmutableChange[]): readonly ImmutableChange[] {
+function takingEffect(written: Written & DefaultsOf, changes: readonly ImmutableChange[]): readonly ImmutableChange[] {
+  const { object, kind } = written;
   if (changes.length === 0) return [];
   const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
   const stored = isBuiltIn ? asStored(object.value, null, kind.type) : object.value;
+  const defaulted = withDefaults(written, [], stored).value;
   return changes.filter(({ path, live }) => {
     const after = valueAtPath(stored, path, kind.type);
-    return after !== undefined && !equalValues(after, live);
+    return after !== undefined && !equalValues(after, live) && !equalValues(valueAtPath(defaulted, path, kind.type) ?? after, live);
   });
 }
 
@@ -163,8 +189,12 @@ function changesAt(
   const path = [...at, field(name)];
   if (other !== undefined) return changesAt(entry, rest, path, own, other, below);
   // Most may be set where nothing was. Of a Pod only what the server names may change.
-  return rest.length === 0 && entry.reason.startsWith("pod updates") && !isEmpty(own) ? [{ path, sent: own, live: null }] : [];
+  const isFixedWhenAbsent = entry.reason.startsWith("pod updates") || fixedWhenAbsent.includes(entry.frozen);
+  return rest.length === 0 && isFixedWhenAbsent && !isEmpty(own) ? [{ path, sent: own, live: null }] : [];
 }
+
+/** Optional fields of the table that cannot be added later either. */
+const fixedWhenAbsent = [".spec.serviceName", ".spec.volumeClaimTemplates", ".spec.scopes", ".parameters", ".data", ".binaryData"];
 
 /** Of a list none of whose items may come or go. */
 function newItems(at: FieldPath, sent: Value, live: Value, type: SchemaType): readonly Difference[] {

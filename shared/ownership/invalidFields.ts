@@ -1,7 +1,9 @@
+import { asStored } from "../apply/asStored.ts";
 import { invalidObject } from "../apply/refusals.ts";
+import { withoutNulls } from "../clientside/jsonMerge.ts";
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { isList, isMap, type ValueMap } from "../fieldpath/value.ts";
+import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
 import { brokenBound } from "../schema/bounds.ts";
 import { bundledKind } from "../schema/bundled.ts";
@@ -10,22 +12,30 @@ import { fieldType, resolve } from "../schema/resolve.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
 import { isPartial, objectAfter } from "./droppedFields.ts";
-import { brokenRules, childOf, type InvalidField, isUnset, itemsOf, labels, missing, type Place, requiredIn } from "./kindRules.ts";
 import { memoize } from "./memoize.ts";
 import { predict, refusedPlaces } from "./predict.ts";
+import { sentObject } from "./sentObject.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { requiredIn, validateStruct } from "./validation/builtIn.ts";
+import { validateObjectName } from "./validation/formats.ts";
+import { childOf, type InvalidField, isUnset, itemsOf, missing, type Node } from "./validation/model.ts";
+import { labels } from "./validation/otherKinds.ts";
 
 /** All of them in the server's order; found once per snapshot. */
 export const invalidFields: (snapshot: Snapshot) => readonly InvalidField[] = memoize((snapshot) => {
   const { object, kind, live, duplicates } = snapshot;
-  const after = objectAfter(snapshot);
+  const after = objectAfter(snapshot) ?? findCreatedByClient(snapshot);
   if (after === undefined || kind.schemaSource === "deduced" || duplicates !== undefined) return [];
   const before = live.state === "live" ? live.live.object : undefined;
   const custom = bundledKind(object.apiVersion, object.kind) === undefined;
   const stored = withDefaults(snapshot, [], after, before).value;
   const whole = { path: [], name: "", type: kind.type };
-  const found = [...invalidIn({ ...whole, value: stored, live: before }, custom)];
-  if (found.length === 0 || isPartial(snapshot)) return [];
+  const all = [
+    ...(live.state === "absent" ? validateObjectName(object) : []),
+    ...invalidIn({ ...whole, value: stored, live: before }, custom),
+  ];
+  const found = all.filter((one) => isCausedByManifest(snapshot, one));
+  if (found.length === 0) return [];
   // What is missing or breaks a rule elsewhere in the live object too is allowed after all. A new object may be a fragment, as in a tutorial.
   const allowed = before === undefined ? [] : [...invalidIn({ ...whole, value: before, live: undefined }, custom)].map(everyItem);
   const isAllowed = (one: InvalidField): boolean =>
@@ -43,6 +53,22 @@ export const invalidFields: (snapshot: Snapshot) => readonly InvalidField[] = me
     )
     .map((one) => seenFromFile(snapshot, one));
 });
+
+/** A client-side apply creates the manifest as it is, so its prediction has no merge result. */
+function findCreatedByClient(snapshot: Snapshot): Value | undefined {
+  const { object, kind } = snapshot;
+  if (predict(snapshot).verdict !== "creates") return undefined;
+  const sent = sentObject(snapshot);
+  return bundledKind(object.apiVersion, object.kind) === undefined ? withoutNulls(sent) : asStored(sent, null, kind.type);
+}
+
+/** In a partial manifest only the written values can be judged. An excluded field that only the cluster has is reported by `exclusionsOf`. */
+function isCausedByManifest(snapshot: Snapshot, { path, problem }: InvalidField): boolean {
+  const isWritten = (at: FieldPath): boolean => !isUnset(valueAtPath(snapshot.object.value, at, snapshot.kind.type));
+  if (problem.kind === "excluded")
+    return isWritten(path) && isWritten(problem.by) && !touchesPlaceholder(snapshot.object, problem.by, snapshot.kind.type);
+  return (["notAllowed", "invalidName", "noBase64"].includes(problem.kind) && isWritten(path)) || !isPartial(snapshot);
+}
 
 const rulesNotRun =
   "<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation";
@@ -73,7 +99,7 @@ function seenFromFile({ object, kind }: Snapshot, found: InvalidField): InvalidF
   return { ...found, path: problem.other, problem: { ...problem, other: path } };
 }
 
-function* invalidIn(place: Place, custom: boolean): Generator<InvalidField> {
+function* invalidIn(place: Node, custom: boolean): Generator<InvalidField> {
   const { path, name, type, value, live } = place;
   if (value === live) return;
   const broken = type.type.bounds && brokenBound(value, type.type.bounds, name);
@@ -81,7 +107,7 @@ function* invalidIn(place: Place, custom: boolean): Generator<InvalidField> {
   if (broken !== undefined) yield { path, name, problem: { kind: "notAllowed", ...broken }, answer: custom ? broken.answer : "" };
   if (isList(value)) for (const item of itemsOf(place, value)) yield* invalidIn(item, custom);
   if (!isMap(value)) return;
-  if (!custom) yield* brokenRules(place, value);
+  if (!custom) yield* validateStruct(place, value);
   for (const [field, answer] of custom ? requiredByDefinition(type) : requiredIn(type)) {
     // What the live object does without is needed in other cases only. For the server's own kinds 0 is as good as nothing.
     const lacks = (map: ValueMap): boolean => (custom ? !map.has(field) : isUnset(map.get(field)) || map.get(field) === 0);

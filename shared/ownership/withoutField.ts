@@ -6,6 +6,7 @@
  * such a record holds then goes. Flux does so with all that kubectl wrote. An object without any record gets one at its first apply,
  * before-first-apply, which holds all it had.
  */
+
 import { lastAppliedAnnotation, lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
@@ -15,11 +16,11 @@ import type { ManifestObject } from "../manifest/model.ts";
 import { bundledKind } from "../schema/bundled.ts";
 import { typeAtPath } from "../typed/atPath.ts";
 import { liveForApply } from "./deployers.ts";
-import { requiredIn } from "./kindRules.ts";
 import { memoize } from "./memoize.ts";
 import { isApplyOf } from "./owners.ts";
 import type { FieldConflict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { requiredIn } from "./validation/builtIn.ts";
 
 /** Everybody else who holds a conflicting path, by what becomes of their hold. */
 export function keepersOf(snapshot: Snapshot, { path, managers }: Pick<FieldConflict, "path" | "managers">): Keepers {

@@ -15,6 +15,7 @@
  * Invariant: answers come from a session with a played cluster that knows the built-in kinds and those of caseKinds.yaml, as an editor gets
  * them; offline from one with a saved live object and those definitions in the workspace.
  */
+
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/cluster/ports.ts";
@@ -32,6 +33,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listed, shortValue } from "../../shared/ownership/words.ts";
 import { bundledKind } from "../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
+import { expectActionable } from "../support/advice.ts";
 import { applied, isFix } from "../support/check.ts";
 import { liveCluster } from "../support/cluster.ts";
 import { type SessionFixture, startSession } from "../support/session.ts";
@@ -163,6 +165,7 @@ function inOrder(value: Value): Value {
 /** The line's text with the squiggle's part in brackets, the message, what is related, the fixes. */
 async function findingText(finding: LocatedFinding, { session, uri, text }: Asked): Promise<string> {
   const { severity, code, message, certainty, range, related } = finding;
+  expectActionable(finding);
   const unsure = certainty.kind === "certain" ? "" : ` (server decides: ${certainty.reason})`;
   const fixes = (await session.fixesAt(uri, range)).filter(({ findings }) => findings.some((one) => isSame(one, finding)));
   return [

@@ -19,8 +19,8 @@ test('"kubectl apply edit-last-applied" leaves replicas to the autoscaler', asyn
   const [given, left] = [deployment("edited-last", { spec: "replicas: 3" }), deployment("edited-last", {})];
   await apply(given);
   await scale(given);
-  expect(await adviceFor(given)).toContain('To leave it out, run "kubectl apply edit-last-applied" first');
-  expect(await adviceFor(left)).toContain('Run "kubectl apply edit-last-applied" first and 5 stays');
+  expect(await adviceFor(given)).toContain("Remove the line, but first drop it from the last-applied annotation");
+  expect(await adviceFor(left)).toContain("To keep 5, first drop it from the last-applied annotation with kubectl apply edit-last-applied");
 
   const environment = { KUBE_EDITOR: "sed -i '/replicas:/d'" };
   await must("kubectl", ["apply", "edit-last-applied", "deployment/edited-last"], { environment });
@@ -45,7 +45,8 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
   expect((await run("check", ["-f", "left.yaml"])).stderr).toContain("may also cut replicas from 5 to 1, the default: Deployment released");
   for (const flags of [["--released", "released.yaml"], ["--read-release"]]) {
     const { stdout } = await run("check", ["-f", "left.yaml", ...flags]);
-    expect(stdout).toContain("Apply will cut replicas from 5 to 1, the default: it is no longer in the file. This happens once");
+    expect(stdout).toContain("Apply will cut replicas from 5 to 1, the default: it is no longer in the file");
+    expect(stdout).toContain("help: This happens once");
   }
 
   await release(left);
@@ -60,7 +61,9 @@ test("what kubectl create set stays for ever, which is told before the first kub
   const [made, left] = [deployment("made", { spec: "minReadySeconds: 5" }), deployment("made", { image: "example.org/app:2" })];
   await must("kubectl", ["create", "-f", "-"], { input: made });
   expect(await adviceFor(made)).toBe("");
-  expect(await adviceFor(left)).toBe("Apply won't delete minReadySeconds (live 5), left over from kubectl create");
+  expect(await adviceFor(left)).toBe(
+    "Apply won't delete minReadySeconds (live 5), left over from kubectl create. Remove it with kubectl edit, or add it to the file",
+  );
   await apply(left);
   expect(at(parse((await readLive(cluster, left)) ?? ""), ["spec", "minReadySeconds"])).toBe(5);
 });

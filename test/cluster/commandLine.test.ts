@@ -27,7 +27,7 @@ beforeAll(async () => {
   writeFileSync(join(folder, "refused.yaml"), refused);
   writeFileSync(join(folder, "clean.yaml"), clean);
   writeFileSync(join(folder, "new.yaml"), deployment("new", { image: "example.org/app:2" }));
-  writeFileSync(join(folder, "invalid.yaml"), deployment("checked", { spec: "minReadySeconds: -1", image: "example.org/app:2" }));
+  writeFileSync(join(folder, "invalid.yaml"), deployment("checked", { spec: "minReadySeconds: 900", image: "example.org/app:2" }));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 

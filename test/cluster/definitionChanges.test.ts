@@ -84,7 +84,7 @@ describe.each(changes)("$title", ({ kind, was, is, words, held, afterwards }) =>
 test("a version in which objects are stored cannot go", async () => {
   await define(cluster, definition("Stored", list(atomic)));
   const renamed = definition("Stored", list(atomic)).replace("name: v1,", "name: v2,");
-  expect(await warnings(renamed)).toEqual([expect.stringContaining("can't go while status.storedVersions names v1")]);
+  expect(await warnings(renamed)).toEqual([expect.stringContaining("v1 can't be removed while status.storedVersions")]);
   expect(await applyNow(cluster, renamed, "setup", false)).toContain(
     "v1 was previously a storage version, and must remain in spec.versions",
   );

@@ -1,4 +1,5 @@
 /** Fixture in, verdict out. Exact both ways: what is missing fails, and so does what was not expected. */
+
 import { expect } from "vitest";
 import type { Offer, SavedFile } from "../../server/fixes/fix.ts";
 import { fixAll } from "../../server/fixes/fixAll.ts";
@@ -8,13 +9,15 @@ import { lineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { expectActionable } from "./advice.ts";
 import { type Fixture, filledIn, readFixture } from "./fixture.ts";
 
 /** The findings of the fixture's manifest are those that its marks say. */
 export function checkDiagnostics(source: string): void {
   const fixture = readFixture(source);
   const lines = lineIndex(fixture.text);
-  const found = findingsOf(fixture).map(({ finding, offers }) => {
+  const found = findingsOf(fixture).map(({ snapshot, finding, offers }) => {
+    expectActionable(finding, snapshot.levels);
     const start = lines.positionAt(finding.range.start);
     const wanted = fixture.expected.find(
       ({ line, column, code }) => line === start.line && column === start.column && code === finding.code,

@@ -53,6 +53,7 @@ function createPolicy(request: ApplyRequest, method: ApplyWith): ApplyPolicy {
     createdNamespace: createsNamespace ? stringAt(controller?.value, "spec", "destination", "namespace") : undefined,
     trackingLabels: findTrackingLabels(request),
     advice: {
+      ignoreField: "To keep the live value, add it to ignoreDifferences of the Application, with RespectIgnoreDifferences=true",
       recreate: isUpdatedInPlace(request) ? undefined : recreate,
       createNamespace: "Add the sync option CreateNamespace=true to the Application",
       serverSideOption: "ServerSideApply=true",

@@ -43,7 +43,8 @@ function createPolicy(request: ApplyRequest): ApplyPolicy {
     adoption: merges ? undefined : kubectlCleanup,
     recreation: findRecreation(request),
     advice: {
-      recreate: `To have Flux delete and recreate it, annotate it with ${group}/force: enabled`,
+      ignoreField: "To keep the live value, add it to spec.ignore of the Kustomization",
+      recreate: `To have Flux delete and recreate it, annotate it with ${group}/force: enabled, or set force: true in the Kustomization`,
       createOnly: merges ? { insteadOf: "ssa: Merge", label: "ssa: IfNotPresent", key: `${group}/ssa`, value: "IfNotPresent" } : undefined,
     },
     unmodelled: [

@@ -3,9 +3,10 @@
  * Invariant: a field is required only where every valid object that has its struct has the field, and where the server names it when it is
  * gone.
  */
+
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import type { RequiredTable } from "../../../shared/ownership/kindRules.ts";
+import type { RequiredTable } from "../../../shared/ownership/validation/builtIn.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { elementType, fieldType } from "../../../shared/schema/resolve.ts";
 import type { ClusterClient, ClusterObject, ClusterReply } from "../connect.ts";

@@ -156,7 +156,7 @@ describe("one object in two files", () => {
 
   test("in the order in which they are given", async () => {
     expect(await findings(tree, "-f b.yaml -f a.yaml")).toEqual([
-      expect.stringMatching(/^a.yaml same-object-twice: .* b.yaml has it before/),
+      expect.stringMatching(/^a.yaml same-object-twice: .* b.yaml defines it earlier/),
     ]);
   });
 

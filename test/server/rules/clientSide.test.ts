@@ -64,7 +64,7 @@ test("an empty text overwrites what an injector wrote", () =>
     clientConfig:
       url: https://example.org
       caBundle: ""
-      ^^^^^^^^ warning takes-over Each apply will overwrite webhooks[a.example.org].clientConfig.caBundle until cert-manager writes it again (live "Zm9v", file ""). To leave it out, run "kubectl apply edit-last-applied" first`,
+      ^^^^^^^^ warning takes-over Each apply will overwrite webhooks[a.example.org].clientConfig.caBundle until cert-manager writes it again (live "Zm9v", file ""). Remove the line, but first … kubectl apply edit-last-applied`,
       `webhooks:
   - name: a.example.org
     clientConfig:

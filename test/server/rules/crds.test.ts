@@ -156,7 +156,9 @@ describe("what the records of custom resources mean", () => {
     against(definition([{}], { versions: `${warning} remove shop.example.org/v1beta1 … served: false` }), live([{}, { name: "v1beta1" }])));
   test("a version goes in which objects are stored", () =>
     against(
-      definition([{}], { versions: `${warning} Apply will fail … storedVersions names v1beta1` }),
+      definition([{}], {
+        versions: "error crd-ownership-change Apply will fail: v1beta1 … storedVersions … kubectl replace … --subresource=status",
+      }),
       live([{}, { name: "v1beta1" }], "status: {storedVersions: [v1beta1, v1]}\n"),
     ));
   test("a version is not served any more", () =>

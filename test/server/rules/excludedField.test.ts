@@ -36,6 +36,12 @@ ${source}`;
   );
 });
 
+test("both in the file is an invalid field", () =>
+  against(
+    container(`value: b\n              ${from}\n              ^^^^^^^^^ error invalid-field can't be combined with value`),
+    container("value: a # @ci"),
+  ));
+
 describe("nothing to say", () => {
   test("ours goes with the apply", () =>
     against(
@@ -49,7 +55,6 @@ describe("nothing to say", () => {
       "spec:\n  minReadySeconds: 5 # @ci\n  strategy: { type: RollingUpdate }",
       "spec:\n  minReadySeconds: 5 # @ci\n  strategy:\n    type: RollingUpdate\n    rollingUpdate: { maxSurge: 1 }",
     ));
-  test("both here is the server's to say", () => against(container(`value: b\n              ${from}`), container("value: a # @ci")));
   test("client-side it is patched away, where the last apply had sent it", () =>
     against(
       container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field 💡\n"),

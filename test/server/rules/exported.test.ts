@@ -51,9 +51,9 @@ metadata:
   name: web
   namespace: shop
   uid: 11111111
-  ^^^ error server-set-field 💡 uid is that of another object
+  ^^^ error server-set-field 💡 uid belongs to another object
   resourceVersion: "4711"
-  ^^^^^^^^^^^^^^^ error stale-resource-version 💡 resourceVersion is that of an older state
+  ^^^^^^^^^^^^^^^ error stale-resource-version 💡 resourceVersion is out of date
   creationTimestamp: "2026-01-01T00:00:00Z"
   ^^^^^^^^^^^^^^^^^ hint server-set-field 💡 Apply ignores creationTimestamp
   generation: 3

@@ -117,7 +117,7 @@ spec:
   const cut = "Each apply will cut replicas from 5 to 3 until the autoscaler raises it again";
 
   test("what was sent before is removed, so last-applied comes first", () =>
-    checkDiagnostics(fixture("with=client-side", `${cut}. To leave it out, run "kubectl apply edit-last-applied" first`, ',"replicas":3')));
+    checkDiagnostics(fixture("with=client-side", `${cut}. Remove the line, but first … kubectl apply edit-last-applied`, ',"replicas":3')));
   test("once that is done, the line can go", () =>
     checkDiagnostics(fixture("with=client-side", `💡 ${cut}. Remove the line and it decides`, "")));
   test("Helm 3 can't be told", () =>

@@ -1,0 +1,66 @@
+/** The usual cures for a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose data. */
+import { isMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { ImmutableChange } from "../../../shared/ownership/immutable.ts";
+import { currentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { quoteCommand } from "./tool.ts";
+
+export function adviseOnImmutable(snapshot: Snapshot, change: ImmutableChange): string {
+  const { apiVersion, kind } = snapshot.object;
+  const risk = bundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisks.get(kind);
+  if (risk !== undefined) return `Keep the live value, or create a new ${kind} under another name: deleting this one ${risk}`;
+  if (workloads.includes(kind)) return adviseOnWorkload(snapshot, change);
+  const goal = recreationGoals.get(kind) ?? "recreate the object";
+  return snapshot.policy?.advice?.recreate ?? `To ${goal}, ${describeDeletion(snapshot, [])}`;
+}
+
+const deletionRisks: ReadonlyMap<string, string> = new Map([
+  ["PersistentVolumeClaim", "may delete its data"],
+  ["PersistentVolume", "may delete its data"],
+  ["Secret", "loses the keys that the file does not have"],
+  ["CustomResourceDefinition", "deletes all objects of its kind"],
+]);
+
+const recreationGoals: ReadonlyMap<string, string> = new Map([
+  ["Job", "recreate the Job and run it again"],
+  ["Service", "recreate the Service, which changes its addresses"],
+  ["StorageClass", "recreate the class (existing volumes stay as they are)"],
+  ["RoleBinding", "recreate the binding, which briefly revokes its permissions"],
+  ["ClusterRoleBinding", "recreate the binding, which briefly revokes its permissions"],
+]);
+
+const workloads = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
+
+function adviseOnWorkload(snapshot: Snapshot, change: ImmutableChange): string {
+  const label = findNewSelectorLabel(snapshot, change);
+  if (label !== undefined && isCommonLabel(snapshot, label))
+    return `If kustomize adds ${label}, use labels without includeSelectors instead of commonLabels, which also makes Services stop matching the running pods`;
+  const recreate = snapshot.policy?.advice?.recreate;
+  return [
+    `To recreate it and keep the pods running, ${describeDeletion(snapshot, ["--cascade=orphan"])}`,
+    ...(change.frozen === ".spec.volumeClaimTemplates" ? ["Existing claims don't change"] : []),
+    ...(label === undefined
+      ? []
+      : [`Then delete any old ${snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods"} that the new selector misses`]),
+    ...(recreate === undefined ? [] : [`${recreate} (this stops the pods)`]),
+  ].join(". ");
+}
+
+function describeDeletion(snapshot: Snapshot, flags: readonly string[]): string {
+  const command = quoteCommand(snapshot, (resource) => [["delete", resource, ...flags]]);
+  return `run ${command ?? ["kubectl delete", ...flags].join(" ")} and ${snapshot.policy === undefined ? "apply again" : `let ${snapshot.policy.tool} apply it again`}`;
+}
+
+/** The first label that this change adds to the selector or gives another value. */
+export function findNewSelectorLabel({ object, live }: Snapshot, { frozen }: ImmutableChange): string | undefined {
+  const [sent, current] = [object.value, currentObject(live)].map((value) => valueAt(value, "spec", "selector", "matchLabels"));
+  if (frozen !== ".spec.selector" || !isMap(sent)) return undefined;
+  return [...sent].find(([key, value]) => valueAt(current, key) !== value)?.[0];
+}
+
+/** kustomize's commonLabels adds a label to the object and to its selector at once. */
+function isCommonLabel({ object, live, rendered, applier }: Snapshot, label: string): boolean {
+  if (rendered === undefined || (applier.decided && applier.manager.startsWith("helm"))) return false;
+  const isNew = valueAt(currentObject(live), "spec", "selector", "matchLabels", label) === undefined;
+  return isNew && valueAt(object.value, "metadata", "labels", label) !== undefined;
+}

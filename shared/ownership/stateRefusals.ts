@@ -1,0 +1,25 @@
+/** Changes that the API server rejects because of the state of the live object, whoever applies them. */
+import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
+import { stringAt, textsAt } from "../fieldpath/value.ts";
+import { touchesPlaceholder } from "../manifest/placeholders.ts";
+import { definedVersions, isDefinition } from "./crdMerging.ts";
+import { currentObject, type Snapshot } from "./snapshot.ts";
+
+/** The versions that a CRD manifest drops although objects may still be stored at them. */
+export function findRemovedStoredVersions({ object, live, kind, applier }: Snapshot): readonly string[] {
+  if (!isDefinition(object) || live.state !== "live" || (!applier.decided && !applier.ask)) return [];
+  const sent = definedVersions(object.value);
+  if (sent.length === 0 || sent.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return [];
+  return textsAt(currentObject(live), "status", "storedVersions").filter((stored) => !sent.some(({ name }) => name === stored));
+}
+
+/** The finalizers that the manifest adds to an object that is being deleted. */
+export function findLateFinalizers({ object, live, kind }: Snapshot): readonly { readonly name: string; readonly path: FieldPath }[] {
+  const current = currentObject(live);
+  if (stringAt(current, "metadata", "deletionTimestamp") === undefined) return [];
+  const present = textsAt(current, "metadata", "finalizers");
+  return textsAt(object.value, "metadata", "finalizers").flatMap((name) => {
+    const path: FieldPath = [...fieldPath("metadata", "finalizers"), { kind: "value", value: name }];
+    return present.includes(name) || touchesPlaceholder(object, path, kind.type) ? [] : [{ name, path }];
+  });
+}

@@ -1,0 +1,51 @@
+/** Fields of built-in kinds that exclude each other. */
+
+import { field } from "../../fieldpath/pathElement.ts";
+import type { ValueMap } from "../../fieldpath/value.ts";
+import { getStructName, type InvalidField, isUnset, missing, type Node } from "./model.ts";
+
+/** Structs that say one of several things, by the type's name without its version. */
+export const alternatives: Readonly<Record<string, readonly string[]>> = {
+  "api.core.EnvVarSource": ["configMapKeyRef", "fieldRef", "fileKeyRef", "resourceFieldRef", "secretKeyRef"],
+  "api.core.Probe": ["exec", "grpc", "httpGet", "tcpSocket"],
+  "api.core.LifecycleHandler": ["exec", "httpGet", "sleep", "tcpSocket"],
+};
+
+/** At most one of several fields, or none of another where a field has this value. */
+export type ExclusionRule =
+  | { readonly oneOf: readonly string[] }
+  | { readonly field: string; readonly is: string; readonly excludes: string };
+
+/** By the type's name without its version. */
+export const exclusionRules: ReadonlyMap<string, ExclusionRule> = new Map<string, ExclusionRule>(
+  Object.entries({
+    "api.apps.DeploymentStrategy": { field: "type", is: "Recreate", excludes: "rollingUpdate" },
+    "api.apps.StatefulSetUpdateStrategy": { field: "type", is: "OnDelete", excludes: "rollingUpdate" },
+    "api.core.EnvVar": { oneOf: ["value", "valueFrom"] },
+    ...Object.fromEntries(Object.entries(alternatives).map(([type, oneOf]) => [type, { oneOf }])),
+    "api.core.Volume": {
+      oneOf: [
+        "configMap",
+        "csi",
+        "downwardAPI",
+        "emptyDir",
+        "ephemeral",
+        "hostPath",
+        "nfs",
+        "persistentVolumeClaim",
+        "projected",
+        "secret",
+      ],
+    },
+    "api.policy.PodDisruptionBudgetSpec": { oneOf: ["maxUnavailable", "minAvailable"] },
+  }),
+);
+
+export function* validateExclusions(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const rule = exclusionRules.get(getStructName(node.type));
+  if (rule === undefined || ("field" in rule && value.get(rule.field) !== rule.is)) return;
+  const [first, second] = ("oneOf" in rule ? rule.oneOf : [rule.field, rule.excludes]).filter((key) => !isUnset(value.get(key)));
+  if (first === undefined || second === undefined) return;
+  const problem = { kind: "excluded", by: [...node.path, field(first)], label: "is" in rule ? `${first}: ${rule.is}` : first } as const;
+  yield { ...missing(node, second, ""), problem };
+}

@@ -1,0 +1,117 @@
+/** The values that validation walks over, and the errors that it reports. */
+
+import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
+import { quote } from "../../fieldpath/printPath.ts";
+import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import type { BrokenBound } from "../../schema/bounds.ts";
+import type { SchemaType } from "../../schema/model.ts";
+import { fieldType } from "../../schema/resolve.ts";
+import { partsOf, valueBelow } from "../../typed/atPath.ts";
+
+export interface InvalidField {
+  readonly path: FieldPath;
+  readonly problem: Problem;
+  /** The server's words behind its name for the field: "Required value"; "" where they are not known. */
+  readonly answer: string;
+  /** The server's name for the field: `spec.ports[0].port`. */
+  readonly name: string;
+}
+
+export type Problem =
+  | { readonly kind: "missing" }
+  | ({ readonly kind: "notAllowed" } & BrokenBound)
+  /** `other` has the name too. */
+  | { readonly kind: "sameName"; readonly value: Value; readonly other: FieldPath }
+  /** A Service with several ports needs a name for each; `other`: one that stays beside it. */
+  | { readonly kind: "unnamedPort"; readonly other: FieldPath }
+  | { readonly kind: "noSuchVolume"; readonly value: Value }
+  /** None of these fields is set. */
+  | { readonly kind: "noneOf"; readonly fields: readonly string[] }
+  /** The field at `by` excludes this one; `label` names it: "type: Recreate". */
+  | { readonly kind: "excluded"; readonly by: FieldPath; readonly label: string }
+  /** `format`: what a valid name consists of. */
+  | { readonly kind: "invalidName"; readonly value: string; readonly format: string }
+  /** Plain text where bytes belong. */
+  | { readonly kind: "noBase64" }
+  | { readonly kind: "selectsOthers"; readonly label: string; readonly value: Value };
+
+/** A value on the way through an object. */
+export interface Node {
+  readonly path: FieldPath;
+  readonly name: string;
+  readonly type: SchemaType;
+  readonly value: Value;
+  readonly live: Value | undefined;
+}
+
+export function childOf({ path, name, live }: Node, key: string, value: Value, type: SchemaType): Node {
+  return {
+    path: [...path, field(key)],
+    name: name === "" ? key : `${name}.${key}`,
+    type,
+    value,
+    live: isMap(live) ? live.get(key) : undefined,
+  };
+}
+
+export function missing({ path, name }: Node, key: string, answer: string): InvalidField {
+  return { path: [...path, field(key)], name: name === "" ? key : `${name}.${key}`, problem: { kind: "missing" }, answer };
+}
+
+/** Each with the live item that it belongs to. */
+export function itemsOf({ path, name, type, live }: Node, items: ValueList): readonly Node[] {
+  return partsOf(items, type).flatMap(({ element, value, type: below }, index) => {
+    const other = live === undefined ? undefined : valueBelow(live, element, type);
+    return below === undefined ? [] : [{ path: [...path, element], name: `${name}[${index}]`, type: below, value, live: other }];
+  });
+}
+
+export function isUnset(value: Value | undefined): boolean {
+  return value === undefined || value === null || value === "";
+}
+
+export type Validator = (node: Node, value: ValueMap) => Iterable<InvalidField>;
+
+export function inside(node: Node | undefined, key: string): Node | undefined {
+  const value = node && valueAt(node.value, key);
+  const type = node && fieldType(node.type, key);
+  return node === undefined || value === undefined || type === undefined ? undefined : childOf(node, key, value, type);
+}
+
+export function listIn(node: Node, value: ValueMap, key: string): readonly Node[] {
+  const [items, type] = [value.get(key), fieldType(node.type, key)];
+  return isList(items) && type !== undefined ? itemsOf(childOf(node, key, items, type), items) : [];
+}
+
+/** Names in a list that tells its items apart by something else. */
+export function sameNames(key: string): Validator {
+  return function* (node, value) {
+    const seen = new Map<Value, Node>();
+    for (const item of listIn(node, value, key)) {
+      const name = valueAt(item.value, "name");
+      if (name === undefined || isUnset(name)) continue;
+      const first = seen.get(name);
+      const problem = { kind: "sameName", value: name, other: [...(first?.path ?? []), field("name")] } as const;
+      if (first === undefined) seen.set(name, item);
+      else yield { ...missing(item, "name", `Duplicate value: ${quote(String(name))}`), problem };
+    }
+  };
+}
+
+/** A struct that says nothing without one of these fields. */
+export function anyOf(fields: readonly string[], answer: string): Validator {
+  return function* ({ path, name }, value) {
+    if (fields.every((key) => isUnset(value.get(key)))) yield { path, name, problem: { kind: "noneOf", fields }, answer };
+  };
+}
+
+export function needed(...keys: readonly string[]): Validator {
+  return function* (node, value) {
+    for (const key of keys) if (isUnset(value.get(key))) yield missing(node, key, "Required value");
+  };
+}
+
+/** The name of a Go struct without its version: "api.core.Container". */
+export function getStructName({ type }: SchemaType): string {
+  return type.named?.replace(/^io\.k8s\./, "").replace(/\.v\d\w*\./, ".") ?? "";
+}

@@ -1,0 +1,195 @@
+/** Validation of Services, Ingresses, RBAC, claims, CRDs, selectors and labels. */
+
+import { compareQuantities } from "../../apply/quantity.ts";
+import { field } from "../../fieldpath/pathElement.ts";
+import { quote } from "../../fieldpath/printPath.ts";
+import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import { childOf, type InvalidField, isUnset, listIn, missing, type Node, sameNames, type Validator } from "./model.ts";
+
+export function* servicePorts(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const ports = listIn(node, value, "ports");
+  if (ports.length === 0 && value.get("type") !== "ExternalName" && value.get("clusterIP") !== "None")
+    yield missing(node, "ports", "Required value");
+  for (const port of ports) {
+    const other = ports.find((one) => one !== port);
+    if (other === undefined || !isUnset(valueAt(port.value, "name"))) continue;
+    yield { ...missing(port, "name", "Required value"), problem: { kind: "unnamedPort", other: [...other.path, field("name")] } };
+  }
+  yield* sameNames("ports")(node, value);
+}
+
+/** A rule is about resources, or about paths that are none. */
+export function* resources(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const isEmpty = (key: string): boolean => (value.get(key) as ValueList | undefined)?.length === 0 || isUnset(value.get(key));
+  if (!isEmpty("nonResourceURLs")) return;
+  if (isEmpty("apiGroups")) yield missing(node, "apiGroups", "Required value: resource rules must supply at least one api group");
+  if (isEmpty("resources")) yield missing(node, "resources", "Required value: resource rules must supply at least one resource");
+}
+
+/** `more`: operators beside those that every selector has; how many values those take is left to the server. */
+export function selectorValues(more: readonly string[]): Validator {
+  const known = ["In", "NotIn", "Exists", "DoesNotExist", ...more];
+  return function* (node, value) {
+    const [operator, values] = [value.get("operator"), value.get("values") ?? []];
+    if (typeof operator !== "string" || operator === "" || !isList(values)) return;
+    const notAllowed = (key: string, found: Value, keyword: string, bound: Value, answer: string): InvalidField => ({
+      ...missing(node, key, answer),
+      problem: { kind: "notAllowed", value: found, keyword, bound, answer },
+    });
+    if (!known.includes(operator)) {
+      yield notAllowed("operator", operator, "enum", known, `Invalid value: ${quote(operator)}: not a valid selector operator`);
+    } else if (["In", "NotIn"].includes(operator) && values.length === 0) {
+      yield missing(node, "values", "Required value: must be specified when `operator` is 'In' or 'NotIn'");
+    } else if (["Exists", "DoesNotExist"].includes(operator) && values.length > 0) {
+      yield notAllowed(
+        "values",
+        values,
+        "operator",
+        operator,
+        "Forbidden: may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
+      );
+    }
+  };
+}
+
+/** A claim says how much it wants. Of one that is there the server says more than that. */
+export function* storage(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const resources = value.get("resources");
+  if (!isMap(resources) || !isUnset(valueAt(resources, "requests", "storage"))) return;
+  const path = [...node.path, ...["resources", "requests", "storage"].map(field)];
+  yield { path, name: `${node.name}.resources[storage]`, problem: { kind: "missing" }, answer: "" };
+}
+
+/** A claim never asks for less than before, even where it got more, and for nothing else before it has anything. */
+export function* size(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const steps = ["spec", "resources", "requests", "storage"];
+  const [now, before, capacity, phase] = [
+    valueAt(value, ...steps),
+    ...[steps, ["status", "capacity", "storage"], ["status", "phase"]].map((at) => valueAt(node.live, ...at)),
+  ];
+  // The templates of a StatefulSet are no claims yet.
+  if (node.path.length > 0 || now === undefined || before === undefined || phase === undefined) return;
+  const isBound = phase === "Bound";
+  const against = (amount: Value | undefined): number => compareQuantities(String(now), String(amount)) ?? 0;
+  // What could not grow may shrink again, to more than there is.
+  const least = (compareQuantities(String(capacity), String(before)) ?? 0) < 0 ? capacity : before;
+  if (isBound ? against(before) >= 0 || against(capacity) > 0 : against(before) === 0) return;
+  const problem = { kind: "notAllowed", value: now, keyword: isBound ? "minimum" : "unbound", bound: least ?? null, answer: "" } as const;
+  yield { path: steps.map(field), name: steps.join("."), problem, answer: "" };
+}
+
+/** An Ingress leads somewhere. */
+export function* backends(node: Node, value: ValueMap): Iterable<InvalidField> {
+  if (!isUnset(value.get("defaultBackend")) || listIn(node, value, "rules").length > 0) return;
+  yield missing(node, isUnset(valueAt(node.live ?? null, "defaultBackend")) ? "rules" : "defaultBackend", "");
+}
+
+export function* backend(node: Node, value: ValueMap): Iterable<InvalidField> {
+  if (isUnset(value.get("service")) && isUnset(value.get("resource"))) yield missing(node, "service", "");
+}
+
+/** The server names the backend around it. */
+export function* backendPort(node: Node, value: ValueMap): Iterable<InvalidField> {
+  if (["name", "number"].every((key) => isUnset(valueAt(value, "port", key)))) yield missing(node, "port", "");
+}
+
+/** Each type of limit stands there once. */
+export function* limitTypes(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const seen = new Set<Value | undefined>();
+  for (const limit of listIn(node, value, "limits")) {
+    const type = valueAt(limit.value, "type");
+    if (typeof type === "string" && seen.has(type)) {
+      const answer = `Duplicate value: ${quote(type)}`;
+      yield { ...missing(limit, "type", answer), problem: { kind: "notAllowed", value: type, keyword: "once", bound: type, answer } };
+    }
+    seen.add(type);
+  }
+}
+
+/** Where the binding has no namespace of its own, its accounts say theirs. */
+export function* accounts(node: Node, value: ValueMap): Iterable<InvalidField> {
+  for (const subject of listIn(node, value, "subjects")) {
+    const isAccount = valueAt(subject.value, "kind") === "ServiceAccount";
+    if (isAccount && isUnset(valueAt(subject.value, "namespace"))) yield missing(subject, "namespace", "Required value");
+  }
+}
+
+/** The types of a definition's fields. The server calls their place otherwise than the file does. */
+export function* schemaType(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const type = value.get("type") ?? "";
+  const [around] = node.path.slice(-2);
+  const isField = around?.kind === "field" && around.name === "properties";
+  if (typeof type === "string" && type !== "" && !schemaTypes.includes(type))
+    yield { ...missing(node, "type", ""), problem: { kind: "notAllowed", value: type, keyword: "enum", bound: schemaTypes, answer: "" } };
+  else if (type === "" && isField && !isFreeSchema(node, value)) yield missing(node, "type", "");
+  // The schema of a definition doesn't say that its own items are schemas too.
+  for (const key of ["items", "additionalProperties"]) yield* schemasBelow(node, key, value.get(key));
+}
+
+function isFreeSchema({ path }: Node, value: ValueMap): boolean {
+  return (
+    ["int-or-string", "preserve-unknown-fields"].some((name) => value.get(`x-kubernetes-${name}`) === true) ||
+    path.some((step) => step.kind === "field" && /^(?:allOf|anyOf|oneOf|not)$/.test(step.name))
+  );
+}
+
+function* schemasBelow(node: Node, key: string, value: Value | undefined): Iterable<InvalidField> {
+  if (!isMap(value)) return;
+  const below = childOf(node, key, value, node.type);
+  if (below.live === value) return;
+  yield* schemaType(below, value);
+  const fields = value.get("properties");
+  if (!isMap(fields)) return;
+  const around = childOf(below, "properties", fields, node.type);
+  for (const [name, field] of fields) yield* schemasBelow(around, name, field);
+}
+
+const schemaTypes = ["array", "boolean", "integer", "number", "object", "string"];
+
+/** Where one of the two is missing, the server names the other. */
+export function* webhookService(node: Node, value: ValueMap): Iterable<InvalidField> {
+  if (isUnset(value.get("name"))) yield { ...missing(node, "name", "Required value"), name: `${node.name}.namespace` };
+  if (isUnset(value.get("namespace"))) yield { ...missing(node, "namespace", "Required value"), name: `${node.name}.name` };
+}
+
+export function priority(key: string, max: number): Validator {
+  return function* (node, value) {
+    const number = value.get(key) ?? 0;
+    const answer = `Invalid value: ${number}: must be positive and less than ${max}`;
+    if (number === 0) yield missing(node, key, answer);
+    else if (typeof number === "number" && number > max) {
+      yield { ...missing(node, key, answer), problem: { kind: "notAllowed", value: number, keyword: "maximum", bound: max, answer } };
+    }
+  };
+}
+
+/** What the pods of a namespace may do. */
+export function* podSecurity(node: Node, value: ValueMap): Iterable<InvalidField> {
+  for (const mode of ["enforce", "audit", "warn"]) {
+    const label = `pod-security.kubernetes.io/${mode}`;
+    const level = valueAt(value, "metadata", "labels", label);
+    if (typeof level !== "string" || securityLevels.includes(level) || valueAt(node.live, "metadata", "labels", label) === level) continue;
+    const answer = `Invalid value: ${quote(level)}: must be one of ${securityLevels.join(", ")}`;
+    const problem = { kind: "notAllowed", value: level, keyword: "enum", bound: securityLevels, answer } as const;
+    yield { path: ["metadata", "labels", label].map(field), name: `metadata.labels[${label}]`, problem, answer };
+  }
+}
+
+const securityLevels = ["privileged", "baseline", "restricted"];
+
+/** Of every object, and of the pods that it makes. */
+export function* labels(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const [own, before] = [value.get("labels"), valueAt(node.live ?? null, "labels") ?? null];
+  for (const [label, text] of isMap(own) ? own : []) {
+    if (typeof text !== "string" || text === valueAt(before, label)) continue;
+    const isLong = text.length > 63;
+    if (!isLong && /^(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?)?$/.test(text)) continue;
+    const answer = `Invalid value: ${quote(text)}: ${isLong ? "must be no more than 63 bytes" : noLabel}`;
+    const path = [...node.path, field("labels"), field(label)];
+    const name = `${node.name.replace(/\.template\.metadata$/, ".template")}.labels`;
+    yield { path, name, problem: { kind: "notAllowed", value: text, keyword: isLong ? "maxLength" : "label", bound: 63, answer }, answer };
+  }
+}
+
+const noLabel =
+  "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";

@@ -1,0 +1,167 @@
+/** Validation of pods and of the kinds that create or scale them. */
+
+import { compareQuantities } from "../../apply/quantity.ts";
+import { compareNames } from "../../fieldpath/compare.ts";
+import { printJson } from "../../fieldpath/json.ts";
+import { field } from "../../fieldpath/pathElement.ts";
+import { quote } from "../../fieldpath/printPath.ts";
+import { isList, isMap, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import { fieldType } from "../../schema/resolve.ts";
+import { childOf, type InvalidField, inside, isUnset, listIn, missing, type Node, type Validator } from "./model.ts";
+
+/** What containers mount is one of the pod's volumes, or of a StatefulSet's claims. */
+export function mounts(...toPod: readonly string[]): Validator {
+  return (node, value) => mountsIn(toPod.reduce<Node | undefined>(inside, node), value);
+}
+
+function* mountsIn(pod: Node | undefined, value: ValueMap): Iterable<InvalidField> {
+  if (pod === undefined || !isMap(pod.value)) return;
+  const claims = value.get("volumeClaimTemplates");
+  const known = new Set([
+    ...listIn(pod, pod.value, "volumes").map((volume) => valueAt(volume.value, "name")),
+    ...(isList(claims) ? claims.map((claim) => valueAt(claim, "metadata", "name")) : []),
+  ]);
+  for (const key of ["initContainers", "containers"]) {
+    for (const container of listIn(pod, pod.value, key)) {
+      if (!isMap(container.value)) continue;
+      for (const mount of listIn(container, container.value, "volumeMounts")) {
+        const name = valueAt(mount.value, "name");
+        if (name === undefined || known.has(name)) continue;
+        yield { ...missing(mount, "name", `Not found: ${quote(String(name))}`), problem: { kind: "noSuchVolume", value: name } };
+      }
+    }
+  }
+}
+
+/** A workload's selector must fit its own template. */
+export function* selected(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const wanted = valueAt(value, "selector", "matchLabels") ?? valueAt(value, "selector");
+  const labels = valueAt(value, "template", "metadata", "labels") ?? null;
+  for (const [label, own] of isMap(wanted) ? wanted : []) {
+    if (typeof own !== "string" || valueAt(labels, label) === own) continue;
+    const shown = isMap(labels) ? new Map([...labels].sort(([a], [b]) => compareNames(a, b))) : labels;
+    const answer = `Invalid value: ${printJson(shown)}: \`selector\` does not match template \`labels\``;
+    const path = [...node.path, ...["template", "metadata", "labels", label].map(field)];
+    yield { path, name: `${node.name}.template.metadata.labels`, problem: { kind: "selectsOthers", label, value: own }, answer };
+    return;
+  }
+}
+
+/** What a container asks for is no more than its limit. */
+export function* requests(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const [asked, limits] = [valueAt(value, "resources", "requests"), valueAt(value, "resources", "limits") ?? null];
+  for (const [resource, amount] of isMap(asked) ? asked : []) {
+    const limit = valueAt(limits, resource);
+    if (limit === undefined || (compareQuantities(String(amount), String(limit)) ?? 0) <= 0) continue;
+    const answer = `Invalid value: ${quote(String(amount))}: must be less than or equal to ${resource} limit of ${limit}`;
+    const path = [...node.path, ...["resources", "requests", resource].map(field)];
+    const problem = { kind: "notAllowed", value: amount, keyword: "limit", bound: limit, answer } as const;
+    yield { path, name: `${node.name}.resources.requests`, problem, answer };
+  }
+}
+
+export function* containerNames(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const containers = listIn(node, value, "containers");
+  for (const first of listIn(node, value, "initContainers")) {
+    const name = valueAt(first.value, "name");
+    const other = containers.find((one) => valueAt(one.value, "name") === name);
+    if (name === undefined || other === undefined) continue;
+    const problem = { kind: "sameName", value: name, other: [...other.path, field("name")] } as const;
+    yield { ...missing(first, "name", `Duplicate value: ${quote(String(name))}`), problem };
+  }
+}
+
+/** A port of the node leads to one container. */
+export function* hostPorts(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const seen = new Set<string>();
+  for (const container of listIn(node, value, "containers")) {
+    for (const port of isMap(container.value) ? listIn(container, container.value, "ports") : []) {
+      const own = valueAt(port.value, "hostPort");
+      if (own === undefined || isUnset(own) || own === 0) continue;
+      const text = [valueAt(port.value, "protocol") ?? "TCP", valueAt(port.value, "hostIP") ?? "", own].join("/");
+      const answer = `Duplicate value: ${quote(text)}`;
+      const problem = { kind: "notAllowed", value: own, keyword: "once", bound: own, answer } as const;
+      if (seen.has(text)) yield { ...missing(port, "hostPort", answer), problem };
+      seen.add(text);
+    }
+  }
+}
+
+/** Whether pods may be started anew is up to who makes them. */
+export function restarts(allowed: readonly string[]): Validator {
+  return function* (node, value) {
+    const policy = valueAt(value, "template", "spec", "restartPolicy") ?? "Always";
+    if (!isMap(valueAt(value, "template", "spec")) || allowed.includes(String(policy))) return;
+    const list = allowed.map(quote).join(", ");
+    const path = [...node.path, ...["template", "spec", "restartPolicy"].map(field)];
+    const unsupported = `Unsupported value: ${quote(String(policy))}: supported values: ${list}`;
+    // Of a policy that no pod has the server says more.
+    const isKnown = ["OnFailure", "Never"].includes(String(policy));
+    const answer = policy === "Always" ? `Required value: valid values: ${list}` : isKnown ? unsupported : "";
+    const problem = { kind: "notAllowed", value: policy, keyword: "enum", bound: allowed, answer } as const;
+    yield { path, name: `${node.name}.template.spec.restartPolicy`, problem, answer };
+  };
+}
+
+export function* replicas(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const [min, max] = [value.get("minReplicas"), value.get("maxReplicas")];
+  if (typeof min !== "number" || typeof max !== "number" || max === 0 || min <= max) return;
+  const answer = `Invalid value: ${max}: must be greater than or equal to \`minReplicas\``;
+  yield {
+    ...missing(node, "maxReplicas", answer),
+    problem: { kind: "notAllowed", value: max, keyword: "minimum", bound: min, answer },
+  };
+}
+
+export function* targetType(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const type = value.get("type");
+  if (typeof type !== "string" || type === "" || targetTypes.includes(type)) return;
+  const answer = `Invalid value: ${quote(type)}: must be either Utilization, Value, or AverageValue`;
+  yield { ...missing(node, "type", answer), problem: { kind: "notAllowed", value: type, keyword: "enum", bound: targetTypes, answer } };
+}
+
+const targetTypes = ["Utilization", "Value", "AverageValue"];
+
+export function* utilization(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const [target, type] = [value.get("target"), fieldType(node.type, "target")];
+  if (!isMap(target) || type === undefined || target.has("averageValue") || target.has("averageUtilization")) return;
+  const answer = "Required value: must set either a target raw value or a target utilization";
+  yield missing(childOf(node, "target", target, type), "averageUtilization", answer);
+}
+
+/** How often a Job runs never changes, but where its pods are numbered. */
+export function* completions(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const [now = null, before] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
+  if (isMap(now) || isList(now) || typeof before !== "number" || now === before || value.get("completionMode") === "Indexed") return;
+  const answer = `Invalid value: ${now}: field is immutable`;
+  yield { ...missing(node, "completions", answer), problem: { kind: "notAllowed", value: now, keyword: "frozen", bound: before, answer } };
+}
+
+/** The server says more of what is wrong in it. Counterpart in Go: robfig/cron's ParseStandard. */
+export function* schedule(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const text = value.get("schedule");
+  if (typeof text !== "string" || text === "" || /^\s*@|TZ=/.test(text) || text.length > 200) return;
+  const parts = text.trim().split(/\s+/);
+  if (
+    parts.length === scheduleParts.length &&
+    parts.every((part, index) => part.split(",").every((one) => one === "" || isTimes(one, index)))
+  )
+    return;
+  yield { ...missing(node, "schedule", ""), problem: { kind: "notAllowed", value: text, keyword: "schedule", bound: null, answer: "" } };
+}
+
+/** Minutes, hours, days, months, days of the week: the least and the most; names are left to the server. */
+const scheduleParts = [
+  [0, 59],
+  [0, 23],
+  [1, 31],
+  [1, 12],
+  [0, 6],
+] as const;
+
+function isTimes(text: string, part: number): boolean {
+  const [min, max] = scheduleParts[part] ?? [0, 0];
+  const found = /^(?:[*?](?:-\d+)?|(\d+|[a-z]{3})(?:-(\d+|[a-z]{3}))?)(?:\/\d+)?$/i.exec(text);
+  const ends = found?.slice(1).filter((end) => end !== undefined && /^\d/.test(end)) ?? [];
+  return found !== null && ends.every((end) => Number(end) >= min && Number(end) <= max);
+}

@@ -1,0 +1,73 @@
+/** Manifests that were applied, and edits of them with the error that each must get; none where the server accepts it. */
+const head = (apiVersion: string, kind: string): string => `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: NAME}\n`;
+const pods =
+  "selector: {matchLabels: {app: a}}, template: {metadata: {labels: {app: a}}, spec: {containers: [{name: web, image: a, ports: [{name: http, containerPort: 80}]}]}}";
+const claims =
+  "volumeClaimTemplates: [{metadata: {name: files}, spec: {storageClassName: fast, volumeMode: Block, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]";
+
+type Base = "deployment" | "service" | "database" | "stateless" | "binding" | "storageClass" | "secret" | "cronJob";
+
+export const manifests: Readonly<Record<Base, string>> = {
+  deployment: `${head("apps/v1", "Deployment")}spec: {replicas: 1, ${pods}}\n`,
+  service: `${head("v1", "Service")}spec: {type: ClusterIP, ports: [{name: http, port: 80, targetPort: 80}]}\n`,
+  database: `${head("apps/v1", "StatefulSet")}spec: {serviceName: db, podManagementPolicy: Parallel, ${claims}, ${pods}}\n`,
+  stateless: `${head("apps/v1", "StatefulSet")}spec: {replicas: 1, ${pods}}\n`,
+  binding: `${head("rbac.authorization.k8s.io/v1", "RoleBinding")}roleRef: {apiGroup: "", kind: Role, name: a}\nsubjects: [{kind: User, name: u}]\n`,
+  storageClass: `${head("storage.k8s.io/v1", "StorageClass")}provisioner: a\nreclaimPolicy: Retain\n`,
+  secret: `${head("v1", "Secret")}type: example.test/own\nimmutable: true\ndata: {a: YQ==}\n`,
+  cronJob: `${head("batch/v1", "CronJob")}spec: {schedule: "@daily", jobTemplate: {spec: {backoffLimit: 1, template: {spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}}\n`,
+};
+
+const [invalid, immutable] = ["invalid-field", "immutable-field"];
+
+export const edits: Readonly<Record<Base, readonly (readonly [from: string, to: string, error?: string])[]>> = {
+  deployment: [
+    ["NAME", "My_App", invalid],
+    ["NAME", "verdict.dotted"],
+    ["replicas: 1", "replicas: -1", invalid],
+    ["name: http", "name: prometheus-metrics", invalid],
+    ["containerPort: 80", "containerPort: 80, protocol: tcp", invalid],
+    ["containerPort: 80", "containerPort: 80800", invalid],
+    ["replicas: 1", "strategy: {type: Recreate, rollingUpdate: {maxSurge: 1}}", invalid],
+  ],
+  service: [
+    ["NAME", "verdict.dotted", invalid],
+    ["name: http", "name: prometheus-metrics"],
+    ["name: http", "name: HTTP", invalid],
+    ["targetPort: 80", 'targetPort: "80"', invalid],
+    ["port: 80", "port: 80, protocol: tcp", invalid],
+    ["type: ClusterIP", 'clusterIP: ""'],
+  ],
+  database: [
+    [`${claims}, `, "", immutable],
+    [claims, "volumeClaimTemplates: []", immutable],
+    ["storageClassName: fast, ", "", immutable],
+    ["volumeMode: Block, ", "", immutable],
+    ["serviceName: db", 'serviceName: ""', immutable],
+    ["Parallel", "null", immutable],
+    ["1Gi", "1024Mi"],
+  ],
+  stateless: [
+    ["replicas: 1", claims, immutable],
+    ["replicas: 1", "serviceName: db", immutable],
+    ["replicas: 1", 'podManagementPolicy: "", volumeClaimTemplates: [], revisionHistoryLimit: -1'],
+  ],
+  binding: [
+    ["name: u", "name: v"],
+    ["name: a}", "name: b}", immutable],
+    ["NAME", "Verdict:Any_Name"],
+  ],
+  storageClass: [
+    ["provisioner: a", "provisioner: a\nparameters: {a: b}", immutable],
+    ["Retain", "null", immutable],
+  ],
+  secret: [
+    ["example.test/own", '""', immutable],
+    ["{a: YQ==}", "{}", immutable],
+    ["data: {a: YQ==}", "stringData: {a: a}"],
+  ],
+  cronJob: [
+    ["NAME", "a".repeat(53), invalid],
+    ["backoffLimit: 1", "backoffLimit: -1", invalid],
+  ],
+};
