@@ -10,11 +10,10 @@ import {
   openLiveObjectCommand,
   previewMoveCommand,
   refreshCommand,
-  type TextPosition,
-  type VerifyCommandParams,
   type VerifyParams,
   verifyCommand,
 } from "../shared/messages.ts";
+import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import { createComparison } from "./comparison.ts";
 import type { Connections } from "./connections.ts";
 import { explainWrite } from "./explainWrite.ts";
@@ -22,20 +21,22 @@ import type { LiveObjects } from "./liveObjects.ts";
 import { showMenu } from "./menu.ts";
 import { createMigrations } from "./migration.ts";
 import { agreesTo, askForManifest, notify, plainText } from "./plainText.ts";
+import type { DiffView } from "./preview/diffView.ts";
 import type { Server } from "./server.ts";
 
 export interface CommandOptions {
   readonly log: vscode.LogOutputChannel;
   readonly connections: Connections;
   readonly liveObjects: LiveObjects;
+  readonly diffView: DiffView;
   /** Undefined until the first manifest was opened. */
   readonly server: () => Server | undefined;
 }
 
-export function registerCommands({ log, connections, liveObjects, server }: CommandOptions): vscode.Disposable {
+export function registerCommands({ log, connections, liveObjects, diffView, server }: CommandOptions): vscode.Disposable {
   const { registerCommand } = vscode.commands;
   const agreed = new Set<string>();
-  const comparison = createComparison();
+  const comparison = createComparison(diffView);
   const moves = createMigrations(comparison);
   /** `from`: what was chosen in the Explorer, where it is called from there; else the place of an object, or the cursor's. */
   const preview = async (from: VerifyParams | vscode.Uri | undefined, chosen: readonly vscode.Uri[] = []): Promise<void> => {
@@ -52,7 +53,7 @@ export function registerCommands({ log, connections, liveObjects, server }: Comm
     moves,
     registerCommand(previewMoveCommand, preview),
     registerCommand("fieldOwnership.explainWrite", () => explainWrite(server(), atCursor(), comparison)),
-    registerCommand(verifyCommand, (lens?: VerifyCommandParams) => verify(server(), agreed, lens)),
+    registerCommand(verifyCommand, (lens?: VerifyParams) => verify(server(), agreed, lens)),
     registerCommand(menuCommand, (lens?: VerifyParams) => openMenu(server(), connections, lens)),
     registerCommand(refreshCommand, () => server()?.refresh()),
     registerCommand("fieldOwnership.showLog", () => log.show()),
@@ -94,10 +95,9 @@ async function disconnect(connections: Connections): Promise<void> {
  * "Try a Dry Run", for the object of a lens or at the cursor: asks once per cluster until the editor is closed. `agreed`: the clusters that
  * the user agreed to.
  */
-async function verify(server: Server | undefined, agreed: Set<string>, params: VerifyCommandParams | undefined): Promise<void> {
+async function verify(server: Server | undefined, agreed: Set<string>, params: VerifyParams | undefined): Promise<void> {
   const place = params ?? atCursor();
   if (place === undefined || server === undefined) return void askForManifest();
-  if (params?.isKnown) return void (await showAnswer(place.uri, place.position));
   const plan = await server.planDryRun(place);
   if ("problem" in plan) return void notify(`Can't try a dry run: ${plan.problem}.`);
   const cluster = JSON.stringify([plan.plan.context, plan.plan.server]);
@@ -107,18 +107,8 @@ async function verify(server: Server | undefined, agreed: Set<string>, params: V
   const { summary, severity } = await server.sendDryRun({ ...place, agreed: plan.plan });
   const isWaiting = before !== undefined && vscode.window.activeTextEditor?.selection.isEqual(before) === true;
   // A user who went on to another file meanwhile stays there.
-  if (!isWaiting || !(await showAnswer(place.uri, plan.position))) void notify(summary, { warns: severity === "warning" });
-}
-
-/** The hover of the object has it. */
-async function showAnswer(uri: string, { line, character }: TextPosition): Promise<boolean> {
-  const editor = vscode.window.activeTextEditor;
-  if (editor === undefined || editor.document.uri.toString() !== vscode.Uri.parse(uri).toString()) return false;
-  const at = new vscode.Position(line, character);
-  editor.selection = new vscode.Selection(at, at);
-  editor.revealRange(editor.selection);
-  await vscode.commands.executeCommand("editor.action.showHover");
-  return true;
+  if (isWaiting) await vscode.commands.executeCommand(previewApplyCommand, place);
+  if (!isWaiting || severity === "warning") void notify(summary, { warns: severity === "warning" });
 }
 
 function atCursor(): VerifyParams | undefined {

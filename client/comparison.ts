@@ -2,10 +2,11 @@
 import * as vscode from "vscode";
 import type { ComparedStates, MigrateFilesAnswer, VerifyParams } from "../shared/messages.ts";
 import { offerNextStep } from "./liveObjects.ts";
-import { askForManifest, plainText } from "./plainText.ts";
+import { askForManifest } from "./plainText.ts";
+import type { DiffView } from "./preview/diffView.ts";
 import { readOnlyTexts } from "./readOnlyTexts.ts";
 
-const scheme = "field-ownership-after";
+const scheme = "field-ownership-script";
 
 export interface Comparison extends vscode.Disposable {
   /** `place`: of the manifest's object; undefined where there is no editor. `what`: "the move to server-side apply". */
@@ -18,38 +19,22 @@ export interface Comparison extends vscode.Disposable {
 
 type FileStates = Extract<MigrateFilesAnswer, { readonly states: unknown }>["states"][number];
 
-export function createComparison(): Comparison {
+export function createComparison(view: DiffView): Comparison {
   const texts = readOnlyTexts(scheme);
-
-  /** `id`: tells them from others of the same title. Both have one path: else VS Code takes it for a file that was renamed. */
-  function documentsOf(found: Pick<FileStates, "title" | "before" | "after">, id: string): readonly [vscode.Uri, vscode.Uri] {
-    const documentOf = (state: "before" | "after"): vscode.Uri => {
-      // The ending has it shown as YAML.
-      const uri = vscode.Uri.from({ scheme, path: `/${found.title}.yaml`, query: `${state} ${id}` });
-      texts.put(uri, found[state]);
-      return uri;
-    };
-    return [documentOf("before"), documentOf("after")];
-  }
-
   return {
     async show(place, found, what) {
       if (place === undefined || found === undefined) return void askForManifest();
       // The command is done, however long the notification stays.
       if ("problem" in found) return void offerNextStep(found, place);
-      const [before, after] = documentsOf(found, place.uri);
-      await vscode.commands.executeCommand("vscode.diff", before, after, plainText(`${found.title}: now, and after ${what}`), {
-        preview: true,
-      });
+      const title = `${found.title}: before and after ${what}`;
+      await view.open({ id: `${title} ${place.uri}`, title, diffs: [{ ...found, id: "" }] });
     },
-    async showAll(states, title) {
-      const resources = states.map((found, index) => {
-        // Objects of several namespaces may have one name.
-        const [before, after] = documentsOf({ ...found, title: `${found.file}/${found.title}` }, String(index));
-        return [after, before, after];
-      });
-      await vscode.commands.executeCommand("vscode.changes", plainText(title), resources);
-    },
+    showAll: (states, title) =>
+      view.open({
+        id: title,
+        title,
+        diffs: states.map((found, index) => ({ ...found, id: String(index), title: `${found.file}/${found.title}` })),
+      }),
     async showScript(text, name) {
       const uri = vscode.Uri.from({ scheme, path: `/${name}` });
       texts.put(uri, text);

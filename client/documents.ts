@@ -1,6 +1,7 @@
 /** Which documents the language server is started for, and where they lie. */
 import * as vscode from "vscode";
 import { couldBeManifest } from "../shared/manifest/couldBeManifest.ts";
+import type { FileLocation } from "../shared/protocol/preview.ts";
 
 /** Other extensions call the templates of a chart "helm". */
 export const languages: readonly string[] = ["yaml", "json", "helm"];
@@ -36,4 +37,12 @@ export function foldersAround(file: vscode.Uri): readonly vscode.Uri[] {
     folders.push(at);
   }
   return folders;
+}
+
+export function toRange({ start, end }: FileLocation["range"]): vscode.Range {
+  return new vscode.Range(start.line, start.character, end.line, end.character);
+}
+
+export async function revealSource({ uri, range: { start } }: FileLocation): Promise<void> {
+  await vscode.window.showTextDocument(vscode.Uri.parse(uri), { selection: toRange({ start, end: start }) });
 }

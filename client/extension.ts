@@ -4,6 +4,7 @@
  */
 
 import * as vscode from "vscode";
+import { type CheckProgress, plannedLiveObjectRequest } from "../shared/protocol/units.ts";
 import { registerCommands } from "./commands.ts";
 import { openConnections } from "./connections.ts";
 import { isManifest, mayBeValues } from "./documents.ts";
@@ -13,19 +14,27 @@ import { registerFixes } from "./fixes/removeUnowned.ts";
 import { showLiveObjects } from "./liveObjects.ts";
 import { createManagerColors } from "./owners/colors.ts";
 import { registerOwnerDecorations } from "./owners/decorations.ts";
+import { registerChoices } from "./preview/choices.ts";
+import { createDiffView } from "./preview/diffView.ts";
+import { isVisible, registerPreviews } from "./preview/previews.ts";
 import { registerSample } from "./sample.ts";
 import type { Server } from "./server.ts";
+import { registerUnitView } from "./units/view.ts";
 
 export function activate(context: vscode.ExtensionContext): void {
   const log = vscode.window.createOutputChannel("Field Ownership", { log: true });
   const connections = openConnections(context.globalState, context.workspaceState);
   let server: Server | undefined;
-  const liveObjects = showLiveObjects((params) => server?.liveObject(params));
-  const commands = registerCommands({ log, connections, liveObjects, server: () => server });
+  const liveObjects = showLiveObjects((params) =>
+    "id" in params || "position" in params ? server?.liveObject(params) : server?.request(plannedLiveObjectRequest, params),
+  );
+  const diffView = createDiffView();
+  const commands = registerCommands({ log, connections, liveObjects, diffView, server: () => server });
   const fetchConsent = registerFetchConsent(context.workspaceState);
-  context.subscriptions.push(log, fetchConsent, connections, liveObjects, commands, registerSample(context));
+  context.subscriptions.push(log, fetchConsent, connections, liveObjects, diffView, commands, registerSample(context));
 
   const answersChanged = new vscode.EventEmitter<void>();
+  const checkProgressed = new vscode.EventEmitter<CheckProgress>();
   const load = async (): Promise<Server> => {
     await new Promise((resolve) => setImmediate(resolve));
     const { startServer } = await import("./server.ts");
@@ -37,6 +46,12 @@ export function activate(context: vscode.ExtensionContext): void {
       onHostNeeded: fetchConsent.onHostNeeded,
       liveObjects,
       onAnswersChanged: () => answersChanged.fire(),
+      onCheckProgress: (progress) => checkProgressed.fire(progress),
+      listPreviewed: () =>
+        previews
+          .list()
+          .filter(isVisible)
+          .map(({ target }) => vscode.Uri.parse(target.uri)),
     });
     context.subscriptions.push(server);
     return server;
@@ -50,10 +65,20 @@ export function activate(context: vscode.ExtensionContext): void {
     isStarted: () => server !== undefined,
     request: async (type, params, token) => (await start()).request(type, params, token),
     onDidChangeAnswers: answersChanged.event,
+    onCheckProgress: checkProgressed.event,
     logError: (error) => log.warn("A view could not be updated.", String(error)),
   };
   const colors = createManagerColors(context.workspaceState);
-  context.subscriptions.push(answersChanged, registerFixes(host), registerOwnerDecorations(host, colors));
+  const previews = registerPreviews(host, diffView);
+  context.subscriptions.push(
+    answersChanged,
+    checkProgressed,
+    previews,
+    registerChoices(host, previews),
+    registerUnitView(host, { colors, previews, liveObjects, connections }),
+    registerFixes(host),
+    registerOwnerDecorations(host, colors),
+  );
 
   const startOnce = (): void => void start().catch((error: unknown) => log.error("The language server did not start.", String(error)));
   const startFor = (document: vscode.TextDocument): void => {

@@ -1,6 +1,7 @@
 /** "Open Live Object": the whole live object as a read-only document, with who set what, that follows the cluster. */
 import * as vscode from "vscode";
 import { connectCommand, type LiveObjectAnswer, type LiveObjectParams, type NoLiveObject, type VerifyParams } from "../shared/messages.ts";
+import type { PlannedLiveObjectParams } from "../shared/protocol/units.ts";
 import { askForManifest, notify } from "./plainText.ts";
 import { readOnlyTexts } from "./readOnlyTexts.ts";
 
@@ -12,10 +13,12 @@ export interface LiveObjects extends vscode.Disposable {
   refresh(manifests: readonly vscode.Uri[]): Promise<void>;
   /** Shows the live object of the manifest's object at a place, with the field there in view. Undefined: there is no editor. */
   open(place: VerifyParams | undefined): Promise<void>;
+  /** The same for an object of the Field Ownership view, whose files may be closed. */
+  openPlanned(params: PlannedLiveObjectParams): Promise<void>;
 }
 
 /** Asks the server, if there is one. */
-type Ask = (params: LiveObjectParams) => Promise<LiveObjectAnswer> | undefined;
+type Ask = (params: LiveObjectParams | PlannedLiveObjectParams) => Promise<LiveObjectAnswer> | undefined;
 
 export function showLiveObjects(ask: Ask): LiveObjects {
   const texts = readOnlyTexts(scheme);
@@ -24,7 +27,7 @@ export function showLiveObjects(ask: Ask): LiveObjects {
 
   async function refresh(manifests: readonly vscode.Uri[]): Promise<void> {
     for (const shown of manifests.flatMap(shownOf)) {
-      const found = await ask(JSON.parse(shown.query) as LiveObjectParams);
+      const found = await ask(JSON.parse(shown.query) as Parameters<Ask>[0]);
       if (found !== undefined) texts.put(shown, "problem" in found ? `# ${found.problem}\n` : found.text);
     }
   }
@@ -37,6 +40,18 @@ export function showLiveObjects(ask: Ask): LiveObjects {
     );
   });
 
+  /** `params` ask for the same object again. */
+  async function show(found: Exclude<LiveObjectAnswer, NoLiveObject>, params: Parameters<Ask>[0]): Promise<void> {
+    const uri = vscode.Uri.from({ scheme, path: `/${found.title} (live)`, query: JSON.stringify(params) });
+    texts.put(uri, found.text);
+    const document = await vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), language);
+    const editor = await vscode.window.showTextDocument(document);
+    await vscode.commands.executeCommand("editor.fold", { selectionLines: found.folded });
+    // No further down than it has to be: what stands above the object explains the notes.
+    editor.selection = new vscode.Selection(found.line, 0, found.line, 0);
+    editor.revealRange(editor.selection, vscode.TextEditorRevealType.Default);
+  }
+
   return {
     refresh,
     async open(place) {
@@ -44,14 +59,11 @@ export function showLiveObjects(ask: Ask): LiveObjects {
       if (place === undefined || found === undefined) return void askForManifest();
       if ("problem" in found) return offerNextStep(found, place);
       const params: LiveObjectParams = { uri: place.uri, id: found.id };
-      const uri = vscode.Uri.from({ scheme, path: `/${found.title} (live)`, query: JSON.stringify(params) });
-      texts.put(uri, found.text);
-      const document = await vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), language);
-      const editor = await vscode.window.showTextDocument(document);
-      await vscode.commands.executeCommand("editor.fold", { selectionLines: found.folded });
-      // No further down than it has to be: what stands above the object explains the notes.
-      editor.selection = new vscode.Selection(found.line, 0, found.line, 0);
-      editor.revealRange(editor.selection, vscode.TextEditorRevealType.Default);
+      await show(found, params);
+    },
+    async openPlanned({ path = [], ...target }) {
+      const found = await ask({ ...target, path });
+      if (found !== undefined) await ("problem" in found ? notify(`${found.problem}.`) : show(found, target));
     },
     dispose: () => vscode.Disposable.from(texts, reopening).dispose(),
   };

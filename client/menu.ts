@@ -18,6 +18,7 @@ import {
   type VerifyParams,
   verifyCommand,
 } from "../shared/messages.ts";
+import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import type { Connections } from "./connections.ts";
 import { foldersAround } from "./documents.ts";
 import { askForManifest, notify, plainText } from "./plainText.ts";
@@ -39,9 +40,9 @@ export async function showMenu(options: MenuOptions): Promise<void> {
   const menu = await options.server.menuOf(options.place);
   if (menu === null) return void askForManifest();
   const { appliedBy, comparedWith } = menu;
-  const errors = menu.errors.map(({ message, position }): Row => {
-    const description = `line ${position.line + 1}`;
-    return { label: `$(error) ${plainText(message)}`, description, run: () => jumpTo(options.place, position) };
+  const errors = menu.errors.map(({ message, uri, position }): Row => {
+    const description = plainText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
+    return { label: `$(error) ${plainText(message)}`, description, run: () => jumpTo({ uri, position }, position) };
   });
   const who: Row | undefined = appliedBy && {
     label: "Applied by",
@@ -78,7 +79,7 @@ export async function showMenu(options: MenuOptions): Promise<void> {
   };
   const concerned = { appliedBy: who, comparedWith: connect ?? cluster, overlay };
   const rows = [
-    ...(errors.length === 0 ? [] : [heading("Apply will fail"), ...errors]),
+    ...(errors.length === 0 ? [] : [heading(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errors]),
     heading("This file"),
     ...(overlay === undefined ? [] : [overlay]),
     ...(chartRow === undefined ? [] : [chartRow]),
@@ -89,7 +90,7 @@ export async function showMenu(options: MenuOptions): Promise<void> {
     heading("Actions"),
     ...actions(options, menu),
   ];
-  await pick("What an apply of this file would do", rows, menu.opensAt && concerned[menu.opensAt]);
+  await pick(errors.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail", rows, menu.opensAt && concerned[menu.opensAt]);
 }
 
 function actions({ place, connections }: MenuOptions, { canCheck, canMove, hasLive, ruleFile }: Menu): readonly Row[] {
@@ -101,11 +102,13 @@ function actions({ place, connections }: MenuOptions, { canCheck, canMove, hasLi
   });
   return [
     ...(vscode.workspace.isTrusted ? [] : [row("Trust this workspace…", "workbench.trust.manage", "until then no cluster is asked")]),
+    row("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: place.uri }),
     ...(canCheck ? [row("Try a dry run", verifyCommand, "the cluster's own answer; changes nothing", place)] : []),
     ...(hasLive ? [row("Open the live object", openLiveObjectCommand, "with who set what", place)] : []),
     ...(canMove
       ? [row("Preview the move to server-side apply…", previewMoveCommand, "which fields would go, here or in a folder", place)]
       : []),
+    row("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
     row("Refresh", refreshCommand),
     ...(ruleFile === undefined ? [] : [row("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
     ...(connections.list().length === 0 ? [] : [row("Disconnect…", "fieldOwnership.disconnect")]),
@@ -303,13 +306,12 @@ async function writeRule(server: Server, rules: vscode.Uri, pattern: string, cho
 
 async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, partOf }: Menu): Promise<void> {
   const { connections, server, place } = options;
-  const { contexts, text, insteadOf, isChosen, namespace } = comparedWith;
+  const { contexts, context: now, insteadOf, isChosen, namespace } = comparedWith;
   const choose = async (context: string | undefined): Promise<void> => {
     await connections.chooseContext(insteadOf, context);
     const target = await server.targetOf(vscode.Uri.parse(place.uri));
     if (!("problem" in target) && !target.connected) await vscode.commands.executeCommand(connectCommand, place);
   };
-  const now = text.split(" ", 1)[0];
   const rows: Row[] = [
     heading("Context, kept on this machine"),
     ...(isChosen ? [{ label: "As settings and files say", description: "takes your choice back", run: () => choose(undefined) }] : []),
@@ -321,12 +323,12 @@ async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, par
   await pick("What is this file compared with?", rows);
 }
 
-function namespaceRow(options: MenuOptions, { text, isRuled }: Namespace, kept: Omit<Keeping, "isRuled">): Row {
+function namespaceRow(options: MenuOptions, { name: value, text, isRuled }: Namespace, kept: Omit<Keeping, "isRuled">): Row {
   const run = async (): Promise<void> => {
     const namespace = await vscode.window.showInputBox({
       title: "Namespace of this file",
       prompt: "Of objects that name none",
-      value: text.split(" ", 1)[0] ?? "",
+      value,
       validateInput: (name) => (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name) ? undefined : "Write small letters, digits and dashes"),
     });
     if (namespace !== undefined) await keep(options, { namespace }, { ...kept, isRuled });

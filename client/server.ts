@@ -36,6 +36,7 @@ import {
   menuRequest,
   migrateFilesRequest,
   migrationRequest,
+  openLiveObjectCommand,
   type RuleEditsAnswer,
   type RuleEditsParams,
   readReleaseRequest,
@@ -60,6 +61,7 @@ import {
   visibleNotification,
 } from "../shared/messages.ts";
 import { type HostNeededParams, hostNeededNotification } from "../shared/protocol/fetch.ts";
+import { type CheckProgress, checkProgressNotification } from "../shared/protocol/units.ts";
 import type { Connections } from "./connections.ts";
 import { languages } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
@@ -105,12 +107,25 @@ export interface ServerOptions {
   readonly connections: Connections;
   readonly liveObjects: LiveObjects;
   readonly onAnswersChanged: () => void;
+  readonly onCheckProgress: (progress: CheckProgress) => void;
+  /** The source files of the visible previews. Their live objects are followed like those of visible files. */
+  readonly listPreviewed: () => readonly vscode.Uri[];
 }
 
 const section = "fieldOwnership";
 
 /** Starts the language server, and stops it when disposed. */
-export function startServer({ module, ruleDocs, log, connections, liveObjects, onAnswersChanged, onHostNeeded }: ServerOptions): Server {
+export function startServer({
+  module,
+  ruleDocs,
+  log,
+  connections,
+  liveObjects,
+  onAnswersChanged,
+  onHostNeeded,
+  onCheckProgress,
+  listPreviewed,
+}: ServerOptions): Server {
   const watch = watchServer(log);
   const identities = (): readonly string[] => connections.list().map(({ identity }) => identity);
   // Asked at every start: much may have changed when a server that crashed is started anew.
@@ -153,7 +168,7 @@ export function startServer({ module, ruleDocs, log, connections, liveObjects, o
           },
         },
       },
-      markdown: { isTrusted: { enabledCommands: [applyFixCommand, verifyCommand, refreshCommand, connectCommand] } },
+      markdown: { isTrusted: { enabledCommands: [openLiveObjectCommand, applyFixCommand, verifyCommand, refreshCommand, connectCommand] } },
     },
   );
 
@@ -162,12 +177,16 @@ export function startServer({ module, ruleDocs, log, connections, liveObjects, o
     void client.sendNotification(notification, params).catch((error: unknown) => log.debug(`${notification} was not sent:`, String(error)));
   const tellVisible = (): void => {
     const shown = vscode.window.visibleTextEditors.map(({ document: { uri } }) => manifestOf(uri) ?? uri);
-    const uris = shown.map((uri) => client.code2ProtocolConverter.asUri(uri));
+    const uris = [...shown, ...listPreviewed()].map((uri) => client.code2ProtocolConverter.asUri(uri));
     tell(visibleNotification, { uris: [...new Set(uris)] } satisfies VisibleParams);
   };
   const listening = vscode.Disposable.from(
     showStatus(client),
     watch.start(client),
+    client.onNotification(checkProgressNotification, onCheckProgress),
+    vscode.window.tabGroups.onDidChangeTabs(() => {
+      if (client.isRunning() && listPreviewed().length > 0) tellVisible();
+    }),
     client.onNotification(hostNeededNotification, ({ host }: HostNeededParams) => onHostNeeded(host)),
     client.onNotification(liveObjectsNotification, ({ uris }: LiveObjectsParams) => {
       onAnswersChanged();

@@ -35,8 +35,10 @@ export const menuRequest = "fieldOwnership/menu";
 export interface Menu {
   /** The row that the status asks about. */
   readonly opensAt?: "appliedBy" | "comparedWith" | "overlay";
-  /** What makes the apply fail, in the order of the text. */
-  readonly errors: readonly { readonly message: string; readonly position: TextPosition }[];
+  /** What makes the apply fail, in any file of the unit. */
+  readonly errors: readonly { readonly message: string; readonly uri: string; readonly position: TextPosition }[];
+  /** How many there are; the list may be cut short. */
+  readonly errorCount: number;
   /** Absent where the file holds nothing that is applied as it stands. */
   readonly appliedBy?: AppliedBy;
   readonly comparedWith: ComparedWith;
@@ -87,6 +89,8 @@ export interface ApplierChoice {
 export interface ComparedWith {
   /** "prod-eu / shop", or why there is nothing. */
   readonly text: string;
+  /** The context in use. */
+  readonly context?: string;
   /** Of the user's own kubeconfig. */
   readonly contexts: readonly string[];
   /** The one in whose place a chosen context is used; see ChosenContextsParams. */
@@ -94,6 +98,7 @@ export interface ComparedWith {
   readonly isChosen: boolean;
   /** Absent where the file names its namespace itself, or its kind has none. */
   readonly namespace?: {
+    readonly name: string;
     /** "shop (from context prod-eu)"; empty where nobody knows it. */
     readonly text: string;
     /** A `.field-ownership.yaml` says it, so settings don't count. */
@@ -207,10 +212,6 @@ export interface VerifyAnswer {
 
 /** The command of the lens above an object, and of a link in a hover. */
 export const verifyCommand = "fieldOwnership.verify";
-export interface VerifyCommandParams extends VerifyParams {
-  /** The cluster answered, and nothing changed since: that is shown again. */
-  readonly isKnown?: true;
-}
 /** The command of the status item, and of what stands above an object; its argument are the VerifyParams. */
 export const menuCommand = "fieldOwnership.showMenu";
 

@@ -35,7 +35,7 @@ test("the .vsix holds these files and no others", () => {
     ...filesIn("docs").filter((file) => file !== "docs/pictures/story.png"),
     ...filesIn("examples"),
     "package.json",
-    "syntaxes/kubernetes-live-object.tmLanguage.json",
+    ...filesIn("syntaxes"),
   ]);
 });
 

@@ -16,6 +16,10 @@ export interface ObjectStatus {
   readonly state: ObjectState;
   /** Above the object: "Apply will fail (4 apply conflicts)"; undefined where there is nothing to compare with. */
   readonly sentence: string | undefined;
+  /** The sentence without its subject, where the result is known: "will fail (4 apply conflicts)". */
+  readonly effect?: string;
+  /** Invalid fields, which fail the apply apart from its conflicts. */
+  readonly errors?: number;
   /** In the status bar, where the state alone does not say it: "prod-eu unreachable". */
   readonly text?: string;
   /** Apply conflicts, or fields that would change. */
@@ -53,10 +57,22 @@ export function objectStatus(snapshot: Snapshot): ObjectStatus {
     appliedBy: applier.decided ? [applyText(applier), ...waitText(snapshot)].join(", ") : undefined,
     canMove: live.state === "live" && isAppliedClientSide(live.live),
   };
-  const foretold = foretell(snapshot);
-  if (foretold !== undefined) return { ...common, ...(isReleaseMissing(snapshot) && { reason: releaseMissing }), ...foretold };
+  const predicted = predictEffect(snapshot);
+  if (predicted !== undefined)
+    return {
+      ...common,
+      ...(isReleaseMissing(snapshot) && { reason: releaseMissing }),
+      ...predicted,
+      sentence: `Apply ${predicted.effect}`,
+    };
   if (live.state === "live" || live.state === "absent") return { ...common, ...undecided(snapshot) };
   return { ...common, sentence: undefined, ...obstacle(live) };
+}
+
+/** The sentence of a lens or a preview: "Apply of overlays/prod would change 2 fields". */
+export function describeVerdict({ sentence, effect }: ObjectStatus, unitName: string | undefined): string | undefined {
+  if (unitName === undefined || sentence === undefined) return sentence;
+  return effect === undefined ? `${unitName}: ${sentence}` : `Apply of ${unitName} ${effect}`;
 }
 
 /** Why nothing is applied yet, where Flux or Argo CD apply the object. */
@@ -72,35 +88,35 @@ function isReleaseMissing({ applier, live, released }: Snapshot): boolean {
 
 const releaseMissing = "Helm's last release isn't read: it may remove more. Click to read it";
 
-type Said = Omit<ObjectStatus, "place" | "appliedBy" | "canMove" | "count"> & Partial<Pick<ObjectStatus, "count">>;
+type StatusDetails = Omit<ObjectStatus, "place" | "appliedBy" | "canMove" | "count"> & Partial<Pick<ObjectStatus, "count">>;
 
-/** What an apply would do, where that can be foretold. */
-function foretell(snapshot: Snapshot): Said | undefined {
+/** What an apply would do, where that can be predicted. */
+function predictEffect(snapshot: Snapshot): Omit<StatusDetails, "sentence"> | undefined {
   const { live, applier } = snapshot;
   const { verdict } = outcomeOf(snapshot);
   if (verdict === "refused" || verdict === "conflict") {
     const conflicts = predict(snapshot).conflicts.length;
     const errors = verdict === "refused" ? refusedFields(snapshot).length : 0;
     const counts = [...(errors > 0 ? [counted(errors, "error")] : []), ...(conflicts > 0 ? [counted(conflicts, "apply conflict")] : [])];
-    const sentence = `Apply will fail${counts.length === 0 ? "" : ` (${listed(counts)})`}`;
-    return { state: "fails", sentence, count: conflicts, ...("message" in live && { reason: live.message }) };
+    const effect = `will fail${counts.length === 0 ? "" : ` (${listed(counts)})`}`;
+    return { state: "fails", effect, errors, count: conflicts, ...("message" in live && { reason: live.message }) };
   }
   if (live.state !== "absent" && (live.state !== "live" || live.stale !== undefined)) return undefined;
-  if (verdict === "creates") return { state: "creates", sentence: "Apply would create it", count: 1 };
+  if (verdict === "creates") return { state: "creates", effect: "would create it", count: 1 };
   if (verdict === "unchanged") {
     const because = !applier.decided && applier.isExempt ? `: ${applier.evidence}` : "";
-    return { state: "unchanged", sentence: `Apply would change nothing${because}` };
+    return { state: "unchanged", effect: `would change nothing${because}` };
   }
   if (verdict !== "changes") return undefined;
   // What others of its texts say would be counted as removed.
   const extent = isPartial(snapshot) ? undefined : extentOf(snapshot);
-  if (extent === undefined || extent.fields === 0) return { state: "changes", sentence: "Apply would change it" };
+  if (extent === undefined || extent.fields === 0) return { state: "changes", effect: "would change it" };
   const restarts = extent.rollsOut ? " and restart pods" : "";
-  return { state: "changes", sentence: `Apply would change ${counted(extent.fields, "field")}${restarts}`, count: extent.fields };
+  return { state: "changes", effect: `would change ${counted(extent.fields, "field")}${restarts}`, count: extent.fields };
 }
 
 /** There is an object, and still nobody can say. */
-function undecided(snapshot: Snapshot): Said {
+function undecided(snapshot: Snapshot): StatusDetails {
   const { applier, live, kind, object, now } = snapshot;
   if (live.state === "live" && live.stale !== undefined) {
     const text = troubles[live.stale.state](placeName(live.source));
@@ -122,7 +138,7 @@ function undecided(snapshot: Snapshot): Said {
 
 function obstacle(
   live: Exclude<LiveAnswer, { readonly state: "live" | "absent" }>,
-): Omit<Said, "sentence"> & Partial<Pick<Said, "sentence">> {
+): Omit<StatusDetails, "sentence"> & Partial<Pick<StatusDetails, "sentence">> {
   switch (live.state) {
     case "pending":
       return { state: "reading" };

@@ -69,6 +69,7 @@ import { hoverLinks } from "./hoverLinks.ts";
 import { logTo } from "./log.ts";
 import { handleOwners } from "./owners.ts";
 import { toCodeAction, toComparedStates, toMenu, toProtocolRange, toRuleEdits, toVerifyAnswer, toVerifyPlanAnswer } from "./protocol.ts";
+import { handleViews } from "./views.ts";
 
 /** The answer to a question that the editor took back, or that we could not answer. */
 const noAnswer = "No longer asked for";
@@ -131,6 +132,7 @@ export function handle(
   const features: FeatureContext = { connection, client, documents, answer, follow };
   handleCodeActions(features);
   handleOwners(features);
+  const views = handleViews(features);
 
   // What the user does with documents.
   const leftAlone = new Set(client.leftAlone);
@@ -274,7 +276,11 @@ export function handle(
 
   // What changes around the documents.
   connection.onDidChangeWatchedFiles(({ changes }) =>
-    tell((session) => session.filesChanged(changes.flatMap((change) => pathOf(change.uri) ?? []))),
+    tell((session) => {
+      const files = changes.flatMap((change) => pathOf(change.uri) ?? []);
+      session.filesChanged(files);
+      return views.filesChanged(files);
+    }),
   );
   connection.onDidChangeConfiguration(({ settings }) =>
     tell(async (session) => {

@@ -29,14 +29,15 @@ import {
   type RuleEditsAnswer,
   type RuleEditsParams,
   type VerifyAnswer,
-  type VerifyCommandParams,
   type VerifyPlanAnswer,
   verifyCommand,
 } from "../../shared/messages.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import { oneLine } from "../../shared/ownership/words.ts";
+import { type PreviewTarget, previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { writeDocuments } from "../features/explainWrite.ts";
 import type { ExplainedWrite, LocatedFinding, LocatedFix, LocatedLens, LocatedMenu, VerifyPlan, VerifyReport } from "../model/session.ts";
+import { identifyObject } from "../views/identity.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
   return { start: document.positionAt(start), end: document.positionAt(end) };
@@ -163,18 +164,22 @@ function toCopy(title: string, text: string): Pick<CodeAction, "command"> {
 }
 
 /** Stands at the object's first line; the command that it names is our client's. */
-export function toCodeLens(document: TextDocument, { range, title, opens }: LocatedLens): CodeLens {
+export function toCodeLens(document: TextDocument, { range, title, opens, unit, object }: LocatedLens): CodeLens {
   const position = document.positionAt(range.start);
-  const params: VerifyCommandParams = { uri: document.uri, position, ...(opens === "answer" && { isKnown: true }) };
-  const command = opens === "menu" ? menuCommand : verifyCommand;
-  return { range: { start: position, end: position }, command: { title: oneLine(title), command, arguments: [params] } };
+  const { uri } = document;
+  const target: PreviewTarget = { uri, ...(unit !== undefined && { unit }), ...(object && { object: identifyObject(object) }) };
+  const action =
+    opens === "preview" || opens === "answer"
+      ? { command: previewApplyCommand, tooltip: "Preview the apply", arguments: [target] }
+      : { command: opens === "menu" ? menuCommand : verifyCommand, arguments: [{ uri, position }] };
+  // VS Code reads `$(name)` in a title as an icon.
+  return { range: { start: position, end: position }, command: { title: oneLine(title).replaceAll("$(", () => "$\u200a("), ...action } };
 }
 
-export function toMenu(document: TextDocument, { errors, appliedBy, ...rest }: LocatedMenu): Menu {
+export function toMenu(document: TextDocument, { appliedBy, ...rest }: LocatedMenu): Menu {
   const comment = appliedBy?.comment;
   return {
     ...rest,
-    errors: errors.map(({ message, range }) => ({ message, position: document.positionAt(range.start) })),
     ...(appliedBy && { appliedBy: { ...appliedBy, comment: comment === undefined ? undefined : document.positionAt(comment) } }),
   };
 }

@@ -28,6 +28,8 @@ export interface Plan {
   /** Settings and entries of `.field-ownership.yaml` that have no effect. */
   readonly warnings: readonly string[];
   readonly texts: SourceTexts;
+  /** The plan has only those objects of the unit that one open file contributes to. */
+  readonly isPartial?: boolean;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */
   readonly release?: NonNullable<RenderedUnit["release"]>;
 }
@@ -86,6 +88,8 @@ export interface VerifyReport {
   readonly summary: string;
   /** One sentence per difference from the prediction. */
   readonly details: readonly string[];
+  /** The object that the server returned, with Secrets masked. Only the plans of open files have it. */
+  readonly object?: Value;
 }
 
 /** Of an object that the unit no longer sends, the outcome has only the action. */

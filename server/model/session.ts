@@ -199,6 +199,8 @@ export interface Session {
   hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
   /** The field managers of the lines in a range, at most one entry per line. */
   ownersIn(uri: string, range: Range): Promise<readonly LocatedOwners[]>;
+  /** The object that the text at an offset contributes to. */
+  objectKeyAt(uri: string, offset: number): Promise<ObjectKey | undefined>;
   fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
   /** All that is safe to fix in a file, in one; undefined where there is nothing. `asked`: by the user, not because the file is saved. */
   fixAllOf(uri: string, asked: boolean): Promise<LocatedFix | undefined>;
@@ -244,13 +246,15 @@ export interface LocatedLens {
   /** The object's place in the file. */
   readonly range: Range;
   readonly title: string;
-  /** `answer`: the cluster's, which is known. */
-  readonly opens: "menu" | "check" | "answer";
+  /** The id of the unit and the object to preview; absent for all of the file's. */
+  readonly unit?: string;
+  readonly object?: ObjectKey;
+  /** `check`: a dry run. `answer`: the preview with the result of the last dry run. */
+  readonly opens: "preview" | "menu" | "check" | "answer";
 }
 
 /** The status item's menu, with offsets instead of positions. */
-export type LocatedMenu = Omit<Menu, "errors" | "appliedBy"> & {
-  readonly errors: readonly { readonly message: string; readonly range: Range }[];
+export type LocatedMenu = Omit<Menu, "appliedBy"> & {
   readonly appliedBy?: Omit<AppliedBy, "comment"> & { readonly comment: number | undefined };
 };
 

@@ -50,7 +50,7 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
       return [
         ...own,
         ...pruning.findingsIn(file, build?.file ?? file),
-        ...builds.setIn(file).flatMap((one) => findingsFrom(analysis, one, file)),
+        ...[...builds.candidatesOf(file), ...builds.setIn(file)].flatMap((one) => findingsFrom(analysis, one, file)),
       ];
     },
     ruleWarningsOf: (uri) => open.get(uri)?.ruleWarnings ?? [],

@@ -10,24 +10,16 @@ import type { QueryContext } from "./context.ts";
 export type FixQueries = Pick<Session, "fixesAt" | "fixAllOf">;
 
 export function createFixQueries(context: QueryContext): FixQueries {
-  const { analysis, builds, sources, files, ofFile } = context;
+  const { analysis, builds, sources, ofFile } = context;
   const { documentCache } = sources;
-
-  /** Whether these texts are what is on disk; asked only where that may matter: for the fixes of an apply that fails. */
-  async function isSaved(texts: readonly OpenFile[], applied: OpenFile): Promise<boolean> {
-    if (!holdsConflict(analysis, applied)) return false;
-    const all = await Promise.all(texts.map(({ path, text }) => path !== undefined && files.isSaved(path, text)));
-    return all.every((one) => one);
-  }
 
   return {
     fixesAt: (uri, range) =>
       ofFile(uri, [], async (file) => {
         const build = builds.of(file);
         const below = builds.setIn(file).flatMap((one) => builtFixes(context, one, file, range, false));
-        if (build !== undefined)
-          return [...builtFixes(context, build, file, range, await isSaved(builds.partsOf(build.file), build.file)), ...below];
-        const source = (await isSaved([file], file)) && file.path !== undefined ? (["-f", file.path] as const) : undefined;
+        if (build !== undefined) return [...builtFixes(context, build, file, range, await isUnitSaved(context, file)), ...below];
+        const source = (await isUnitSaved(context, file)) && file.path !== undefined ? (["-f", file.path] as const) : undefined;
         return [...fixesOf(analysis, file, range, source), ...below];
       }),
     // Saving or fixing a whole file means that the user has finished the last word.
@@ -45,6 +37,15 @@ export function createFixQueries(context: QueryContext): FixQueries {
         true,
       ),
   };
+}
+
+/** Whether the open files of a unit match the disk. Only a unit with conflicts is compared, since only its fixes are commands. */
+export async function isUnitSaved({ analysis, builds, files }: QueryContext, file: OpenFile): Promise<boolean> {
+  const built = builds.of(file)?.file;
+  if (!holdsConflict(analysis, built ?? file)) return false;
+  const texts = built === undefined ? [file] : builds.partsOf(built);
+  const all = await Promise.all(texts.map(({ path, text }) => path !== undefined && files.isSaved(path, text)));
+  return all.every((one) => one);
 }
 
 /** `canName`: a command can name the kustomization, since all of it is saved. */

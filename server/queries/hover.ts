@@ -3,17 +3,19 @@
 import { decodeLive, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { fixesOf } from "../analysis/fileFixes.ts";
-import { moved } from "../analysis/locations.ts";
+import { moved, touches } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import { isCompared } from "../documents/documentCache.ts";
-import type { LocatedObject, YamlDocument } from "../documents/openFile.ts";
+import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { isReadWithGaps, offsetRead, rangeInEditor } from "../documents/unfinished.ts";
 import { type Hover, hover, hoverLive } from "../features/hover.ts";
 import { escaped } from "../features/markdown.ts";
 import { showsOwnManagedFields } from "../live/dumps.ts";
 import type { LocatedFix, LocatedHover, Session, VerifyReport } from "../model/session.ts";
 import { notChecked, roleReason } from "../plan/skipping.ts";
-import { hoverFrom, replacedAt } from "../units/sourceHover.ts";
+import type { Build } from "../units/builds.ts";
+import { builtAt, hoverFrom, replacedAt } from "../units/sourceHover.ts";
+import { findingsFrom } from "../units/sourceLocations.ts";
 import { isBuilt, type QueryContext } from "./context.ts";
 import { builtFixes } from "./fixes.ts";
 
@@ -32,12 +34,13 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
     async hoverAt(uri, offset) {
       await ready();
       const file = open.get(uri);
-      const build = file && buildAt(file, offset);
+      const overlay = file && chooseOverlay(context, file, offset);
+      const build = overlay ?? (file && buildAt(file, offset));
       const pruned = file && pruning.hoverAt(file, build?.file ?? file, offset);
       if (pruned !== undefined) return pruned;
-      const replaced = build && replacedAt(analysis, documentCache, build, file, offset);
+      const replaced = file && build && replacedAt(analysis, documentCache, build, file, offset);
       if (replaced !== undefined) return replaced;
-      const place = file && placeAt(file, offset);
+      const place = file && (overlay ? builtAt(analysis, overlay, file, offset) : placeAt(file, offset));
       if (file === undefined || place === undefined) return undefined;
       // A line of a kustomization that sets no field is about none of its objects.
       if (file.role.kind === "kustomization" && isBuilt(place) && place.range.start === place.range.end) return undefined;
@@ -54,6 +57,16 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
       return found && withReport(found, verifications.reportOf(object));
     },
   };
+}
+
+/** Of several overlays that may apply a file, the one with an error at the offset, or else the first. The hover names it. */
+function chooseOverlay({ analysis, builds }: QueryContext, file: OpenFile, offset: number): Build | undefined {
+  const overlays = builds.candidatesOf(file);
+  const hasError = (build: Build): boolean =>
+    findingsFrom(analysis, build, file).some(
+      ({ range, severity }) => severity === "error" && touches(range, { start: offset, end: offset }),
+    );
+  return overlays.find(hasError) ?? overlays[0];
 }
 
 /** `problem`: why nobody knows what the object is applied as. */
@@ -114,7 +127,9 @@ function withReport(found: LocatedHover, report: VerifyReport | undefined): Loca
   if (report === undefined || !found.actions.includes("verify")) return found;
   const more = report.details.length - maxDetails;
   const details = [...report.details.slice(0, maxDetails), ...(more > 0 ? [`and ${more} more`] : [])];
-  const lines = [escaped(report.summary), ...details.map((detail) => `- ${escaped(detail)}`)];
+  // The server lists each manager on one line and its fields on the next: joined, a field would seem to belong to the next manager.
+  const summary = report.summary.split("\n").map((line) => escaped(line).replace(/^- /, "• "));
+  const lines = [summary.join("  \n"), ...details.map((detail) => `- ${escaped(detail)}`)];
   const actions = report.outcome === "failed" ? found.actions : found.actions.filter((action) => action !== "verify");
   return { ...found, markdown: `${lines.join("\n")}\n\n${found.markdown}`, actions };
 }

@@ -11,19 +11,20 @@ import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import type { Build } from "../units/builds.ts";
 import type { QueryContext } from "./context.ts";
-import { builtFixes } from "./fixes.ts";
+import { builtFixes, isUnitSaved } from "./fixes.ts";
 import { failed } from "./verifications.ts";
 
-export type PlanQueries = Pick<Session, "plansOf" | "planUnit">;
+export type PlanQueries = Pick<Session, "plansOf" | "objectKeyAt" | "planUnit">;
 
 export function createPlanQueries(context: QueryContext): PlanQueries {
-  const { analysis, builds, ofFile, upToDate } = context;
+  const { builds, ofFile, ofObjectAt, upToDate } = context;
   return {
     plansOf: (uri, options = {}) =>
       ofFile(uri, [], async (file) => {
-        for (const candidate of builds.candidatesOf(file)) await analysis.bringUpToDate(candidate.file);
-        return planOpenFile(context, file, options);
+        const saved = options.fixes === true && (await isUnitSaved(context, file));
+        return planOpenFile(context, file, options, saved);
       }),
+    objectKeyAt: (uri, offset) => ofObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
     async planUnit(unit, uris, options) {
       const fragments: PlanFragment[] = [];
       for (const uri of uris) {
@@ -43,11 +44,14 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
 }
 
 /** The plans of an up-to-date file: its own unit, or one per overlay that may be meant; then the units that it declares. */
-export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}): readonly Plan[] {
+export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}, isSaved = false): readonly Plan[] {
   const { builds } = context;
-  const planning = createPlanContext(context);
+  const planning = createPlanContext(context, isSaved);
   const texts = new Map([[locationOf(file), file.text]]);
-  const planOf = (build: Build): Plan => assemblePlan(build.unit, planRendered(planning, build, options));
+  const planOf = (build: Build): Plan => ({
+    ...assemblePlan(build.unit, planRendered(planning, build, options)),
+    isPartial: builds.isPartial(build.file),
+  });
 
   function planAsWritten(): Plan {
     const unit = createFilesUnit([locationOf(file)], locationOf(file).replace(/^.*[\\/]/, ""));
@@ -66,14 +70,18 @@ function planRendered(planning: PlanContext, build: Build, options: PlanOptions)
   return [planBuild(planning, build, options), planDeletions(planning, build.file, build.rendering.files, options)];
 }
 
-function createPlanContext(context: QueryContext): PlanContext {
+/** `isSaved`: the texts are those on disk, so a fix may be a command that names them. */
+function createPlanContext(context: QueryContext, isSaved = false): PlanContext {
   const { analysis, sources, open, verifications } = context;
   return {
     analysis,
     sources,
     fileAt: (path, text) => open.all().find((file) => file.path === path && file.text === text) ?? open.createDetached(path, text),
     pathOf: (uri) => open.get(uri)?.path ?? uri,
-    fixesAt: (file, range, build) => (build ? builtFixes(context, build, file, range, false) : fixesOf(analysis, file, range, undefined)),
+    fixesAt: (file, range, build) =>
+      build
+        ? builtFixes(context, build, file, range, isSaved && !context.builds.isPartial(build.file))
+        : fixesOf(analysis, file, range, isSaved ? ["-f", locationOf(file)] : undefined),
     dryRunOf: verifications.reportOf,
   };
 }

@@ -1,55 +1,64 @@
 /** The status item of an open file, its menu and the lenses above its objects. */
+
+import { composeShortHeadline } from "../../shared/ownership/finding.ts";
 import { oneLine } from "../../shared/ownership/words.ts";
 import type { OpenFile } from "../documents/openFile.ts";
+import type { Plan } from "../model/plan.ts";
 import type { LocatedMenu, Session } from "../model/session.ts";
-import { findingsFrom, lensesFrom, partsFrom } from "../units/sourceLocations.ts";
+import { listShownFindings } from "../views/findings.ts";
+import { toFileLocation } from "../views/identity.ts";
 import type { QueryContext } from "./context.ts";
+import { listLenses } from "./lenses.ts";
+import { planOpenFile } from "./plans.ts";
 import { createStatusItems } from "./statusItem.ts";
+import { createUnitStatuses } from "./unitStatus.ts";
 
 export type StatusQueries = Pick<Session, "statusOf" | "menuAt" | "lensesOf">;
 
 export function createStatusQueries(context: QueryContext): StatusQueries {
-  const { analysis, builds, sources, verifications, clusters, files, ofFile, placeAt } = context;
+  const { analysis, builds, sources, clusters, files, ofFile, placeAt } = context;
   const { documentCache, pruning } = sources;
 
   const statusItems = createStatusItems({ analysis, builds, pruning, documentCache, live: sources.live, clusters, files });
 
-  async function overlayChoices(file: OpenFile): Promise<Pick<LocatedMenu, "overlays">> {
-    const [paths, now] = [builds.foldersOf(file), builds.of(file)?.chosen];
-    const candidates = builds.candidatesOf(file);
-    for (const { file: candidate } of candidates) await analysis.bringUpToDate(candidate);
-    const overlays = paths.map((path) => {
-      const candidate = candidates.find(({ chosen }) => chosen === path);
-      const status = candidate && statusItems.of(candidate.file);
-      const would = status && (status.icon === "fails" ? `Apply will fail: ${status.text}` : status.text);
-      return { path, isNow: path === now, ...(would !== undefined && { would: would.replace("fail: apply will fail", "fail") }) };
+  const statuses = createUnitStatuses(context, statusItems);
+
+  function listOverlayChoices(file: OpenFile): Pick<LocatedMenu, "overlays"> {
+    const [now, candidates] = [builds.of(file)?.chosen, statuses.listOverlays(file)];
+    const overlays = builds.foldersOf(file).map((path) => {
+      const status = candidates.find(({ build }) => build.chosen === path);
+      return { path, isNow: path === now, ...(status && { would: status.text }) };
     });
     return overlays.length > 1 ? { overlays } : {};
   }
 
   return {
-    statusOf: (uri) =>
-      ofFile(uri, undefined, (file) => {
-        const build = builds.of(file);
-        const status = statusItems.of(build?.file ?? file);
-        // It counts what is applied together, more than this file has.
-        const counts = status?.icon === "fails" || status?.icon === "changes";
-        return build && counts ? { ...status, text: oneLine(`${build.name}: ${status.text}`) } : status;
-      }),
+    statusOf: (uri) => ofFile(uri, undefined, statuses.of),
     menuAt: (uri, offset) =>
       ofFile(uri, undefined, async (file) => {
         const build = builds.of(file);
-        const menu = await statusItems.menu(build?.file ?? file, placeAt(file, offset)?.object);
-        const overlays = await overlayChoices(file);
-        if (build === undefined) return { ...menu, ...overlays };
-        const errors = findingsFrom(analysis, build, file).filter(({ severity }) => severity === "error");
-        return { ...menu, ...overlays, errors, partOf: build.path };
+        const errors = listErrors(planOpenFile(context, file));
+        const object = builds.candidatesOf(file).length > 0 ? undefined : placeAt(file, offset)?.object;
+        const menu = await statusItems.menu(build?.file ?? file, object);
+        return { ...menu, ...listOverlayChoices(file), ...errors, ...(build && { partOf: build.path }) };
       }),
-    lensesOf: (uri) =>
-      ofFile(uri, [], (file) => {
-        const build = builds.of(file);
-        if (build === undefined) return verifications.lensesOf(file);
-        return lensesFrom(documentCache, build, file, verifications.lensesOf(build.file, partsFrom(build, file)));
-      }),
+    lensesOf: (uri) => ofFile(uri, [], (file) => listLenses(context, statuses, file)),
   };
+}
+
+/** The Problems panel has the rest. */
+const maxErrors = 20;
+
+function listErrors(plans: readonly Plan[]): Pick<LocatedMenu, "errors" | "errorCount"> {
+  const all = plans.flatMap((plan) =>
+    listShownFindings(plan)
+      .filter(({ severity }) => severity === "error")
+      .map((finding) => ({ plan, finding })),
+  );
+  const errors = all.slice(0, maxErrors).map(({ plan, finding }) => {
+    const { uri, range } = toFileLocation(plan, finding);
+    const unit = plans.length > 1 ? `${plan.unit.name}: ` : "";
+    return { message: oneLine(unit + composeShortHeadline(finding)), uri, position: range.start };
+  });
+  return { errors, errorCount: all.length };
 }

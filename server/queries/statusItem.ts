@@ -1,13 +1,11 @@
 /** The status item of a file: one answer for all its objects, and what its menu offers. */
 
 import type { AppliedBy, ApplierChoice, ComparedWith, Status, StatusIcon } from "../../shared/messages.ts";
-import { composeMessage } from "../../shared/ownership/finding.ts";
 import { mayApply, wayOf } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { commonest, counted, listed, namespaceOrigin, oneLine, plural, sourceName } from "../../shared/ownership/words.ts";
 import type { Analysis } from "../analysis/analysis.ts";
-import { findingsIn } from "../analysis/locations.ts";
 import type { Pruning } from "../analysis/pruning.ts";
 import type { ClusterTarget } from "../cluster/ports.ts";
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
@@ -23,11 +21,16 @@ import type { LocatedMenu } from "../model/session.ts";
 import { notChecked, skippedIn } from "../plan/skipping.ts";
 import type { Builds } from "../units/builds.ts";
 
+export interface FileStatus extends Status {
+  /** The text without the cluster's name, where the result is known: "2 apply conflicts". */
+  readonly verdict?: string;
+}
+
 export interface StatusItems {
   /** Undefined where the file holds nothing of ours. */
-  of(file: OpenFile): Status | undefined;
+  of(file: OpenFile): FileStatus | undefined;
   /** `object`: the one at the cursor. */
-  menu(file: OpenFile, object: LocatedObject | undefined): Promise<LocatedMenu>;
+  menu(file: OpenFile, object: LocatedObject | undefined): Promise<Omit<LocatedMenu, "errors" | "errorCount">>;
 }
 
 export interface StatusItemsOptions {
@@ -40,15 +43,12 @@ export interface StatusItemsOptions {
   readonly files: Pick<Files, "rulesOf">;
 }
 
-/** Nobody reads more in one menu; all of them are in the Problems panel. */
-const maxErrors = 20;
-
 export function createStatusItems(options: StatusItemsOptions): StatusItems {
   const { analysis, pruning, clusters, files } = options;
   const statusesOf = (file: OpenFile): readonly ObjectStatus[] =>
     analysis.of(file).flatMap(({ statuses }) => statuses.filter((status) => status !== undefined));
 
-  function of(file: OpenFile): Status | undefined {
+  function of(file: OpenFile): FileStatus | undefined {
     const own = statusesOf(file);
     const deleted = pruning.deletedOf(file);
     const whole = { state: "deletes", sentence: undefined, place: own[0]?.place, appliedBy: undefined, canMove: false } as const;
@@ -68,11 +68,6 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
   return {
     of,
     async menu(file, object) {
-      const found = analysis.of(file);
-      const errors = file.parts
-        .flatMap((part, index) => findingsIn(found[index], part, index))
-        .filter(({ severity }) => severity === "error")
-        .slice(0, maxErrors);
       const snapshot = subjectOf(file, object);
       const status = of(file);
       const { target, path } = file;
@@ -83,14 +78,11 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
       return {
         ...(status?.icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
         ...((status?.icon === "unreachable" || status?.icon === "notConnected") && { opensAt: "comparedWith" }),
-        errors: errors.map((error) => ({
-          message: oneLine(composeMessage(error.verdict === "fails" ? { ...error, verdict: "note" } : error)),
-          range: error.range,
-        })),
         ...(rules && { ruleFile: rules.file }),
         ...(snapshot && { appliedBy: appliedBy(snapshot, file.text, rules) }),
         comparedWith: {
           text: oneLine(comparedWith(snapshot)),
+          ...findContext(live),
           contexts: await clusters.contextsFor(target),
           insteadOf: target.insteadOf ?? target.context ?? "",
           isChosen: target.insteadOf !== undefined,
@@ -135,7 +127,7 @@ function namespaceOf(
 ): NonNullable<ComparedWith["namespace"]> {
   const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
   const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${namespaceOrigin(source)})`;
-  return { text: oneLine(text), isRuled: rules?.namespace !== undefined };
+  return { name: source?.namespace ?? namespace ?? "", text: oneLine(text), isRuled: rules?.namespace !== undefined };
 }
 
 /** Who set fields of the object and may be the one who applies it, most fields first; then kubectl. */
@@ -154,6 +146,11 @@ function choicesOf(live: Snapshot["live"]): AppliedBy["choices"] {
   return all.filter((choice, index) => all.findIndex(({ text }) => text === choice.text) === index);
 }
 
+function findContext(live: Snapshot["live"] | undefined): Pick<ComparedWith, "context"> {
+  if (live?.state === "off" && live.connect !== undefined) return { context: live.connect.context };
+  return live !== undefined && "source" in live && live.source.from === "cluster" ? { context: live.source.context } : {};
+}
+
 function comparedWith(snapshot: Snapshot | undefined): string {
   const live = snapshot?.live;
   if (live === undefined) return "nothing";
@@ -165,14 +162,17 @@ function comparedWith(snapshot: Snapshot | undefined): string {
 }
 
 /** What most need to know of several objects; how many it holds for is counted. */
-function combined(all: readonly ObjectStatus[], warnings: readonly string[]): Status {
+function combined(all: readonly ObjectStatus[], warnings: readonly string[]): FileStatus {
   const state = objectStates.find((one) => all.some((status) => status.state === one)) ?? "unchanged";
   const alike = all.filter((status) => status.state === state);
   const count = alike.reduce((sum, status) => sum + status.count, 0);
   const places = [...new Set(alike.flatMap(({ place }) => place ?? []))];
   const [first] = alike;
-  const text =
-    first?.text ?? [stateText(state, count, alike.length), ...(state === "asks" || places.length !== 1 ? [] : places)].join(" · ");
+  const errors = count === 0 ? 0 : alike.reduce((sum, status) => sum + (status.errors ?? 0), 0);
+  const isUnfinished = state === "unchanged" && alike.length < all.length;
+  const verdict = `${errors > 0 ? `${counted(errors, "error")} and ` : ""}${stateText(state, count, alike.length)}${isUnfinished ? " so far" : ""}`;
+  const isKnown = state === "deletes" || first?.effect !== undefined;
+  const text = first?.text ?? [verdict, ...(state === "asks" || places.length !== 1 ? [] : places)].join(" · ");
   const ways = [...new Set(all.flatMap(({ appliedBy }) => appliedBy ?? []))];
   const lines = [
     "Read-only: never applies anything",
@@ -182,7 +182,13 @@ function combined(all: readonly ObjectStatus[], warnings: readonly string[]): St
       .slice(0, 1),
   ];
   const canMove = all.some((status) => status.canMove);
-  return { icon: icons[state], text: oneLine(text), tooltip: lines.map(oneLine).join("\n"), ...(canMove && { canMove }) };
+  return {
+    icon: isUnfinished ? "information" : icons[state],
+    ...(isKnown && { verdict }),
+    text: oneLine(text),
+    tooltip: lines.map(oneLine).join("\n"),
+    ...(canMove && { canMove }),
+  };
 }
 
 function stateText(state: ObjectState, count: number, objects: number): string {

@@ -17,7 +17,7 @@ import type { Cluster, ClusterTarget, ObjectKey, TargetDescription } from "../cl
 import { areSame, isSameText } from "../common/graph.ts";
 import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import type { ObjectStatus } from "../features/objectStatus.ts";
+import { describeVerdict, type ObjectStatus } from "../features/objectStatus.ts";
 import { verificationText } from "../features/verificationText.ts";
 import { processDigest } from "../files/processDigest.ts";
 import type { LiveStore } from "../live/liveStore.ts";
@@ -25,7 +25,7 @@ import type { LocatedLens, VerifyPlan, VerifyReport } from "../model/session.ts"
 
 export interface Verifications {
   /** `parts`: of these documents only. */
-  lensesOf(file: OpenFile, parts?: readonly YamlDocument[]): readonly LocatedLens[];
+  lensesOf(file: OpenFile, parts?: readonly YamlDocument[], unitName?: string): readonly LocatedLens[];
   plan(object: LocatedObject): Promise<VerifyPlan>;
   /** How it came out, as long as it holds. */
   reportOf(object: LocatedObject): VerifyReport | undefined;
@@ -109,7 +109,8 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     const result = await verifyOnServer(subject, room, stop.signal);
     if ("problem" in result) return failed(result.problem);
     const { outcome, answer } = result.verification;
-    return { outcome, accepted: answer.kind === "accepted", ...verificationText(result.verification) };
+    const accepted = answer.kind === "accepted";
+    return { outcome, accepted, ...verificationText(result.verification), ...(accepted && { object: answer.object }) };
   }
 
   function start(object: LocatedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
@@ -122,7 +123,9 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     const done = send(object, isWanted).then((report) => {
       ofPart.set(item, { about, report, done });
       onChange(file.uri);
-      return report;
+      // The returned object is for the preview; reports print only the verdict.
+      const { object: _, ...verdict } = report;
+      return verdict;
     });
     ofPart.set(item, { about, report: undefined, done });
     onChange(file.uri);
@@ -130,23 +133,30 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
   }
 
   /** Lines that come and go would move the text under the fingers: what does not parse for the moment keeps the lenses it had. */
-  function lensesOf(file: OpenFile, parts = file.parts): readonly LocatedLens[] {
+  function lensesOf(file: OpenFile, parts = file.parts, unitName?: string): readonly LocatedLens[] {
     const objects = objectsOf(file, parts);
     const before = shown.get(file) ?? [];
     const found = analysis.of(file);
     const now = file.parts.map((part, index) => {
       if (part.lastValidParse != null || part.summary?.kind === "broken") return before[index] ?? [];
-      return objects.filter((object) => object.part === part).flatMap((object) => lensesAbove(object, found[index]?.statuses[object.item]));
+      return objects
+        .filter((object) => object.part === part)
+        .flatMap((object) => lensesAbove(object, found[index]?.statuses[object.item], unitName));
     });
     shown.set(file, now);
     return file.parts.flatMap(({ start }, index) => (now[index] ?? []).map((lens) => ({ ...lens, range: moved(lens.range, start) })));
   }
 
-  function lensesAbove(object: LocatedObject, status: ObjectStatus | undefined): readonly LocatedLens[] {
-    const { range } = object;
-    if (status?.sentence === undefined) return [];
-    const verdict: LocatedLens = { range, title: status.sentence, opens: "menu" };
-    return canCheck(object) ? [verdict, { range, ...checkLens(knownOf(object)) }] : [verdict];
+  function lensesAbove(object: LocatedObject, status: ObjectStatus | undefined, unitName?: string): readonly LocatedLens[] {
+    const title = status && describeVerdict(status, unitName);
+    if (title === undefined) return [];
+    const verdict: LocatedLens = {
+      range: object.range,
+      object: object.summary.key,
+      title,
+      opens: status?.effect === undefined ? "menu" : "preview",
+    };
+    return canCheck(object) ? [verdict, { ...verdict, ...checkLens(knownOf(object)) }] : [verdict];
   }
 
   return {

@@ -332,7 +332,7 @@ function commentsOf({ sources }: RenderedObject, { files }: Rendering): string {
 export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): Analysis {
   const dependenciesOf = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => {
-      const all = [builds.of(file) ?? [], builds.setIn(file)].flat();
+      const all = [builds.of(file) ?? builds.candidatesOf(file), builds.setIn(file)].flat();
       return [
         analysis.dependencies(file),
         builds.problemOf(file),
@@ -346,7 +346,8 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): An
     dependencies: (file) => dependenciesOf(file).get(),
     async bringUpToDate(file) {
       await analysis.bringUpToDate(file);
-      for (const build of [builds.of(file) ?? [], builds.setIn(file)].flat()) await analysis.bringUpToDate(build.file);
+      for (const build of [builds.of(file) ?? builds.candidatesOf(file), builds.setIn(file)].flat())
+        await analysis.bringUpToDate(build.file);
     },
   };
 }

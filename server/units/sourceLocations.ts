@@ -148,7 +148,7 @@ export function lensesFrom(
     const range = object && placeIn(documentCache, file, object);
     if (object === undefined || range === undefined) return [];
     patched.set(range.start, (patched.get(range.start) ?? new Set()).add(object));
-    return [{ ...lens, title: lens.opens === "menu" ? nameUnitInLens(lens.title, build) : lens.title, range }];
+    return [{ ...lens, range }];
   });
   return placed.filter(({ range }) => patched.get(range.start)?.size === 1);
 }
@@ -169,11 +169,6 @@ function placeIn(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, 
   const part = written && partAt(file, written.value.start);
   const range = part && documentCache.summary(part).ranges[0];
   return range ? moved(range, part.start) : written?.value;
-}
-
-/** "Apply of overlays/prod would change 2 fields" */
-function nameUnitInLens(title: string, { name }: Build): string {
-  return title.startsWith("Apply ") ? title.replace("Apply ", `Apply of ${name} `) : `${name}: ${title}`;
 }
 
 /** Names the other units that an edit of this file affects. */

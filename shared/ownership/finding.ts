@@ -57,6 +57,11 @@ export function composeHeadline(statement: Statement): string {
   return composeMessage({ ...statement, advice: undefined });
 }
 
+/** For a list under the heading "Apply will fail", which its rows need not repeat. */
+export function composeShortHeadline({ verdict, detail }: Statement): string {
+  return verdict === "fails" || verdict === "failsServerSide" ? detail : composeOpening(verdict, undefined) + detail;
+}
+
 function composeOpening(verdict: FindingVerdict, unitName: string | undefined): string {
   const opening = openings[verdict];
   if (typeof opening === "string") return unitName === undefined ? opening : `${unitName}: ${opening}`;

@@ -63,7 +63,7 @@ test("names in the status, in questions, lists and notifications are text", asyn
   } as never;
   const log = { info: () => undefined, show: () => undefined } as never;
   const liveObjects = showLiveObjects(async () => ({ problem: name }));
-  registerCommands({ log, connections, liveObjects, server: () => server });
+  registerCommands({ log, connections, liveObjects, diffView: {} as never, server: () => server });
   for (const _ of [...answers]) await commands.get("fieldOwnership.connect")?.(params);
   await commands.get("fieldOwnership.disconnect")?.(params);
   for (const _ of [...plans]) await commands.get("fieldOwnership.verify")?.(params);

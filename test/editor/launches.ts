@@ -8,6 +8,7 @@ import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts"
 import { deployment } from "../cluster/scenarios/deployments.ts";
 import { startServer, type TestServer } from "../cluster/server.ts";
 import type { Actions } from "./bridge.ts";
+import { prepareViews } from "./viewsWorkspace.ts";
 
 const repository = path.resolve(import.meta.dirname, "../..");
 
@@ -170,6 +171,22 @@ const kustomize: Launch = {
   },
 };
 
+const views: Launch = {
+  suite: "views",
+  trusted: true,
+  prepare: async ({ workspace, aside }) => {
+    const server = await startServer();
+    const helmFolder = await prepareViews(workspace, aside, server).catch(async (error: unknown) => {
+      await server.stop();
+      throw error;
+    });
+    const { folder, url, kubeconfig, kubectlPath, authority } = server;
+    const address = JSON.stringify({ folder, url, kubeconfig, kubectlPath, authority });
+    const programs = [helmFolder, path.dirname(kubectlPath), process.env.PATH].join(path.delimiter);
+    return { env: { KUBECONFIG: kubeconfig, EDITOR_TEST_CLUSTER: address, PATH: programs }, done: () => server.stop() };
+  },
+};
+
 /** An empty window, as after the extension was installed. */
 const first: Launch = {
   suite: "first",
@@ -245,6 +262,7 @@ export const launches: readonly Launch[] = [
   withCluster("verify"),
   kustomize,
   moves,
+  views,
 ];
 
 /** Applies a file to a new server, and returns the created object as JSON. */

@@ -129,6 +129,9 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
     },
     picture: (name) => page.screenshot({ path: path.join(screenshots, `${name}.png`) }),
     webViewText: async () => (await inFrames("document.body.innerText")).join("\n"),
+    decorationTexts: () =>
+      inFrames(`[...document.querySelectorAll('.view-line [class*="ced-"]')]
+        .flatMap((span) => ["::before", "::after"].map((side) => getComputedStyle(span, side).content)).join()`),
     brokenPictures: () =>
       inFrames("[...document.images].filter((one) => one.complete && one.naturalWidth === 0).map((one) => one.alt).join()"),
     clusterRequests: async () => clusterRequests,

@@ -15,6 +15,7 @@ import { createSession } from "../../server/service/session.ts";
 import { type ApiServer, startApiServer } from "../support/apiServer.ts";
 import { folderWith } from "../support/folder.ts";
 import { patientLimits } from "../support/patientLimits.ts";
+import { collectViews } from "../support/views.ts";
 
 const word = "CANARY";
 const number = "8675309867";
@@ -160,6 +161,7 @@ async function shownBy(session: Session, uri: string, text: string): Promise<str
     await session.statusOf(uri),
     await session.menuAt(uri, 0),
     await session.lensesOf(uri),
+    await collectViews(session, uri),
     (await session.fixesAt(uri, { start: 0, end: text.length })).map(({ title, findings, copies }) => [title, findings, copies]),
     (await session.snapshotsOf(uri)).map(({ snapshot }) => [snapshot.live, snapshot.object.value, snapshot.released]),
   ];

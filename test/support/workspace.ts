@@ -27,7 +27,7 @@ export const overlayFiles: Files = {
   "live/web.json": JSON.stringify(liveObject()),
   "base/web.yaml": manifest,
   "base/kustomization.yaml": "resources:\n- web.yaml\n",
-  "prod/kustomization.yaml": "resources:\n- ../base\n",
+  "prod/kustomization.yaml": "namespace: shop\nresources:\n- ../base\n",
 };
 
 export async function startWorkspace(files: Files, options: WireOptions = { connected: [] }): Promise<TestWorkspace> {

@@ -61,6 +61,9 @@ export const picture = (name: string): Promise<unknown> => ask("picture", name);
 /** The text of all web views, such as a rendered page. */
 export const webViewText = (): Promise<string> => ask("webViewText").then(String);
 
+/** The texts that decorations add to lines. They are CSS content, which no selector finds. */
+export const decorationTexts = (): Promise<string> => ask("decorationTexts").then(String);
+
 /** The descriptions of pictures that did not load. */
 export const brokenPictures = (): Promise<string[]> => ask("brokenPictures") as Promise<string[]>;
 

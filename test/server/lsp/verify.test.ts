@@ -2,7 +2,6 @@
 import { afterEach, expect, test } from "vitest";
 import { type CodeLens, CodeLensRequest } from "vscode-languageserver";
 import {
-  menuCommand,
   type VerifyAnswer,
   type VerifyParams,
   type VerifyPlanAnswer,
@@ -10,6 +9,7 @@ import {
   verifyPlanRequest,
   verifyRequest,
 } from "../../../shared/messages.ts";
+import { previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { type ApiServer, declareDryRuns, startApiServer } from "../../support/apiServer.ts";
 import type { LspClient } from "../../support/lspClient.ts";
 import { liveObject, manifest, objectPath, uri } from "../../support/shop.ts";
@@ -77,9 +77,12 @@ test("each object has a lens once its live object is there; its command carries 
   expect(await lensesOf(editor)).toMatchObject(
     [0, line].flatMap((at) => {
       const position = { line: at, character: 0 };
-      return [menuCommand, verifyCommand].map((command) => ({
+      return [previewApplyCommand, verifyCommand].map((command) => ({
         range: { start: position, end: position },
-        command: { command, arguments: [{ uri, position }] },
+        command: {
+          command,
+          arguments: [command === verifyCommand ? { uri, position } : { uri, object: expect.stringContaining("Deployment") }],
+        },
       }));
     }),
   );

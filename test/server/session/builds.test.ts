@@ -116,7 +116,7 @@ test("of a long build that is read first which is written in an open file", asyn
   await it.session.settled("base/web-59.yaml");
   expect(asked.filter((one) => one.includes("web"))).toHaveLength(50);
   expect(asked).toContain("test: web-59");
-  expect((await it.session.lensesOf("base/web-59.yaml")).map(({ opens }) => opens)).toContain("menu");
+  expect((await it.session.lensesOf("base/web-59.yaml")).map(({ opens }) => opens)).toContain("preview");
 });
 
 test("hovers speak of the built object, and fixes write what makes it right", async () => {
@@ -154,7 +154,7 @@ test("above the object stands what its apply would do, and all that is safe is f
   const lenses = await it.session.lensesOf(base);
   expect(lenses.map(({ title }) => title)).toEqual(["Apply of overlays/prod will fail (2 apply conflicts)"]);
   expect(lenses[0]?.range.start).toBe(0);
-  expect(await it.session.lensesOf(prod)).toEqual([]);
+  expect(await it.session.lensesOf(prod)).toMatchObject([{ title: "Preview overlays/prod: 2 apply conflicts" }]);
   const all = await it.session.fixAllOf(base, true);
   expect(all?.title).toBe("Fix all that is safe (1 finding)");
   expect(applied(deployment, all?.edits ?? [])).toBe(deployment.replace("  replicas: 3\n", ""));
@@ -237,26 +237,27 @@ test("a comment in the base says who applies what is made of it", async () => {
   expect(await told(it, base, commented)).toEqual([expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/)]);
 });
 
-test("where several overlays use a file, somebody says which one is meant", async () => {
+test("where several overlays use a file, each has its verdict until one is chosen", async () => {
   const tree = { ...repository, "overlays/staging/kustomization.yaml": overlay("1.6.0", "staging"), "live/staging.yaml": live("staging") };
   const open = startSession(tree, { settings });
   open.open(base, deployment);
-  expect(await told(open, base, deployment)).toEqual([]);
+  expect(await told(open, base, deployment)).toEqual(
+    ["prod", "staging"].map((name) => expect.stringContaining(`Apply of overlays/${name} will fail`)),
+  );
   expect(await open.session.skippedOf(base)).toMatchObject([
     { reason: 'it is part of overlays/prod, overlays/staging: say which one you mean with "overlay" in .field-ownership.yaml' },
   ]);
   expect(await open.session.statusOf(base)).toMatchObject({
-    icon: "question",
-    text: "choose an overlay",
-    tooltip: expect.stringContaining("say which one you mean"),
+    icon: "fails",
+    text: "overlays/prod: 2 apply conflicts · overlays/staging: 2 apply conflicts",
   });
   const overlays = ["prod", "staging"].map((name) => ({
     path: path.join(open.root, "overlays", name),
     isNow: false,
-    would: expect.stringMatching(/^Apply will fail: 2 apply conflicts/),
+    would: expect.stringMatching(/^2 apply conflicts/),
   }));
   expect(await open.session.menuAt(base, 0)).toMatchObject({ opensAt: "overlay", overlays });
-  expect((await open.session.hoverAt(base, 0))?.markdown).toContain("say which one you mean");
+  expect((await open.session.hoverAt(base, 0))?.markdown).toContain("in overlays/prod");
   const chosen = startSession(
     { ...tree, ".field-ownership.yaml": 'paths:\n  - path: "base/**"\n    overlay: overlays/staging\n' },
     { settings },

@@ -87,7 +87,12 @@ test("the menu: why the apply fails, who applies and who else could, and what it
   const { session } = await opened(text);
   const menu = await session.menuAt("a.yaml", text.length);
   expect(menu).toMatchObject({
-    errors: [{ message: expect.not.stringMatching(/^Apply will fail/), range: { start: text.indexOf("b:") } }],
+    errors: [
+      {
+        message: expect.not.stringMatching(/^Apply will fail/),
+        position: { line: text.split("\n").findIndex((line) => line.includes("b:")) },
+      },
+    ],
     appliedBy: { text: "server-side as ci", comment: 0, isRuled: false },
     comparedWith: { text: "test / shop", contexts: ["test", "staging"], insteadOf: "", isChosen: false },
     canCheck: true,
@@ -138,8 +143,9 @@ test("the namespace is the user's to choose where the file names none, and says 
     session.dispose();
     return namespace;
   };
-  expect(await namespaceIn(unnamed)).toEqual({ text: "shop (from context test)", isRuled: false });
+  expect(await namespaceIn(unnamed)).toEqual({ name: "shop", text: "shop (from context test)", isRuled: false });
   expect(await namespaceIn(unnamed, { tree })).toEqual({
+    name: "blue",
     text: expect.stringMatching(/^blue \(from \.field-ownership\.yaml/),
     isRuled: true,
   });

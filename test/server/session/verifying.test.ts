@@ -89,7 +89,7 @@ test("what is sent where is said before; the answer stands in the lens until the
 test("while the text does not parse its lens stays", async () => {
   const { cluster: port } = cluster(live, accepted(stored));
   const session = await opened(`${manifest}---\n${manifest.replace("settings", "others")}`, port);
-  const starts = async () => (await session.lensesOf("a.yaml")).filter(({ opens }) => opens === "menu").map(({ range }) => range.start);
+  const starts = async () => (await session.lensesOf("a.yaml")).filter(({ opens }) => opens === "preview").map(({ range }) => range.start);
   const head = manifest.indexOf("apiVersion");
   expect(await starts()).toEqual([head, head + manifest.length + 4]);
   session.change("a.yaml", `${manifest.replace('{a: "2"}', "{a:")}---\n${manifest.replace("settings", "others")}`, 2);

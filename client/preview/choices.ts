@@ -1,0 +1,108 @@
+/** The choices for each conflict in a preview: as lenses for the mouse, and as a menu for the keyboard. */
+import path from "node:path";
+import * as vscode from "vscode";
+import { copyCommand } from "../../shared/messages.ts";
+import { chooseRequest, type ObjectDiff, type PreviewProblem } from "../../shared/protocol/preview.ts";
+import { revealSource } from "../documents.ts";
+import type { FeatureHost } from "../feature.ts";
+import { notify, plainText } from "../plainText.ts";
+import { diffScheme, parseDiffUri, toDiffUris } from "./diffView.ts";
+import { isFocused, type OpenPreview, type Previews } from "./previews.ts";
+
+const chooseCommand = "fieldOwnership.chooseInPreview";
+const saveCommand = "fieldOwnership.savePreviewed";
+
+interface Conflict {
+  readonly preview: OpenPreview;
+  readonly diff: ObjectDiff;
+  readonly problem: PreviewProblem;
+}
+
+export function registerChoices(host: FeatureHost, previews: Previews): vscode.Disposable {
+  /** The URIs of the files that choices have edited, by preview. */
+  const edited = new Map<string, readonly string[]>();
+  let lastOffered: string | undefined;
+
+  function listUnsaved({ id, target }: OpenPreview): readonly vscode.TextDocument[] {
+    const uris = [target.uri, ...(edited.get(id) ?? [])].map((uri) => vscode.Uri.parse(uri).toString());
+    return vscode.workspace.textDocuments.filter(({ uri, isDirty, isUntitled }) => isDirty && !isUntitled && uris.includes(uri.toString()));
+  }
+
+  async function choose({ preview, diff, problem }: Conflict, title: string): Promise<void> {
+    const result = await host.request(chooseRequest, { target: preview.target, diff: diff.id, problem: problem.id, title });
+    if ("problem" in result) void notify(`${result.problem}.`);
+    else if ("copies" in result) await vscode.commands.executeCommand(copyCommand, { text: result.copies });
+    else edited.set(preview.id, [...(edited.get(preview.id) ?? []), ...result.edited]);
+    await previews.refresh();
+  }
+
+  async function save(preview = previews.list().find(isFocused)): Promise<void> {
+    for (const document of preview === undefined ? [] : listUnsaved(preview)) await document.save();
+  }
+
+  async function offerChoices(conflict: Conflict): Promise<void> {
+    const { preview, diff, problem } = conflict;
+    const saveRow = { label: "$(save) Save the source", description: "a force command needs saved files", run: () => save(preview) };
+    const rows = [
+      ...problem.choices.map(({ title }) => ({ label: plainText(title), run: () => choose(conflict, title) })),
+      ...(listUnsaved(preview).length > 0 ? [saveRow] : []),
+      { label: "$(go-to-file) Go to the source line", run: () => revealSource(problem.source) },
+    ];
+    const picked = await vscode.window.showQuickPick(rows, { title: plainText(diff.title), placeHolder: plainText(problem.message) });
+    await picked?.run();
+  }
+
+  async function offerNext(): Promise<void> {
+    const preview = previews.list().find(isFocused);
+    const all = preview?.diffs.flatMap((diff) => (diff.problems ?? []).map((problem) => ({ preview, diff, problem }))) ?? [];
+    const keyOf = ({ diff, problem }: Conflict): string => `${diff.id} ${problem.id}`;
+    const next = all[all.findIndex((conflict) => keyOf(conflict) === lastOffered) + 1] ?? all[0];
+    if (next === undefined) return void notify("This preview shows no conflicts.");
+    lastOffered = keyOf(next);
+    reveal(next);
+    await offerChoices(next);
+  }
+
+  function provideCodeLenses({ uri }: vscode.TextDocument): vscode.CodeLens[] {
+    const at = parseDiffUri(uri);
+    const preview = at?.side === "after" ? previews.find(at.tab) : undefined;
+    const diff = preview?.diffs.find(({ id }) => id === at?.diff);
+    if (preview === undefined || diff === undefined) return [];
+    const lenses = (diff.problems ?? []).flatMap((problem) => toLenses({ preview, diff, problem }));
+    const unsaved = listUnsaved(preview).map((document) => path.basename(document.fileName));
+    if (unsaved.length === 0) return lenses;
+    const title = `$(save) Save ${plainText(unsaved.join(", "))}`;
+    return [new vscode.CodeLens(new vscode.Range(1, 0, 1, 0), { title, command: saveCommand, arguments: [preview] }), ...lenses];
+  }
+
+  const updateContext = (): void =>
+    void vscode.commands.executeCommand("setContext", "fieldOwnership.showsPreview", previews.list().some(isFocused));
+  return vscode.Disposable.from(
+    vscode.languages.registerCodeLensProvider({ scheme: diffScheme }, { provideCodeLenses, onDidChangeCodeLenses: previews.onDidChange }),
+    vscode.commands.registerCommand(chooseCommand, (conflict: Conflict, title?: string) =>
+      title === undefined ? offerChoices(conflict) : choose(conflict, title),
+    ),
+    vscode.commands.registerCommand(saveCommand, save),
+    vscode.commands.registerCommand("fieldOwnership.nextConflict", offerNext),
+    vscode.window.tabGroups.onDidChangeTabs(updateContext),
+    vscode.window.tabGroups.onDidChangeTabGroups(updateContext),
+  );
+}
+
+/** The lenses stand between the conflict's comment and its field. */
+function toLenses(conflict: Conflict): readonly vscode.CodeLens[] {
+  const { line, choices } = conflict.problem;
+  const range = new vscode.Range(line + 1, 0, line + 1, 0);
+  const commands: vscode.Command[] = choices.flatMap(({ title, label }) =>
+    label === undefined ? [] : { title: plainText(label), tooltip: title, command: chooseCommand, arguments: [conflict, title] },
+  );
+  return [...commands, { title: "More…", command: chooseCommand, arguments: [conflict] }].map((one) => new vscode.CodeLens(range, one));
+}
+
+function reveal({ preview, diff, problem }: Conflict): void {
+  const uri = toDiffUris(preview, diff)[1].toString();
+  const editor = vscode.window.visibleTextEditors.find(({ document }) => document.uri.toString() === uri);
+  if (editor === undefined) return;
+  editor.selection = new vscode.Selection(problem.line, 0, problem.line, 0);
+  editor.revealRange(editor.selection, vscode.TextEditorRevealType.InCenter);
+}

@@ -1,0 +1,33 @@
+/** Check Workspace: has the server plan every unit, with progress and a cancel button. */
+import * as vscode from "vscode";
+import { checkWorkspaceRequest } from "../../shared/protocol/units.ts";
+import type { FeatureHost } from "../feature.ts";
+
+const maxFiles = 20_000;
+
+/** Returns the summary. `onPlanned` is called as results arrive. */
+export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): Promise<string> {
+  const options = { location: vscode.ProgressLocation.Notification, title: "Checking the workspace", cancellable: true };
+  return vscode.window.withProgress(options, async (progress, token) => {
+    let percent = 0;
+    const listening = host.onCheckProgress(({ done, total }) => {
+      const increment = Math.max(0, (100 * done) / total - percent);
+      percent += increment;
+      progress.report({ increment, message: `${done} of ${total} units` });
+      onPlanned();
+    });
+    try {
+      const files = await vscode.workspace.findFiles(
+        "**/{*.yaml,*.yml,*.json,*.gotmpl,Kustomization}",
+        "**/{node_modules,.git,.vscode}/**",
+        maxFiles,
+        token,
+      );
+      if (token.isCancellationRequested) return "cancelled";
+      const summary = await host.request(checkWorkspaceRequest, { uris: files.map(String).sort() }, token);
+      return files.length < maxFiles ? summary : `${summary}. Only the first ${maxFiles} files were read`;
+    } finally {
+      listening.dispose();
+    }
+  });
+}

@@ -1,0 +1,45 @@
+/** How the nodes of the Field Ownership view look, and what a click on each does. */
+import * as vscode from "vscode";
+import type { TreeNode } from "../../shared/protocol/units.ts";
+import type { ManagerColors } from "../owners/colors.ts";
+import { plainText } from "../plainText.ts";
+
+export const revealNodeCommand = "fieldOwnership.revealNode";
+
+const outcomeIcons: Readonly<Record<NonNullable<TreeNode["outcome"]>, readonly [icon: string, color: string]>> = {
+  fail: ["error", "list.errorForeground"],
+  delete: ["trash", "list.warningForeground"],
+  replace: ["replace", "list.warningForeground"],
+  update: ["diff-modified", "charts.blue"],
+  create: ["diff-added", "charts.green"],
+  notChecked: ["question", "descriptionForeground"],
+  unchanged: ["check", "descriptionForeground"],
+};
+
+export function toTreeItem(node: TreeNode, colorOf: ManagerColors): vscode.TreeItem {
+  const { id, kind, label, description, tooltip, source, livePath } = node;
+  return {
+    id,
+    // A description is the only text that a tree dims.
+    label: livePath === undefined ? plainText(label) : "",
+    description: plainText(livePath === undefined ? description : `${label} · ${description}`),
+    tooltip: plainText(tooltip ?? `${label}: ${description}`),
+    accessibilityInformation: { label: plainText(`${label}, ${description}`) },
+    contextValue: kind,
+    iconPath: chooseIcon(node, colorOf),
+    collapsibleState: chooseState(node),
+    ...((source ?? livePath) && { command: { title: "Open", command: revealNodeCommand, arguments: [node] } }),
+  };
+}
+
+function chooseIcon({ kind, outcome, label, isOwn, livePath }: TreeNode, colorOf: ManagerColors): vscode.ThemeIcon {
+  if (outcome !== undefined) return new vscode.ThemeIcon(outcomeIcons[outcome][0], new vscode.ThemeColor(outcomeIcons[outcome][1]));
+  if (kind === "manager") return new vscode.ThemeIcon("circle-filled", colorOf(isOwn ? undefined : label));
+  if (livePath !== undefined) return new vscode.ThemeIcon("cloud", new vscode.ThemeColor("disabledForeground"));
+  return new vscode.ThemeIcon(kind === "field" ? "symbol-field" : "info");
+}
+
+function chooseState({ kind, outcome, children = [], isLive }: TreeNode): vscode.TreeItemCollapsibleState {
+  if (children.length === 0 && !isLive) return vscode.TreeItemCollapsibleState.None;
+  return kind === "unit" && outcome !== "unchanged" ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed;
+}

@@ -1,0 +1,123 @@
+/** The Field Ownership view (unit, object, manager, field) and the Problems of the same units. */
+import * as vscode from "vscode";
+import { previewApplyCommand } from "../../shared/protocol/preview.ts";
+import {
+  checkWorkspaceRequest,
+  managerTreeRequest,
+  type OpenFilesParams,
+  type TreeNode,
+  unitProblemsRequest,
+  unitTreeRequest,
+} from "../../shared/protocol/units.ts";
+import type { Connections } from "../connections.ts";
+import { debounce } from "../debounce.ts";
+import { isServed, revealSource } from "../documents.ts";
+import type { FeatureHost } from "../feature.ts";
+import type { LiveObjects } from "../liveObjects.ts";
+import type { ManagerColors } from "../owners/colors.ts";
+import type { Previews } from "../preview/previews.ts";
+import { checkWorkspace } from "./checkWorkspace.ts";
+import { showProblems } from "./problems.ts";
+import { revealNodeCommand, toTreeItem } from "./treeItems.ts";
+
+const viewId = "fieldOwnership.units";
+const delayMs = 300;
+
+export interface UnitViewOptions {
+  readonly colors: ManagerColors;
+  readonly previews: Previews;
+  readonly liveObjects: LiveObjects;
+  readonly connections: Connections;
+}
+
+export function registerUnitView(host: FeatureHost, { colors, previews, liveObjects, connections }: UnitViewOptions): vscode.Disposable {
+  const changed = new vscode.EventEmitter<undefined>();
+  const problems = vscode.languages.createDiagnosticCollection("field-ownership-units");
+  const listOpenFiles = (): OpenFilesParams => ({ tabs: listTabs(), previewed: previews.list().map(({ target }) => target.uri) });
+  /** Identifies the check whose results are shown or awaited. */
+  let check: { isRunning: boolean } | undefined;
+
+  async function getChildren(parent?: TreeNode): Promise<TreeNode[]> {
+    if (parent === undefined) return host.isStarted() ? [...(await host.request(unitTreeRequest, listOpenFiles()))] : [];
+    const children = parent.children ?? (parent.target && (await host.request(managerTreeRequest, parent.target))) ?? [];
+    return children.map((child) => ({ ...child, id: `${parent.id}\n${child.id}` }));
+  }
+
+  const view = vscode.window.createTreeView<TreeNode>(viewId, {
+    treeDataProvider: { getChildren, getTreeItem: (node) => toTreeItem(node, colors), onDidChangeTreeData: changed.event },
+    showCollapseAll: true,
+  });
+
+  async function refresh(isCurrent: () => boolean): Promise<void> {
+    if (!host.isStarted()) return;
+    void vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
+    changed.fire(undefined);
+    const found = await host.request(unitProblemsRequest, listOpenFiles());
+    if (isCurrent()) showProblems(problems, found);
+  }
+  const update = debounce(delayMs, refresh, host.logError);
+
+  async function runCheck(): Promise<void> {
+    if (check?.isRunning) return;
+    const own = { isRunning: true };
+    check = own;
+    try {
+      view.message = "";
+      await vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
+      await vscode.commands.executeCommand(`${viewId}.focus`);
+      const summary = await checkWorkspace(host, update.schedule);
+      if (check === own) view.message = `Workspace check at ${new Date().toLocaleTimeString([], { timeStyle: "short" })}: ${summary}.`;
+    } finally {
+      own.isRunning = false;
+      update.schedule();
+    }
+  }
+
+  /** Results of another cluster or other settings would mislead. */
+  async function clearCheck(): Promise<void> {
+    if (check === undefined) return;
+    check = undefined;
+    view.message = "";
+    await host.request(checkWorkspaceRequest, { uris: [] });
+    update.schedule();
+  }
+
+  async function reveal({ source, target, livePath }: TreeNode): Promise<void> {
+    // The view lists the units of open files, so the tab that brought this node must stay open.
+    if (check === undefined) await vscode.commands.executeCommand("workbench.action.keepEditor");
+    if (source !== undefined) await revealSource(source);
+    else if (target !== undefined) await liveObjects.openPlanned({ ...target, path: livePath ?? [] });
+  }
+
+  const { registerCommand } = vscode.commands;
+  const updateFor = (document: vscode.TextDocument): void => (isServed(document) ? update.schedule() : undefined);
+  return vscode.Disposable.from(
+    changed,
+    problems,
+    view,
+    update,
+    registerCommand("fieldOwnership.checkWorkspace", runCheck),
+    registerCommand("fieldOwnership.clearWorkspaceCheck", clearCheck),
+    registerCommand("fieldOwnership.previewNode", ({ target }: TreeNode) => vscode.commands.executeCommand(previewApplyCommand, target)),
+    registerCommand(revealNodeCommand, reveal),
+    host.onDidChangeAnswers(update.schedule),
+    connections.onChange(clearCheck),
+    connections.onChoose(clearCheck),
+    vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership") && clearCheck()),
+    vscode.window.tabGroups.onDidChangeTabs(({ opened, closed }) => opened.length + closed.length > 0 && update.schedule()),
+    vscode.workspace.onDidOpenTextDocument(updateFor),
+    vscode.workspace.onDidChangeTextDocument(({ document }) => updateFor(document)),
+  );
+}
+
+function listTabs(): readonly string[] {
+  const inputs = vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs.map(({ input }) => input));
+  const uris = inputs.flatMap((input) => {
+    if (input instanceof vscode.TabInputTextDiff) return [input.modified.toString()];
+    return input instanceof vscode.TabInputText ? [input.uri.toString()] : [];
+  });
+  return vscode.workspace.textDocuments
+    .filter(isServed)
+    .map(({ uri }) => uri.toString())
+    .filter((uri) => uris.includes(uri));
+}

@@ -1,0 +1,30 @@
+/** The lenses of an open file: a verdict above each object for each overlay that may apply it, or one for the whole unit. */
+import type { OpenFile } from "../documents/openFile.ts";
+import type { LocatedLens } from "../model/session.ts";
+import type { Build } from "../units/builds.ts";
+import { lensesFrom, partsFrom } from "../units/sourceLocations.ts";
+import type { QueryContext } from "./context.ts";
+import type { UnitStatuses } from "./unitStatus.ts";
+
+export function listLenses(
+  { builds, verifications, sources }: QueryContext,
+  statuses: UnitStatuses,
+  file: OpenFile,
+): readonly LocatedLens[] {
+  function listObjectLenses(build: Build): readonly LocatedLens[] {
+    const lenses = verifications.lensesOf(build.file, partsFrom(build, file), build.name);
+    return lensesFrom(sources.documentCache, build, file, lenses).map((lens) => ({ ...lens, unit: build.unit.id }));
+  }
+
+  const build = builds.of(file);
+  if (build === undefined) {
+    const overlays = statuses.listOverlays(file);
+    if (overlays.length === 0) return verifications.lensesOf(file);
+    // A dry run needs one overlay to be chosen.
+    return overlays.flatMap((overlay) => listObjectLenses(overlay.build).filter(({ opens }) => opens === "preview" || opens === "menu"));
+  }
+  const lenses = listObjectLenses(build);
+  const verdict = lenses.length === 0 || file.role.kind === "kustomization" ? statuses.summarize(file) : undefined;
+  if (verdict === undefined) return lenses;
+  return [{ range: { start: 0, end: 0 }, title: `Preview ${build.name}: ${verdict}`, opens: "preview", unit: build.unit.id }, ...lenses];
+}

@@ -1,0 +1,82 @@
+/** The status of everything that is applied with an open file: its unit, or each overlay that may apply it. */
+import type { Status, StatusIcon } from "../../shared/messages.ts";
+import { oneLine } from "../../shared/ownership/words.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import { countActions, listReasonsNotChecked } from "../plan/summary.ts";
+import type { Build } from "../units/builds.ts";
+import type { QueryContext } from "./context.ts";
+import { planOpenFile } from "./plans.ts";
+import type { FileStatus, StatusItems } from "./statusItem.ts";
+
+export interface UnitStatuses {
+  of(file: OpenFile): Status | undefined;
+  /** "2 apply conflicts"; undefined if nothing was checked. */
+  summarize(file: OpenFile): string | undefined;
+  /** The overlays of a file for which none is chosen, most urgent first. */
+  listOverlays(file: OpenFile): readonly OverlayStatus[];
+}
+
+interface OverlayStatus extends FileStatus {
+  readonly build: Build;
+}
+
+const urgency: readonly StatusIcon[] = ["fails", "question", "changes", "unreachable", "notConnected", "information", "unchanged"];
+const maxOverlaysInText = 2;
+
+export function createUnitStatuses(context: QueryContext, items: StatusItems): UnitStatuses {
+  const { builds } = context;
+
+  function listOverlays(file: OpenFile): readonly OverlayStatus[] {
+    const overlays = builds.candidatesOf(file).flatMap((build) => {
+      const status = items.of(build.file);
+      return status === undefined ? [] : { ...status, build };
+    });
+    return overlays.sort((a, b) => urgency.indexOf(a.icon) - urgency.indexOf(b.icon));
+  }
+
+  function describe(file: OpenFile): FileStatus | undefined {
+    const build = builds.of(file);
+    const status = combineOverlays(listOverlays(file), builds.foldersOf(file).length) ?? items.of(build?.file ?? file);
+    if (status?.icon === "unchanged") return withGaps(status, file);
+    // The counts are those of the unit, which may be more than this file.
+    return build && status?.verdict !== undefined ? { ...status, text: oneLine(`${build.name}: ${status.text}`) } : status;
+  }
+
+  /** A tick is an all-clear, so it needs everything to be checked. */
+  function withGaps(status: FileStatus, file: OpenFile): FileStatus {
+    const plans = planOpenFile(context, file);
+    const { notChecked, fail } = countActions(plans);
+    if (fail > 0) return { ...status, icon: "fails", text: "apply will fail", verdict: "apply will fail" };
+    if (notChecked === 0) return status;
+    const [reason = "a document does not parse"] = listReasonsNotChecked(plans);
+    const verdict = `${notChecked} not checked, no other change`;
+    return { ...status, icon: "information", verdict, text: verdict, tooltip: `${status.tooltip}\nNot checked: ${oneLine(reason)}` };
+  }
+
+  return {
+    listOverlays,
+    summarize: (file) => describe(file)?.verdict,
+    of(file) {
+      const described = describe(file);
+      if (described === undefined) return undefined;
+      const { verdict: _, ...status } = described;
+      return status;
+    },
+  };
+}
+
+/** `total` includes overlays that could not be rendered. */
+function combineOverlays(overlays: readonly OverlayStatus[], total: number): FileStatus | undefined {
+  const [first] = overlays;
+  if (first === undefined || overlays.every(({ verdict }) => verdict === undefined)) return undefined;
+  const named = overlays.slice(0, maxOverlaysInText).map(({ build, verdict = "not checked" }) => `${build.name}: ${verdict}`);
+  const missing = total - overlays.length;
+  return {
+    icon: first.icon === "unchanged" && missing > 0 ? "information" : first.icon,
+    text: oneLine([...named, ...(total > named.length ? [`${total - named.length} more`] : [])].join(" · ")),
+    tooltip: [
+      ...overlays.map(({ build, text }) => oneLine(`${build.name}: ${text}`)),
+      ...(missing > 0 ? [`${missing} more: not checked`] : []),
+    ].join("\n"),
+  };
+}

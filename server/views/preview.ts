@@ -1,0 +1,152 @@
+/** Preview Apply: turns plans into one diff per object, with the choices for each conflict. */
+import type { NoLiveObject } from "../../shared/messages.ts";
+import { composeShortHeadline } from "../../shared/ownership/finding.ts";
+import { counted, oneLine } from "../../shared/ownership/words.ts";
+import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../shared/protocol/preview.ts";
+import { deducedType } from "../../shared/schema/deduced.ts";
+import { composeDiff } from "../features/diffDocuments.ts";
+import { describeVerdict, objectStatus } from "../features/objectStatus.ts";
+import type { StatePair } from "../features/stateDiff.ts";
+import type { Plan, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
+import { countActions, describeActions } from "../plan/summary.ts";
+import { identifyFinding, identifyObject, makeIdsUnique, toFileLocation } from "./identity.ts";
+
+/** Each diff costs the editor two documents. The view previews any other object singly. */
+const maxDiffs = 100;
+const maxProblems = 100;
+
+export interface PreviewedObject {
+  readonly id: string;
+  readonly plan: Plan;
+  readonly planned: PlannedObject;
+}
+
+/** The objects to show: the one asked for, or else all that fail or change, failures first. */
+export function selectObjects(plans: readonly Plan[], { object, shown = [] }: PreviewApplyParams): readonly PreviewedObject[] {
+  const all = makeIdsUnique(
+    plans.flatMap((plan) => plan.objects.map((planned) => ({ id: `${plan.unit.id} ${identifyObject(planned.object)}`, plan, planned }))),
+  );
+  if (object !== undefined) return all.filter(({ planned }) => identifyObject(planned.object) === object).slice(0, maxDiffs);
+  const selected = all.filter(({ id, planned: { action } }) => (action !== "unchanged" && action !== "notChecked") || shown.includes(id));
+  if (selected.length === 0) return all.filter(({ planned }) => planned.action === "unchanged").slice(0, 1);
+  // What is on screen keeps its order.
+  const rank = ({ id, planned }: PreviewedObject): number =>
+    shown.includes(id) ? shown.indexOf(id) - shown.length : Number(planned.action !== "fail") + Number(planned.action !== "delete") / 2;
+  return selected.sort((a, b) => rank(a) - rank(b)).slice(0, maxDiffs);
+}
+
+/** Asks a plan for the costly details of these objects only. */
+export function requestDetails(objectIds: readonly string[]): PlanOptions {
+  const wanted = new Set(objectIds);
+  return { states: true, fixes: true, snapshots: true, detailsFor: ({ object }) => wanted.has(identifyObject(object)) };
+}
+
+export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams): ApplyPreview | NoLiveObject {
+  const { shown: _shown, position: _position, ...target } = params;
+  const selected = selectObjects(plans, params);
+  const [first] = selected;
+  if (first === undefined) return explainEmptyPreview(plans, target.object !== undefined);
+  const units = [...new Set(plans.map(({ unit }) => unit.name))].join(", ");
+  const overview = target.object === undefined ? describeUnits(plans, units, selected.length) : [];
+  const diffs = selected.map((one) => buildDiff(one, one === first ? overview : []));
+  return { title: oneLine(target.object === undefined ? units : titleOf(first.planned)), target, diffs };
+}
+
+function explainEmptyPreview(plans: readonly Plan[], wantsObject: boolean): NoLiveObject {
+  const objects = wantsObject ? [] : plans.flatMap((plan) => plan.objects);
+  if (objects.some(({ live }) => live?.state === "off" && live.connect !== undefined))
+    return { problem: "Connect to the cluster to preview the apply", next: "connect" };
+  const reason = (objects[0]?.notChecked ?? plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut])[0])?.reason;
+  if (reason !== undefined) return { problem: oneLine(`Not checked: ${reason}`) };
+  return { problem: wantsObject ? "This object is no longer in the source" : "There is no Kubernetes object to preview here" };
+}
+
+function describeUnits(plans: readonly Plan[], names: string, shown: number): readonly string[] {
+  const counts = countActions(plans);
+  const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
+  const omitted = total - counts.unchanged - counts.notChecked - shown;
+  const [gap] = plans.flatMap(({ gaps, objects }) => [...gaps, ...objects.flatMap(({ notChecked }) => notChecked ?? [])]);
+  const scope = plans.some(({ isPartial }) => isPartial) ? `${names} (this file's objects)` : names;
+  if (total === 1) return [];
+  return [
+    `${scope}: ${describeActions(counts)}${gap === undefined ? "" : ` (${gap.reason})`}`,
+    ...(omitted > 0 ? [`Not shown: ${counted(omitted, "more object")}. Preview them from the Field Ownership view`] : []),
+  ];
+}
+
+function titleOf({ object }: PlannedObject): string {
+  return oneLine(`${object.kind} ${object.name}`);
+}
+
+function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly string[]): ObjectDiff {
+  const findings = planned.findings.filter(({ severity }) => severity === "error" || severity === "warning").slice(0, maxProblems);
+  const status = planned.snapshot && objectStatus(planned.snapshot);
+  const unitName = plan.unit.source.kind === "files" ? undefined : plan.unit.name;
+  const verdict = describeAction(planned) ?? (status && describeVerdict(status, unitName)) ?? "Apply would change nothing";
+  const { states, caption } = chooseRightSide(planned);
+  const { verified } = planned;
+  const { before, after, commentLines } = composeDiff(states, {
+    summary: [
+      planned.action === "fail" ? `✖ ${verdict}` : verdict,
+      ...overview,
+      ...(verified === undefined ? [] : [...verified.summary.split("\n"), ...(verified.object === undefined ? verified.details : [])]),
+    ],
+    captions: [`${planned.live?.state === "absent" ? "Does not exist yet" : "Live"}${status?.place ? ` (${status.place})` : ""}`, caption],
+    comments: findings.map((one) => ({ path: one.path, text: `${one.severity === "error" ? "✖" : "⚠"} ${composeShortHeadline(one)}` })),
+  });
+  const problems = findings.map(
+    (finding, index): PreviewProblem => ({
+      id: identifyFinding(finding),
+      line: commentLines[index] ?? 0,
+      message: oneLine(finding.message),
+      source: toFileLocation(plan, finding),
+      choices: toChoices(finding.fixes ?? []),
+    }),
+  );
+  return { id, title: titleOf(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
+}
+
+/** The outcomes that only a plan knows. All others are worded as in the lens. */
+function describeAction({ action, notChecked }: PlannedObject): string | undefined {
+  if (notChecked !== undefined) return `Not checked: ${notChecked.reason}`;
+  if (action === "create") return "Apply would create it";
+  if (action === "delete") return "⚠ Apply would delete it";
+  return action === "replace" ? "⚠ Apply would delete it and create it again" : undefined;
+}
+
+function chooseRightSide({ action, verdict, verified, states: known }: PlannedObject): {
+  readonly states: StatePair;
+  readonly caption: string;
+} {
+  const states: StatePair = known ?? { before: undefined, after: undefined, type: deducedType };
+  const { before, type } = states;
+  if (verified?.object !== undefined)
+    return { states: { before, after: { object: verified.object }, type }, caption: "After the apply, as the dry run returned it" };
+  if (action === "delete") return { states, caption: "Deleted" };
+  // An empty right side would read as a deletion.
+  if (action === "notChecked" || states.after === undefined)
+    return {
+      states: { before, after: before, type },
+      caption: action === "fail" ? "Unchanged: the apply is rejected" : "The result is unknown",
+    };
+  if (action !== "fail") return { states, caption: "After the apply" };
+  return {
+    states,
+    caption: verdict === "conflict" ? "Only if forced. Otherwise nothing changes" : "Requested, but rejected. Nothing changes",
+  };
+}
+
+const choiceLabels: Readonly<Record<string, string>> = {
+  "use-live-value": "Use the live value",
+  "drop-field": "Leave the field out",
+  force: "Force (copy command)",
+};
+
+/** The first fix and the first of each standard choice get a label; a row of all titles would not fit above the field. */
+function toChoices(fixes: readonly PlannedFix[]): PreviewProblem["choices"] {
+  return fixes.map(({ id, title }, index) => {
+    const standard = fixes.findIndex((fix) => fix.id === id) === index ? choiceLabels[id] : undefined;
+    const label = standard ?? (index === 0 ? oneLine(title) : undefined);
+    return { title: oneLine(title), ...(label !== undefined && { label }) };
+  });
+}

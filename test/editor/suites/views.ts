@@ -1,0 +1,169 @@
+/** Preview Apply, the owners and the Field Ownership view, for a plain file, overlays and a chart, by mouse and by keyboard. */
+import assert from "node:assert/strict";
+import { env } from "node:process";
+import * as vscode from "vscode";
+import { type ClusterAddress, connect } from "../../cluster/connect.ts";
+import { agreeToConnect, open, pictures, placeOf, putCaret, row, statusItem, typeInMenu, workspaceFile } from "./editor.ts";
+import { click, hides, insist, picture, press, shows, statusBar, textsOf } from "./page.ts";
+import { lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
+import { eventually, suite } from "./suite.ts";
+
+const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
+const { executeCommand } = vscode.commands;
+const node = ".customview-tree .monaco-list-row";
+const titleButton = (name: string): string => `.title .action-label[aria-label^="${name}"]`;
+const errorsIn = (file: string): number =>
+  vscode.languages.getDiagnostics(workspaceFile(file)).filter(({ severity }) => severity === vscode.DiagnosticSeverity.Error).length;
+
+function showsLine(pattern: RegExp): Promise<void> {
+  return eventually(`the cursor at ${pattern}`, () => {
+    const editor = vscode.window.activeTextEditor;
+    assert.match(editor?.document.lineAt(editor.selection.active).text ?? "", pattern);
+  });
+}
+
+/** A choice leaves its file unsaved in a background tab, and closing that would ask. */
+const reverting = (test: () => Promise<void>) => (): Promise<void> =>
+  test().finally(async () => {
+    for (const document of vscode.workspace.textDocuments.filter(({ isDirty }) => isDirty)) {
+      await vscode.window.showTextDocument(document, vscode.ViewColumn.One);
+      await executeCommand("workbench.action.files.revert");
+    }
+  });
+
+export const run: () => Promise<void> = suite({
+  "the sample's conflicts are resolved from the preview alone, each as one undo step": reverting(async () => {
+    const document = await open("shop/storefront.yaml");
+    const original = document.getText();
+    await openPreview("Apply will fail (4 apply conflicts)");
+    await shows(lens, "Leave the field out");
+    await pictures("preview");
+    await click(lens, "Force (copy command)");
+    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /--force-conflicts/));
+    await click(lens, "Leave the field out");
+    for (const count of [3, 2, 1]) {
+      await showsInPreview(`(${count} apply conflict`);
+      await eventually("the remaining choices", async () =>
+        assert.equal((await textsOf(lens)).filter((text) => text === "More…").length, count),
+      );
+      await click(lens, "Use the live value");
+    }
+    await showsInPreview("Apply would change");
+    await shows(lens, "Save storefront.yaml");
+    await picture("preview-resolved");
+    await open("shop/storefront.yaml");
+    for (let step = 0; step < 4; step++) await executeCommand("undo");
+    await eventually("the original text", () => assert.equal(document.getText(), original));
+  }),
+
+  "the preview works by keyboard, and follows typing": reverting(async () => {
+    const document = await open("shop/storefront.yaml");
+    await executeCommand("workbench.action.quickOpen", ">Field Ownership: Preview Apply");
+    await shows(`${row}.focused`, "Preview Apply");
+    await press("Enter");
+    await showsInPreview("(4 apply conflicts)");
+    await press("F8");
+    await shows(`${row}.focused`, "Remove replicas");
+    await picture("preview-keyboard");
+    await press("Enter");
+    await showsInPreview("(3 apply conflicts)");
+    const edit = new vscode.WorkspaceEdit();
+    edit.insert(document.uri, placeOf(document, "  selector:"), "  minReadySeconds: 7\n");
+    await vscode.workspace.applyEdit(edit);
+    await showsInPreview("minReadySeconds: 7");
+  }),
+
+  "a note names the manager of the current line, and the toggle those of all lines": async () => {
+    putCaret(await open("shop/storefront.yaml"), "replicas:");
+    await showsDecoration(/the autoscaler sets this · live 5/);
+    await click(titleButton("Toggle Field Owners"), "");
+    await showsDecoration(/this file[\s\S]*▎the autoscaler/);
+    await pictures("owners");
+    await executeCommand("fieldOwnership.toggleOwners");
+    await showsDecoration(/^[^▎]*$/);
+  },
+
+  "the view leads to a field's source line by keyboard, and to the live object if the file lacks it": async () => {
+    await open("shop/storefront.yaml");
+    await executeCommand("fieldOwnership.units.focus");
+    await click(`${node}:has-text("Deployment storefront") .monaco-tl-twistie`, "");
+    await click(node, "the autoscaler");
+    await shows(node, "replicas");
+    await press("ArrowDown", "Enter");
+    await showsLine(/replicas: 2/);
+    await click(node, "(Update, status)");
+    await shows(node, "not in the file");
+    await pictures("view");
+    await click(node, "not in the file");
+    await eventually("the live object", () => assert.equal(vscode.window.activeTextEditor?.document.languageId, "kubernetes-live-object"));
+  },
+
+  "a base shows each overlay's verdict, and its preview follows the cluster": async () => {
+    const document = await open("base/api.yaml");
+    await eventually("a status", async () => (await statusBar()) !== "");
+    void executeCommand("fieldOwnership.connect");
+    await agreeToConnect("admin");
+    await eventually("both verdicts", async () => assert.equal(await statusBar(), "prod: 1 apply conflict · dev: no change"));
+    await shows(lens, "Apply of dev would change nothing");
+    await click(node, "will fail (1 error)");
+    await showsLine(/replicas: 3/);
+    putCaret(document, "replicas:");
+    await showsDecoration(/prod: kubectl scale sets this · live 5/);
+    await pictures("overlay-verdicts");
+    await openPreview("Apply of prod will fail");
+    await cluster.kubectl(["scale", "deployment/api", "-n", "prod", "--replicas=6"]);
+    await showsInPreview("live 6");
+    await press("F8");
+    await shows(row, "Go to the source line");
+    await picture("overlay-preview");
+    await typeInMenu("Go to the source line");
+    await showsLine(/replicas: 3/);
+  },
+
+  "a unit of several objects opens the multi-file diff, with creations and deletions": async () => {
+    await open("orders/kustomization.yaml");
+    await openPreview("1 object would be deleted", "Apply would delete it");
+    await showsInPreview("Apply would create it");
+    await shows(titleButton("Next Apply Conflict"), "");
+    await pictures("preview-unit");
+  },
+
+  "a template's conflict is in Problems and the menu, a hostile name stays text, and a choice edits the values": reverting(async () => {
+    const document = await open("chart/templates/config.yaml");
+    await eventually("the closed file's finding", () => assert.equal(errorsIn("chart/values.yaml"), 1));
+    putCaret(document, "level:");
+    await showsDecoration(/\$\(zap\)\[x\]\(command:a\)\\" sets this/);
+    await click(`${node}:has-text("ConfigMap blog") .monaco-tl-twistie`, "");
+    await shows(`${node} .label-name`, "(zap)");
+    await insist(async () => {
+      await click(statusItem, "1 apply conflict");
+      await shows(row, "(zap)");
+      await pictures("chart-menu");
+      await click(row, "Preview apply");
+    });
+    await showsInPreview("$(zap)");
+    await shows(lens, "Use the live value");
+    assert.deepEqual(await textsOf(".codicon-zap"), []);
+    await picture("chart-preview");
+    await click(lens, "Use the live value");
+    await showsInPreview("would change nothing");
+    assert.equal((await vscode.workspace.openTextDocument(workspaceFile("chart/values.yaml"))).getText(), "level: debug\n");
+  }),
+
+  "Check Workspace fills the view and Problems while no file is open": async () => {
+    await executeCommand("fieldOwnership.checkWorkspace");
+    const counts = (): number[] => ["shop/storefront.yaml", "base/api.yaml", "chart/values.yaml"].map(errorsIn);
+    await eventually("the problems", () => assert.deepEqual(counts(), [4, 1, 1]));
+    await executeCommand("workbench.actions.view.problems");
+    await shows(node, "Deployment api");
+    await pictures("workspace");
+    await click(node, "Deployment api");
+    await click(`${node}.selected .action-label[aria-label^="Preview Apply"]`, "");
+    await showsInPreview("Apply of prod will fail");
+    await eventually("no duplicates", () => assert.deepEqual(counts(), [4, 1, 1]));
+    await executeCommand("workbench.action.closeAllEditors");
+    await executeCommand("fieldOwnership.clearWorkspaceCheck");
+    await hides(node, "Deployment api");
+    await eventually("no problems", () => assert.deepEqual(counts(), [0, 0, 0]));
+  },
+});

@@ -1,0 +1,18 @@
+/** Everything that the editor's owner notes, preview and tree show of an open file. */
+import type { Session } from "../../server/model/session.ts";
+import { identifyObject } from "../../server/views/identity.ts";
+import { buildManagerTree } from "../../server/views/managerTree.ts";
+import { buildPreview } from "../../server/views/preview.ts";
+import { buildUnitTree } from "../../server/views/unitTree.ts";
+
+export async function collectViews(session: Session, uri: string): Promise<readonly unknown[]> {
+  const plans = await session.plansOf(uri, { states: true, fixes: true, snapshots: true });
+  return [
+    await session.ownersIn(uri, { start: 0, end: Number.MAX_SAFE_INTEGER }),
+    buildPreview(plans, { uri }),
+    buildUnitTree(plans.map((plan) => ({ unit: plan.unit, parts: [{ plan }] }))),
+    ...plans.flatMap((plan) =>
+      plan.objects.map((one) => [buildPreview([plan], { uri, object: identifyObject(one.object) }), buildManagerTree(plan, one, { uri })]),
+    ),
+  ];
+}
