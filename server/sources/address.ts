@@ -19,7 +19,7 @@ export function parseAddress(source: RemoteSource): Address {
   if (source.kind === "file") return { kind: "file", url: parseUrl(source.url, ["https:"], true), chart: "", version: "" };
   if (source.kind === "git") {
     const version = requireMatch(source.ref ?? "", /^(?:\w[\w./@+-]*)?$/, "Git ref");
-    const scpForm = /^\w[\w.-]*@\w[\w.-]*:[\w~/][\w.~/-]*$/.test(source.url) ? source.url : undefined;
+    const scpForm = /^\w[\w.-]*@\w[\w.-]*:[\w~/][\w.~/-]*$/.test(source.url) && !source.url.includes("..") ? source.url : undefined;
     const url = parseUrl(scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`, ["https:", "http:", "ssh:", "git:"]);
     return { kind: "git", url, scpForm, chart: "", version };
   }

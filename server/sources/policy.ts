@@ -34,9 +34,10 @@ function applyMirror({ mirrors }: FetchPolicy, address: Address): Address {
   const { protocol, host, pathname, search, href } = address.url;
   const spellings = [href, `${host}${pathname}${search}`, address.scpForm ?? ""];
   const matches = Object.entries(mirrors).flatMap(([from, to]) => {
-    const prefix = from.replace(/\/$/, "");
+    const prefix = from.replace(/[/:]$/, "");
     const rest = spellings.find((spelling) => spelling.startsWith(prefix))?.slice(prefix.length);
     if (rest === undefined) return [];
+    if (address.scpForm !== undefined && rest.startsWith(":")) return [{ from, to, rest: `/${rest.slice(1)}` }];
     return /^(?:$|[/?]|\.git$)/.test(rest) ? [{ from, to, rest }] : [];
   });
   const [match] = matches.sort((a, b) => a.rest.length - b.rest.length);
