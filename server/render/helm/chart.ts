@@ -58,10 +58,7 @@ export async function loadChart({ chart, remote }: Release, { top, reader, fetch
     const found = await sources?.resolve(source, signal);
     if (found === undefined) refuse(at, `${name} is not in the repository, and nothing is fetched`);
     if (found.state === "missing") refuse(at, found.reason, found.nextStep);
-    if (source.kind === "chart" && !isExactVersion(source.version ?? ""))
-      notes.push(
-        `${name} ${source.version ?? "latest"} resolved to ${found.resolved} on ${new Date(found.fetchedAt).toISOString().slice(0, 10)}`,
-      );
+    if (found.note !== undefined) notes.push(found.note);
     const location = path.join(found.path, folder);
     const key = `${location}\n${found.fetchedAt}`;
     const reading = fetched.get(key) ?? createChartReader().readChart(location, found.path);

@@ -8,7 +8,7 @@ import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
 import { pointer, type RenderedObject, type UnknownInput } from "../model.ts";
 import { findTemplate } from "./chart.ts";
 import { textOf } from "./chartFiles.ts";
-import type { HelmInputs, HelmRun } from "./model.ts";
+import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { listActions } from "./templateSyntax.ts";
 import { findTemplatedValues, type TaintedInput } from "./unknownInputs.ts";
 import { unknownValue } from "./values.ts";
@@ -17,7 +17,7 @@ import { type HelmObject, matchObjects, parseOutput, readLineEnd } from "./yaml.
 export type ProbedObject = Pick<RenderedObject, "value" | "unknownInputs">;
 
 const randomCall = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;
-const comment = /#own(value|children)(\d+);/g;
+const comment = /[#+_]own(value|children)(\d+)/g;
 const identity: ReadonlySet<string> = new Set(["/kind", "/metadata", "/metadata/name", "/metadata/namespace"]);
 
 export async function probeObjects(
@@ -35,6 +35,7 @@ export async function probeObjects(
         : [...lines].map(([{ commentAt }, extent]) => ({ name, start: commentAt, end: commentAt, text: ` #own${extent}${index};` })),
     ),
   );
+  edits.push(...markChartVersion(inputs, unknown));
   const isRandom = usesRandomValues(inputs);
   const instrumented = edits.length > 0 ? await run({ edits }) : undefined;
   const hasComments = instrumented === undefined || "output" in instrumented;
@@ -57,6 +58,16 @@ export async function probeObjects(
       .map((input) => (input.fields.some((at) => at === "" || identity.has(at)) ? { ...input, fields: [""], incomplete: [] } : input));
     return { value, ...(unknownInputs.length > 0 && { unknownInputs }) };
   });
+}
+
+/** Appends build metadata to the chart's version, which is found again like a comment. */
+function markChartVersion({ chart }: HelmInputs, unknown: readonly TaintedInput[]): TemplateEdits {
+  const index = unknown.findIndex(({ kind }) => kind === "chartVersion");
+  const file = index < 0 ? undefined : chart.files.get("Chart.yaml");
+  const match = file && /^(version: *["']?[\w.-]+)(?:\+[\w.-]*)?/m.exec(textOf(file));
+  return match
+    ? [{ name: "Chart.yaml", start: match.index, end: match.index + match[0].length, text: `${match[1]}+ownvalue${index}` }]
+    : [];
 }
 
 interface Dependents extends UnknownInput {

@@ -20,6 +20,8 @@ export interface Release {
   readonly operation?: "upgrade" | "install" | "template";
   /** The objects in `crds/` are applied too. */
   readonly includeCrds?: boolean;
+  /** What an upgrade does with `crds/`. Helm itself skips them, and Flux has an option. */
+  readonly upgradesCrds?: "create" | "replace";
   readonly includeHooks?: boolean;
   readonly skipSchemaValidation?: boolean;
   /** The chart's own values.yaml is ignored, as with Flux's `valuesFiles`. */

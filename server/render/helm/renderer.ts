@@ -77,6 +77,8 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
           files,
         };
       } catch (error) {
+        if (options.signal?.aborted)
+          return { objects: [], files, refusal: new Refused("kubectl", "Not checked: it was cancelled", release.chart).refusal };
         if (error instanceof Refused) return { objects: [], files, refusal: error.refusal };
         throw error;
       }

@@ -9,7 +9,7 @@ import { type Action, findValueReferences, listActions, type Replacement, replac
 import { findValue, listChildren, listKeys, listRoots, qualifyKeys, startsWith, unknownValue, type WrittenValue } from "./values.ts";
 
 export interface TaintedInput {
-  readonly kind: "lookup" | "capabilities" | "time" | "values";
+  readonly kind: "lookup" | "capabilities" | "time" | "chartVersion" | "values";
   /** Completes "depends on …". */
   readonly name: string;
   readonly nextStep?: string;
@@ -49,7 +49,8 @@ export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
 
   if (release.operation !== "template") addCalls(lookupCall, { kind: "lookup", name: "what the chart looks up in the cluster" });
   if ((release.operation ?? "upgrade") === "upgrade") addCalls(/\.Release\.Revision\b/, { kind: "time", name: "the release's revision" });
-  if (release.hasUnknownVersion) addCalls(/\.Chart\.Version\b/, { kind: "time", name: "the revision in the chart's version" });
+  // The probe run finds its fields by rendering with another version.
+  if (release.hasUnknownVersion) found.push({ kind: "chartVersion", name: "the digest in the chart's version", bodies: [] });
   addCalls(/(?<![\w.$])now\b/, { kind: "time", name: "the time of the apply" });
   if (capabilities.kubeVersion === undefined)
     addCalls(/\.KubeVersion\b/, {
