@@ -32,7 +32,7 @@ export function registerFixes(host: FeatureHost): vscode.Disposable {
 
   function showFields({ fields, summary }: UnownedPreview): void {
     items = buildItems(fields);
-    view.message = plainText(`Ticked fields are removed from the file. ${summary}`);
+    view.message = plainText(`${summary} Ctrl/Cmd+Enter removes the ticked fields from the file.`);
     changed.fire();
   }
 
@@ -82,6 +82,8 @@ export function registerFixes(host: FeatureHost): vscode.Disposable {
     }),
     vscode.commands.registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => start(objectAtCursor())),
     vscode.commands.registerCommand("fieldOwnership.writeChosenFields", () => choice?.preview.write()),
+    // The panel would print the key under the button's text if both had one command.
+    vscode.commands.registerCommand("fieldOwnership.writeChosenFieldsByKey", () => choice?.preview.write()),
     vscode.commands.registerCommand("fieldOwnership.discardChosenFields", () => choice?.preview.close()),
   );
 }

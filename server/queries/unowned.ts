@@ -23,10 +23,22 @@ export type UnownedQueries = Pick<Session, "unownedFieldsOf">;
 
 export function createUnownedQueries(context: QueryContext): UnownedQueries {
   return {
-    // Editors ask about the object at the cursor while the user is still typing.
-    unownedFieldsOf: (uri, options) =>
-      context.ofFile(uri, undefined, (file) => planFile(context, file, options), options.offset === undefined),
+    async unownedFieldsOf(uri, options) {
+      // Editors ask about the object at the cursor while the user is still typing.
+      const isWholeFile = options.offset === undefined;
+      if (isWholeFile) await context.ofFile(uri, undefined, (file) => readRemainingObjects(context, file));
+      return context.ofFile(uri, undefined, (file) => planFile(context, file, options), isWholeFile);
+    },
   };
+}
+
+/** An editor reads only the first objects of a long file by itself. */
+async function readRemainingObjects({ analysis, builds, sources: { live } }: QueryContext, file: OpenFile): Promise<void> {
+  const build = builds.of(file);
+  const applied = build?.file ?? file;
+  const objects = (build === undefined ? file.parts : partsFrom(build, file)).flatMap((part) => analysis.objects(applied, part));
+  const unread = objects.filter((object) => analysis.snapshot(object)?.live.state === "pending");
+  await Promise.all(unread.map(({ summary }) => live.ask(applied.target, summary.key, true)));
 }
 
 function planFile(context: QueryContext, file: OpenFile, { offset, ticked }: UnownedOptions): UnownedRemoval {

@@ -101,8 +101,11 @@ function visit(walk: Walk, path: FieldPath, node: Node): readonly Candidate[] {
   if (isOwn) return [];
   if (owners.length > 0) return [{ path, value, cause: "otherManager", owners }];
   if (!walk.isExport || isEdited(walk, path, value)) return [];
-  if (isAssignedByServer(walk, path, value)) return [{ path, value, cause: "default", owners }];
-  return walk.entries.length > 0 ? [{ path, value, cause: "noManager", owners }] : [];
+  if (value === null || isAssignedByServer(walk, path, value)) return [{ path, value, cause: "default", owners }];
+  // No entry lists an empty value, even one that the user wrote, such as a selector that matches everything.
+  return walk.entries.length > 0 && value !== "" && !(isMap(value) && value.size === 0)
+    ? [{ path, value, cause: "noManager", owners }]
+    : [];
 }
 
 export function isAtomic({ value, type }: Node): boolean {
@@ -161,6 +164,8 @@ const assignedFields: ReadonlyMap<string, RegExp> = new Map([
   ["Pod", /^\.spec\.(?:nodeName|priority|preemptionPolicy)$|"kube-api-access-|"\/var\/run\/secrets\/kubernetes\.io\/serviceaccount"/],
   ["PersistentVolumeClaim", /"kubernetes\.io\/pvc-protection"/],
   ["PersistentVolume", /"kubernetes\.io\/pv-protection"/],
+  ["VolumeAttributesClass", /"kubernetes\.io\/vac-protection"/],
+  ["DaemonSet", /\.deprecated\.daemonset\.template\.generation$/],
   ["Namespace", /^\.spec\.finalizers$/],
 ]);
 
