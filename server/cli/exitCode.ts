@@ -14,10 +14,10 @@ export function chooseExitCode(
   if (fails || (options.strict && countActions(plans).notChecked > 0)) return exitCodes.findings;
   const objects = listSentObjects(plans);
   const verified = objects.flatMap((object) => object.verified ?? []);
-  if (verified.some(({ accepted }) => accepted === false)) return exitCodes.findings;
+  if (verified.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined))) return exitCodes.findings;
   // With saved objects no cluster was to be asked. Without them, a missing kubeconfig counts as unreachable too.
   const unanswered = options.live === undefined && objects.some(({ live }) => isUnanswered(live));
-  return unanswered || verified.some(({ outcome }) => outcome === "failed") ? exitCodes.unreachable : exitCodes.clean;
+  return unanswered || verified.some(({ unreachable }) => unreachable) ? exitCodes.unreachable : exitCodes.clean;
 }
 
 function hasErrors(plans: readonly Plan[]): boolean {

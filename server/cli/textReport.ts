@@ -7,7 +7,7 @@ import { commonest, counted, keyName } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlannedFinding, PlannedObject } from "../model/plan.ts";
-import { countActions, describeActions, listFindings, listReasonsNotChecked } from "../plan/summary.ts";
+import { countActions, describeActions, listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
 import { codeFrame } from "./codeFrame.ts";
 import { type PlanRun, tally } from "./model.ts";
 import { printable } from "./printable.ts";
@@ -84,6 +84,7 @@ function formatSummary(run: PlanRun, paint: Paint): string {
     errors > 0 ? paint.severity("error", counted(errors, "error")) : [],
     warnings > 0 ? paint.severity("warning", counted(warnings, "warning")) : [],
     information > 0 ? paint.severity("information", counted(information, "note")) : [],
+    ...describeDryRuns(run.plans),
   ]
     .flat()
     .join(", ");
@@ -96,6 +97,16 @@ function formatSummary(run: PlanRun, paint: Paint): string {
     );
   const allClear = total > 0 && counts.notChecked === 0 && run.isComplete ? "no findings" : "";
   return `${counted(total, "object")} in ${counted(files, "file")}: ${join("; ", outcome, findings || allClear) || "nothing was checked"}`;
+}
+
+/** "2 refused by the server", "1 without a dry run" */
+function describeDryRuns(plans: readonly Plan[]): readonly string[] {
+  const reports = listSentObjects(plans).flatMap(({ verified }) => verified ?? []);
+  const describe = (answer: boolean | undefined, label: string): readonly string[] => {
+    const count = reports.filter(({ accepted }) => accepted === answer).length;
+    return count === 0 ? [] : [`${count} ${label}`];
+  };
+  return [...describe(false, "refused by the server"), ...describe(undefined, "without a dry run")];
 }
 
 /** The most common reason for "not checked" stands for all. */

@@ -138,8 +138,6 @@ export function handle(
   const leftAlone = new Set(client.leftAlone);
   connection.onDidOpenTextDocument(({ textDocument: { uri, languageId, version, text } }) => {
     const document = TextDocument.create(uri, languageId, version, text);
-    // It finds its lines when it is first asked: better now than at the first keystroke.
-    document.positionAt(0);
     documents.set(uri, document);
     if (leftAlone.has(uri)) {
       const params: StatusParams = {

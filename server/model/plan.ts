@@ -85,6 +85,8 @@ export interface VerifyReport {
   readonly outcome: Verification["outcome"] | "failed";
   /** Whether the server would take the apply; undefined where it was not asked. */
   readonly accepted: boolean | undefined;
+  /** It failed because the cluster did not answer, not because no dry run is possible or permitted. */
+  readonly unreachable?: true;
   readonly summary: string;
   /** One sentence per difference from the prediction. */
   readonly details: readonly string[];

@@ -34,7 +34,7 @@ export function planFile(
     const findings = found.map(sourceMap.locateFinding).sort((a, b) => a.file.localeCompare(b.file) || a.range.start - b.range.start);
     const verified = context.dryRunOf(object);
     const planned: PlannedObject = {
-      ...outcome,
+      ...(verified?.accepted === false ? asRefused(outcome) : outcome),
       ...sourceMap.locateObject(document, moved(object.range, object.part.start)),
       object: object.summary.key,
       findings,
@@ -74,6 +74,11 @@ export function planFile(
     warnings: file.ruleWarnings,
     texts: sourceMap.texts,
   };
+}
+
+/** The server's answer to a dry run overrides the prediction. */
+function asRefused({ notChecked: _, ...outcome }: ObjectOutcome): ObjectOutcome {
+  return { ...outcome, action: "fail" };
 }
 
 const pipeResult = "Pipe the final manifest into: kubectl ownership check -f -";

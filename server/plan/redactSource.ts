@@ -1,41 +1,14 @@
-/**
- * A file's text as code frames may show it: of Secrets only keys and what is public, all else is dots, comments too since they keep old values.
- * Every character keeps its place.
- */
-import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { lineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { maskSecret, saysSecret } from "../../shared/ownership/secrets.ts";
 import { targetOf, type YamlNode } from "../../shared/yaml/node.ts";
-import { kustomizationNames } from "../files/kustomization.ts";
-import type { PlannedFinding } from "../model/plan.ts";
 
 export function withoutSecrets(text: string): string {
   const documents = splitDocuments(text).map((document) => document.text);
   return documents.map((document) => (/secret|\\/i.test(document) ? hide(document) : document)).join("");
-}
-
-/** Whether a text is neither objects nor a kustomization, but values of a chart or the like. */
-export function isValues(name: string, text: string): boolean {
-  return parseDocument(text).kind === "other" && !kustomizationNames.includes(path.basename(name));
-}
-
-/** Of values nobody knows which are secret: only lines are shown of which something was found, unless it is a Secret's. */
-export function foundLines(text: string, findings: readonly PlannedFinding[]): string {
-  const lines = lineIndex(text);
-  const linesOf = (isSecret: boolean): ReadonlySet<number> =>
-    new Set(
-      findings.filter(({ object }) => (object.kind === "Secret") === isSecret).map(({ range }) => lines.positionAt(range.start).line),
-    );
-  const [shown, hidden] = [linesOf(false), linesOf(true)];
-  return text
-    .split("\n")
-    .map((line, at) => (shown.has(at) && !hidden.has(at) ? line : line.replace(/\S/g, " ")))
-    .join("\n");
 }
 
 function hide(text: string): string {

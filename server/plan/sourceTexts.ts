@@ -1,7 +1,8 @@
 /** A plan's view of its source files. The raw texts stay in here: readers get positions and redacted lines. */
+
 import { type LineIndex, lineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { PlannedObject, SourceTexts } from "../model/plan.ts";
-import { foundLines, isValues, withoutSecrets } from "./redactSource.ts";
+import { redactForFrames } from "./redactValues.ts";
 
 export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
   const findingsIn = (file: string) => objects.flatMap(({ findings }) => findings.filter((finding) => finding.file === file));
@@ -12,7 +13,7 @@ export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: r
     isCurrent: (file, text) => texts.get(file) === text,
     redactedLines: cacheByFile((file) => {
       const text = texts.get(file) ?? "";
-      return lineIndex(isValues(file, text) ? foundLines(text, findingsIn(file)) : withoutSecrets(text));
+      return lineIndex(redactForFrames(file, text, findingsIn(file)));
     }),
   };
 }

@@ -107,7 +107,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     if ("problem" in plan) return failed(plan.problem);
     if (!isWanted(plan)) return failed("what would be sent where changed meanwhile");
     const result = await verifyOnServer(subject, room, stop.signal);
-    if ("problem" in result) return failed(result.problem);
+    if ("problem" in result) return { ...failed(result.problem), ...(result.isUnreachable && { unreachable: true }) };
     const { outcome, answer } = result.verification;
     const accepted = answer.kind === "accepted";
     return { outcome, accepted, ...verificationText(result.verification), ...(accepted && { object: answer.object }) };
@@ -206,7 +206,7 @@ interface VerifySubject {
 }
 
 /** The server's answer beside the prediction, or why there is none. */
-type VerifyResult = { readonly verification: Verification } | { readonly problem: string };
+type VerifyResult = { readonly verification: Verification } | { readonly problem: string; readonly isUnreachable?: boolean };
 
 /** What would be sent where. Asks nobody. */
 function verifyPlan({ snapshot }: VerifySubject, description: TargetDescription): VerifyPlan {
@@ -233,7 +233,7 @@ async function verifyOnServer(
   const object = sentObject({ ...snapshot, object: readable });
   const request = { object, manager, force: force === true, creates: snapshot.live.state === "absent" };
   const answer = await cluster.dryRun(target, key, request, signal);
-  if (answer.state !== "answered") return { problem: answer.message };
+  if (answer.state !== "answered") return { problem: answer.message, isUnreachable: answer.state !== "denied" && answer.state !== "off" };
   return { verification: verify(snapshot, hidden(answer.outcome, object)) };
 }
 

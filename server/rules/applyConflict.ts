@@ -66,7 +66,7 @@ function reasonText(snapshot: Snapshot, conflict: FieldConflict): string {
     ...(adds.length > 0 ? [`adds ${partsText(parts, adds)}`] : []),
     ...(differs.length > 0 ? [`changes ${partsText(parts, differs)}`] : []),
   ];
-  const set = lacks.length === 0 ? `${who} set ${name} as a whole` : `${name} lacks ${partsText(parts, lacks)}, which ${who} set`;
+  const set = lacks.length === 0 ? `${who} set ${name} as a whole` : `${name} is missing ${partsText(parts, lacks)}, which ${who} set`;
   if (changed.length > 0) return `${set}, and the file ${listed(changed)}`;
   return lacks.length > 0 ? set : `${set}, and the file has its items in another order`;
 }

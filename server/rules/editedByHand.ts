@@ -67,6 +67,6 @@ function describeAdded(snapshot: Snapshot, group: Group<HandEdit>): Found {
   const added = `${fieldsText(group, live)}, added in the cluster with ${whoSet(snapshot, managers)}`;
   const detail = goes
     ? `delete ${added}: ${snapshot.policy?.adoption?.because}`
-    : `delete ${added}: the file lacks ${plural(group.length, "it", "them")}`;
+    : `delete ${added}: ${plural(group.length, "it is", "they are")} not in the file`;
   return { path, verdict: goes ? "changes" : "keeps", detail, managers };
 }

@@ -77,7 +77,7 @@ export function invalidText(snapshot: Snapshot, { path, problem }: InvalidField)
     case "noBase64":
       return `${name} is not base64`;
     case "selectsOthers":
-      return `the selector wants pods with the label ${problem.label}: ${shortValue(problem.value)}, and the template lacks it`;
+      return `the selector requires the label ${problem.label}: ${shortValue(problem.value)}, which the pod template doesn't have`;
   }
 }
 

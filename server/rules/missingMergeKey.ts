@@ -46,7 +46,7 @@ function describe(snapshot: Snapshot, validationError: ValidationError): string 
     keys.length === 0
       ? `an item of ${list} must be a single value`
       : isMap(item)
-        ? `this item of ${list} has no ${listed(keys)}, by which the items are told apart`
+        ? `this item of ${list} has no ${listed(keys)}, which the list uses as its merge key`
         : `this item of ${list} must be a map with ${listed(keys)}`;
   return `${reason}${judgedBy(snapshot, validationError.kind)}`;
 }

@@ -162,3 +162,9 @@ function indexFromText(text: string): { readonly element?: PathElement; readonly
   const number = Number(index);
   return { element: { kind: "index", index: Number.isSafeInteger(number) ? number : index } };
 }
+
+/** Whether the path ends in one of the keys that identify its list item. */
+export function isMergeKey(path: FieldPath): boolean {
+  const [item, last] = path.slice(-2);
+  return item?.kind === "key" && last?.kind === "field" && item.keys.some((key) => key.name === last.name);
+}

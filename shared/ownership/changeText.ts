@@ -16,7 +16,7 @@ export interface Change {
   readonly sent?: Value | undefined;
 }
 
-/** "live 5, file 3", or of a list or map "the file lacks the item dedicated"; where both mean the same, that. */
+/** "live 5, file 3", or of a list or map which items differ; where both mean the same, that. */
 export function changeText(of: DefaultsOf, change: Change): string {
   const { live, sent } = change;
   const same = sameMeaning(of, change);
@@ -25,7 +25,7 @@ export function changeText(of: DefaultsOf, change: Change): string {
   if (changes === undefined) return valuesText(live, sent);
   const { lacks, adds, differs } = changes;
   const parts = [
-    ...(lacks.length > 0 ? [`lacks ${partsText(changes, lacks)}`] : []),
+    ...(lacks.length > 0 ? [`is missing ${partsText(changes, lacks)}`] : []),
     ...(adds.length > 0 ? [`adds ${partsText(changes, adds)}`] : []),
     ...(differs.length > 0 ? [`changes ${partsText(changes, differs)}`] : []),
   ];
@@ -144,9 +144,9 @@ function changedKeys(live: Value, sent: Value): string {
   return keys.length === 0 ? "" : ` in ${listed(keys)}`;
 }
 
-/** "the item dedicated", "the keys a and b" */
+/** `the item "dedicated"`, `the keys "a" and "b"`. Descriptions of several words stay unquoted. */
 export function partsText({ noun }: Pick<PartChanges, "noun">, names: readonly string[]): string {
-  return `the ${plural(names.length, noun, `${noun}s`)} ${listed(names)}`;
+  return `the ${plural(names.length, noun, `${noun}s`)} ${listed(names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name)))}`;
 }
 
 /** What people call an item: by its name or key, a rule by what it is about; else by the first value in it. */

@@ -13,7 +13,7 @@ import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
 import { isPartial, objectAfter } from "./droppedFields.ts";
 import { memoize } from "./memoize.ts";
-import { predict, refusedPlaces } from "./predict.ts";
+import { predict, refusedPlaces, widenToItem } from "./predict.ts";
 import { sentObject } from "./sentObject.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { requiredIn, validateStruct } from "./validation/builtIn.ts";
@@ -43,7 +43,7 @@ export const invalidFields: (snapshot: Snapshot) => readonly InvalidField[] = me
       ? ["missing", "noneOf", "unnamedPort"].includes(one.problem.kind)
       : allowed.some((name) => everyItem(one).startsWith(name));
   // What the server refuses for its type is there, though not in the object that is judged here.
-  const unfit = predict(snapshot).verdict === "refused" ? refusedPlaces(snapshot) : [];
+  const unfit = predict(snapshot).verdict === "refused" ? refusedPlaces(snapshot).map(widenToItem) : [];
   const isUnfit = ({ path }: InvalidField): boolean => unfit.some((place) => isAtOrBelow(place, path) || isAtOrBelow(path, place));
   const first = new Map(found.toReversed().map((one) => [printPath(one.path), one]));
   return found

@@ -10,7 +10,7 @@ import type { ApplyOutcome, Certainty, Conflict, ManagedFieldsEntry, ManagerIden
 import { predictApply } from "../apply/predictApply.ts";
 import { mergesInPatch } from "../clientside/mergesInPatch.ts";
 import { equalValues } from "../fieldpath/compare.ts";
-import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
+import { type FieldPath, fieldPath, isAtOrBelow, isMergeKey } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { has, leaves, pathsOf, setOfAll } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
@@ -59,11 +59,14 @@ export interface FieldConflict {
 
 /** The prediction of a snapshot; computed once. */
 export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) => {
-  const prediction = compute(snapshot, deployedObject(snapshot), liveForApply);
-  if (prediction.verdict === "refused") return { ...prediction, conflicts: conflictsBeside(snapshot, refusedPlaces(snapshot)) };
-  const conflicts = prediction.verdict === "undecided" ? conflictsBeside(snapshot, unfitPlaceholders(snapshot)) : [];
+  const prediction = predictAsDeployed(snapshot);
+  if (prediction.verdict === "refused") return { ...prediction, conflicts: conflictsBeside(mended(snapshot), refusedPlaces(snapshot)) };
+  const unfit = prediction.verdict === "undecided" ? unfitPlaceholders(snapshot) : [];
+  const conflicts = conflictsBeside(without(snapshot, unfit), unfit);
   return conflicts.length === 0 ? prediction : { ...prediction, verdict: "conflict", conflicts };
 });
+
+const predictAsDeployed = memoize((snapshot: Snapshot): Prediction => compute(snapshot, deployedObject(snapshot), liveForApply));
 
 /** An object that was saved without its records, as if the cluster had none either. */
 export function asUnrecorded(snapshot: Snapshot): Snapshot {
@@ -170,19 +173,11 @@ function isFilledInLater({ live, kind, object: manifest }: Snapshot, { object }:
 }
 
 /** The conflicts that come up once these fields are mended or filled in: until then the server refuses the object before it compares owners. */
-function conflictsBeside(snapshot: Snapshot, unfit: readonly FieldPath[]): readonly FieldConflict[] {
-  const next = without(snapshot, unfit.map(itemIfKey));
+function conflictsBeside(next: Snapshot | undefined, unfit: readonly FieldPath[]): readonly FieldConflict[] {
   if (next === undefined) return [];
-  const { conflicts } = compute(next, deployedObject(next), liveForApply);
+  const { conflicts } = predictAsDeployed(next);
   // A list or map that counts as one field has no value until all of it fits.
   return conflicts.filter(({ path }) => !unfit.some((place) => isAtOrBelow(place, path)));
-}
-
-/** An item can't be sent without its key. */
-function itemIfKey(path: FieldPath): FieldPath {
-  const [item, last] = path.slice(-2);
-  const isKey = item?.kind === "key" && last?.kind === "field" && item.keys.some(({ name }) => name === last.name);
-  return isKey ? path.slice(0, -1) : path;
 }
 
 /**
@@ -192,8 +187,13 @@ function itemIfKey(path: FieldPath): FieldPath {
 export const mended: (snapshot: Snapshot) => Snapshot | undefined = memoize((snapshot) => without(snapshot, refusedPlaces(snapshot)));
 
 function without(snapshot: Snapshot, places: readonly FieldPath[]): Snapshot | undefined {
-  const value = places.length === 0 ? null : withoutFields(snapshot.object.value, places, snapshot.kind.type);
+  const value = places.length === 0 ? null : withoutFields(snapshot.object.value, places.map(widenToItem), snapshot.kind.type);
   return value === null ? undefined : { ...snapshot, object: { ...snapshot.object, value } };
+}
+
+/** A list item can't be sent without its merge key, so it is left out as a whole. */
+export function widenToItem(path: FieldPath): FieldPath {
+  return isMergeKey(path) ? path.slice(0, -1) : path;
 }
 
 /** What does not fit the schema, and what only the server may write. */

@@ -9,7 +9,7 @@
 
 import { lastAppliedAnnotation, lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
-import type { FieldPath } from "../fieldpath/pathElement.ts";
+import { type FieldPath, isMergeKey } from "../fieldpath/pathElement.ts";
 import { has } from "../fieldpath/set.ts";
 import { stringAt } from "../fieldpath/value.ts";
 import type { ManifestObject } from "../manifest/model.ts";
@@ -65,12 +65,6 @@ export function isRequired({ apiVersion, kind }: ManifestObject, path: FieldPath
     [...requiredIn(parent)].some(([name]) => name === last.name) ||
     alsoRequired.some(({ kinds, paths }) => kinds.test(kind) && paths.includes(pattern))
   );
-}
-
-/** The field is one of the keys that name its list item. */
-function isMergeKey(path: FieldPath): boolean {
-  const [item, last] = path.slice(-2);
-  return item?.kind === "key" && last?.kind === "field" && item.keys.some((key) => key.name === last.name);
 }
 
 /** What the server misses only in some cases, or under another name: paths by kind. */

@@ -30,7 +30,7 @@ export const sentences: readonly Sentence[] = [
     "C03c",
     "with force a warning: which rule is replaced, and whose it is",
     "warning replaces-list",
-    "replaces-list: … the item pods from rules: Kubernetes' role aggregation",
+    'replaces-list: … the item "pods" from rules: Kubernetes\' role aggregation',
   ],
   ["C03c", "the rules are gone, and ownership moved", "null, owned by helm (Apply)"],
   [

@@ -157,10 +157,17 @@ test.each([
     code: 1,
     says: /^Deployment checked: Not as expected: the cluster would refuse it: Deployment.apps "checked" is invalid: /m,
   },
+  { title: "the summary counts refusals", args: ["-f", "invalid.yaml"], code: 1, says: /^Apply will fail: .*1 refused by the server/m },
+  {
+    title: "--strict needs the dry run",
+    args: ["-f", "clean.yaml", "--context", "reader", "--strict"],
+    code: 1,
+    says: /1 without a dry run/,
+  },
   {
     title: "nothing is sent without the right to",
     args: ["-f", "clean.yaml", "--context", "reader"],
-    code: 3,
+    code: 0,
     says: /Not checked with the cluster: A dry run needs the right to patch deployments "checked" in namespace default: nothing was sent/,
   },
 ])("--verify: $title", async ({ args, code, says }) => {
@@ -169,6 +176,11 @@ test.each([
   expect(result.stderr).toMatch(
     /^dry run: sending Deployment \w+ \(namespace default, from context \w+\) to context \w+ \(https:.*\), as ci$/m,
   );
+});
+
+test("--verify of a client-side apply is not an unreachable cluster", async () => {
+  const result = await check("--verify", "--apply-with", "client-side", "-f", "new.yaml");
+  expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining("1 without a dry run") });
 });
 
 test("an apply without findings is accepted", async () => {

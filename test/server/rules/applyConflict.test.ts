@@ -58,7 +58,7 @@ spec:
 kind: Pod
 spec:
   tolerations:
-  ^^^^^^^^^^^ error apply-conflict 💡 tolerations lacks the item spot, which "pools" set, and the file adds the item gpu
+  ^^^^^^^^^^^ error apply-conflict 💡 tolerations is missing the item "spot", which "pools" set, and the file adds the item "gpu"
     - key: gpu
 //- live
 spec:

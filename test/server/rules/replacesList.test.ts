@@ -8,7 +8,7 @@ describe("replaced by force", () => {
 kind: Pod
 spec:
   tolerations:
-  ^^^^^^^^^^^ warning replaces-list 💡 Apply will remove the item spot from tolerations, which "pools" set
+  ^^^^^^^^^^^ warning replaces-list 💡 Apply will remove the item "spot" from tolerations, which "pools" set
     - key: gpu
 //- live
 spec:
@@ -25,7 +25,7 @@ spec:
 kind: ClusterRole
 metadata: { name: reports }
 rules: []
-^^^^^ warning replaces-list 💡 Apply will briefly remove the item pods from rules
+^^^^^ warning replaces-list 💡 Apply will briefly remove the item "pods" from rules
 //- live
 metadata: { name: reports }
 rules:                 # @clusterrole-aggregation-controller
@@ -42,7 +42,7 @@ spec:
   template:
     spec:
       nodeSelector: { zone: a }
-      ^^^^^^^^^^^^ warning replaces-list 💡 Apply will remove the key disk from nodeSelector, which "pools" set
+      ^^^^^^^^^^^^ warning replaces-list 💡 Apply will remove the key "disk" from nodeSelector, which "pools" set
 //- live
 spec:
   template:

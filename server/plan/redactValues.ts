@@ -1,0 +1,57 @@
+/**
+ * Any chart value may end up in a Secret, so a code frame shows only the values that findings are about. That holds for values files and for
+ * values inside other documents. Invariant: every character keeps its offset.
+ */
+import path from "node:path";
+import { splitDocuments } from "../../shared/manifest/documents.ts";
+import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import { kustomizationNames } from "../files/kustomization.ts";
+import type { PlannedFinding } from "../model/plan.ts";
+import { withoutSecrets } from "./redactSource.ts";
+
+type Marked = Pick<PlannedFinding, "range" | "object">;
+
+/** The text of a file as code frames may show it, given the findings that stand in it. */
+export function redactForFrames(file: string, text: string, findings: readonly Marked[]): string {
+  let end = 0;
+  const documents = splitDocuments(text).map(({ text: document }) => {
+    const start = end;
+    end += document.length;
+    const own = findings.filter(({ range }) => start <= range.start && range.start < end);
+    // A kustomization is not an object either, but only `valuesInline` holds values there.
+    const { kind, objects } = parseDocument(document);
+    const isValuesFile = kind === "other" && !kustomizationNames.includes(path.basename(file));
+    const feedsOthers = own.some(({ object }) => objects.length > 0 && objects.every(({ kind }) => kind !== object.kind));
+    if (isValuesFile) return showMarkedValues(document, start, own);
+    return feedsOthers || inlineValues.test(document) ? showMarkedValues(withoutSecrets(document), start, own) : withoutSecrets(document);
+  });
+  return documents.join("");
+}
+
+/** Kinds and keys under which deployers and kustomize take values or variables. */
+const inlineValues = /\b(?:HelmRelease|HelmChart|HelmChartConfig|ApplicationSet)\b|\b(?:helm|valuesInline|substitute|values\.ya?ml)["']?:/;
+
+function showMarkedValues(text: string, offset: number, findings: readonly Marked[]): string {
+  let next = offset;
+  const lines = text.split("\n").map((line) => {
+    const start = next;
+    next += line.length + 1;
+    const own = findings.filter(({ range }) => start <= range.start && range.start < next);
+    if (own.length === 0 || own.some(({ object }) => object.kind === "Secret")) return line.replace(/\S/g, " ");
+    return showEntriesAt(
+      line,
+      own.map(({ range }) => range.start - start),
+    );
+  });
+  return lines.join("\n");
+}
+
+/** A line holds several values where it has a flow collection, an escaped document or a comment. */
+function showEntriesAt(line: string, columns: readonly number[]): string {
+  if (!/[{[,#\\]/.test(line)) return line;
+  const shown = columns.map((start) => ({ start, end: start + (scalarEntry.exec(line.slice(start))?.[0].length ?? 0) }));
+  return line.replace(/\S/g, (character, at: number) => (shown.some(({ start, end }) => start <= at && at < end) ? character : "•"));
+}
+
+/** A key, with its value if that is one word. */
+const scalarEntry = /^"?[\w./-]+"?(?::(?: ?"?[\w./:@-]+"?(?= *(?:[,}\]#\r]|$)))?)?/;
