@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 
@@ -11,13 +12,19 @@ const unixOnly = [
   "test/server/session/history.test.ts",
 ];
 
+/** Tests whose stand-in for a program is a script with a shebang, which Windows cannot run. */
+function findShebangTests(): string[] {
+  const tests = globSync("test/**/*.test.ts").map((file) => file.replaceAll("\\", "/"));
+  return tests.filter((file) => /support\/helm\.ts|#!(?:\/|\$\{)/.test(readFileSync(file, "utf8")));
+}
+
 /** Unit, wire and vector tests. The suites that need a real server or a real editor have their own commands. */
 export default defineConfig({
   test: {
     include: ["test/**/*.test.ts"],
     exclude: [
       ...["test/cluster/**", "test/editor/**", "test/hostile/**", "**/node_modules/**"],
-      ...(process.platform === "win32" ? unixOnly : []),
+      ...(process.platform === "win32" ? [...unixOnly, ...findShebangTests()] : []),
     ],
     // Tests wait for events: this only ends one that would wait for ever.
     testTimeout: 120_000,

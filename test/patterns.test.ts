@@ -48,14 +48,21 @@ function* textsFor(pattern: RegExp, length: number): Generator<string, void, und
   }
 }
 
-/** A text that takes more than the pattern's due, found by doubling: what grows without bound is stopped early. */
+/** Whether a text costs over five times as much as sixteen texts of a sixteenth of its length. */
+function growsTooFast(work: (text: string) => () => unknown, text: string): boolean {
+  const short = `${text.slice(0, text.length / 16)}\0`;
+  const repeated = (one: string, times: number): number => cpuMsOf(() => Array.from({ length: times }, work(one)), 3);
+  return repeated(text, 12) > 5 * Math.max(repeated(short, 12 * 16), 4);
+}
+
+/** Texts get longer in small steps, so that exponential work is found before it hangs. The clock only picks the texts to compare. */
 function worstText(pattern: RegExp): string | undefined {
   const work = (text: string) => (): unknown => (pattern.global ? text.replace(pattern, "") : text.search(pattern));
   for (const length of [16, 20, 24, 28, 32, 40, 50, 64, 80, 100, 128, 4096]) {
     for (const text of textsFor(pattern, length)) {
       const started = performance.now();
       work(text)();
-      if (performance.now() - started > 1 && cpuMsOf(work(text), 3) > 1)
+      if (performance.now() - started > 1 && growsTooFast(work, text))
         return `${JSON.stringify(text.slice(0, 24))}…, ${text.length} characters`;
     }
   }

@@ -95,7 +95,7 @@ describe("C28: 40 managers with 500 keys each", () => {
     expect((await session.statusOf(uri))?.tooltip.length).toBeLessThan(500);
   });
 
-  test("hovers within 100 ms, records read once for one version of the object", async () => {
+  test("a hover costs a fraction of an edit, and managedFields are decoded once for one version of the object", async () => {
     const records = async () => {
       const [placed] = await session.snapshotsOf(uri);
       return placed?.snapshot.live.state === "live" ? placed.snapshot.live.live.managedFields : undefined;
@@ -103,8 +103,9 @@ describe("C28: 40 managers with 500 keys each", () => {
     const before = await records();
     expect(before).toHaveLength(40);
     await session.hoverAt(uri, places[0] ?? 0);
-    expect(await work(9, (turn) => session.hoverAt(uri, places[turn % places.length] ?? 0))).toBeLessThan(100);
+    const hover = await work(9, (turn) => session.hoverAt(uri, places[turn % places.length] ?? 0));
     session.change(uri, text.replace("key-007-0003: w", "key-007-0003: x"), 2);
+    expect(hover / (await work(1, () => session.diagnosticsOf(uri)))).toBeLessThan(0.5);
     expect(await records()).toBe(before);
   });
 });
@@ -127,7 +128,9 @@ describe("C39: a file of many documents", () => {
 
   test("typing in the last of 2,500 works on that one, and asks for that one", async () => {
     const big = documents.join("---\n");
-    const { session, asked } = await started(big);
+    const starting = started(big);
+    const opening = await work(1, () => starting);
+    const { session, asked } = await starting;
     const before = { found: await session.diagnosticsOf(uri), asked: asked.length };
     // Not all objects of a long file are asked for; the namespace of all is one.
     expect(asked.filter((name) => name.startsWith("test: web-"))).toHaveLength(50);
@@ -137,7 +140,7 @@ describe("C39: a file of many documents", () => {
       session.change(uri, turn % 2 === 0 ? typed : big, turn + 2);
       await session.diagnosticsOf(uri);
     });
-    expect(taken).toBeLessThan(100);
+    expect(taken / opening).toBeLessThan(0.1);
     session.change(uri, typed, 100);
     await session.settled(uri);
     // What a rule made is the very same: it did not run again.

@@ -3,7 +3,7 @@ import { fixAll } from "../../../server/fixes/fixAll.ts";
 import { check } from "../../../server/rules/check.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { checkFixAll } from "../../support/check.ts";
-import { cpuMsOf } from "../../support/cpuTime.ts";
+import { expectLinearGrowth } from "../../support/cpuTime.ts";
 import { applier, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
 test("a parent that fixes empty goes too; what others merely set stays", () =>
@@ -92,21 +92,22 @@ data: {}
 });
 
 test("of thousands of conflicts it is told in no time that none is safe to fix", () => {
-  const keys = Array.from({ length: 5_000 }, (_, at) => `key-${at}`);
-  const objects = ["here", "there"].map((value) => ({
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "web", namespace: "shop" },
-    data: Object.fromEntries(keys.map((key) => [key, value])),
-  }));
-  const [own, live] = objects.map((object) => JSON.stringify(object, undefined, 1)) as [string, string];
-  const fields = Object.fromEntries(keys.map((key) => [`f:${key}`, {}]));
-  const record = { manager: "other", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": fields } };
-  const recorded = live.replace('"namespace": "shop"', `"namespace": "shop", "managedFields": [${JSON.stringify(record)}]`);
-  const document = parseDocument(own);
-  const snapshots = document.objects.map((object) => snapshot(document, object, savedLive(objectOf(recorded)), applier("ci")));
-  const targets = snapshots.flatMap((given) => check(given).map((finding) => ({ ...finding, snapshot: given })));
-  expect(targets.length).toBe(keys.length);
-  // About 0.1 s; what is quadratic takes many.
-  expect(cpuMsOf(() => expect(fixAll(targets, true)).toBeUndefined())).toBeLessThan(1_000);
+  expectLinearGrowth(5_000, (length) => {
+    const keys = Array.from({ length }, (_, at) => `key-${at}`);
+    const objects = ["here", "there"].map((value) => ({
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "web", namespace: "shop" },
+      data: Object.fromEntries(keys.map((key) => [key, value])),
+    }));
+    const [own, live] = objects.map((object) => JSON.stringify(object, undefined, 1)) as [string, string];
+    const fields = Object.fromEntries(keys.map((key) => [`f:${key}`, {}]));
+    const record = { manager: "other", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": fields } };
+    const recorded = live.replace('"namespace": "shop"', `"namespace": "shop", "managedFields": [${JSON.stringify(record)}]`);
+    const document = parseDocument(own);
+    const snapshots = document.objects.map((object) => snapshot(document, object, savedLive(objectOf(recorded)), applier("ci")));
+    const targets = snapshots.flatMap((given) => check(given).map((finding) => ({ ...finding, snapshot: given })));
+    expect(targets.length).toBe(keys.length);
+    return () => expect(fixAll(targets, true)).toBeUndefined();
+  });
 });

@@ -162,8 +162,18 @@ test("a closed or invisible document asks nothing; coming into view it does", as
     textDocument: { uri, languageId: "yaml", version: 1, text: manifest },
   });
   await codesOf(editor);
-  await new Promise((resolve) => setTimeout(resolve, 150));
-  expect(server.requests).toEqual([]);
+  // A visible document that is opened later is read later: by then the first one's turn has passed.
+  const other = uri.replace(/[^/]*$/, "other.yaml");
+  server.answer(objectPath("other"), { body: liveObject("other") });
+  await editor.connection.sendNotification("textDocument/didOpen", {
+    textDocument: { uri: other, languageId: "yaml", version: 1, text: manifest.replace("name: web", "name: other") },
+  });
+  await editor.connection.sendNotification(visibleNotification, { uris: [other] });
+  await editor.until(
+    () => editor.diagnostics(other),
+    (found) => found.length === 1,
+  );
+  expect(JSON.stringify(server.requests)).not.toContain(objectPath());
   await editor.connection.sendNotification(visibleNotification, { uris: [uri] });
   await editor.until(
     () => codesOf(editor),
@@ -181,10 +191,12 @@ test("on demand everything is read again", async () => {
   );
   server.answer(objectPath(), { status: 404, body: { details: { name: "web" } } });
   await editor.connection.sendNotification(refreshNotification);
-  await editor.until(
-    () => codesOf(editor),
-    (codes) => codes.length === 0,
-  );
+  expect(
+    await editor.until(
+      () => codesOf(editor),
+      (codes) => !codes.includes("apply-conflict"),
+    ),
+  ).toEqual([]);
 });
 
 test("typing asks once, after it has paused", async () => {
@@ -231,10 +243,12 @@ test("a save reads the live object again, and a change there is shown", async ()
   );
   server.answer(objectPath(), { body: liveObject("web", 3) });
   await editor.save(uri);
-  await editor.until(
-    () => codesOf(editor),
-    (codes) => codes.length === 0,
-  );
+  expect(
+    await editor.until(
+      () => codesOf(editor),
+      (codes) => !codes.includes("apply-conflict"),
+    ),
+  ).toEqual([]);
 });
 
 test("200 objects do not mean 200 requests; a hover asks for its own", async () => {

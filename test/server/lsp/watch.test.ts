@@ -87,10 +87,11 @@ test("an object of 3 MB comes whole, by a read and by a watch", async () => {
   const { editor, stream } = await start(later(1000, 5, annotated("read")));
   const watch = await stream;
   watch.write(event("MODIFIED", later(1001, 7, annotated("watched"))));
-  await editor.until(
+  const found = await editor.until(
     () => editor.diagnostics(uri),
-    (found) => String(found[0]?.message).includes("live 7"),
+    (all) => !String(all[0]?.message).includes("live 5"),
   );
+  expect(found).toMatchObject([{ code: "apply-conflict", message: expect.stringContaining("live 7") }]);
 });
 
 /** Replicas written by us, or by the autoscaler as before. */
@@ -132,6 +133,8 @@ test("closing the document ends its watch", async () => {
   const { editor, stream } = await start(later(1000, 5));
   const watch = await stream;
   const ended = new Promise((resolve) => watch.on("close", resolve));
+  expect(watch.closed).toBe(false);
   await editor.close(uri);
   await ended;
+  expect(watch.closed).toBe(true);
 });

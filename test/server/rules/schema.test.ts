@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../../server/rules/check.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { checkDiagnostics, checkFix, checkFixAll, fixIds } from "../../support/check.ts";
-import { cpuMsOf } from "../../support/cpuTime.ts";
+import { expectLinearGrowth } from "../../support/cpuTime.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 describe("unknown-field", () => {
@@ -244,10 +244,12 @@ ${schema}`));
     checkDiagnostics(`\n//- manifest with=client-side\napiVersion: example.dev/v1\nkind: Widget\nservers: [{port: 1}]\n${schema}`));
 });
 
-test("a long file full of them is looked at in time", () => {
-  const lines = Array.from({ length: 20_000 }, (_, index) => `  key-${index}: ${index}\n`).join("");
-  const { snapshots } = readFixture(`//- manifest\nkind: ConfigMap\ndata:\n${lines}`);
-  expect(cpuMsOf(() => expect(snapshots.flatMap(check)).toHaveLength(100))).toBeLessThan(10_000);
+test("the time for a file full of them grows with its length", () => {
+  expectLinearGrowth(8_000, (length) => {
+    const lines = Array.from({ length }, (_, index) => `  key-${index}: ${index}\n`).join("");
+    const { snapshots } = readFixture(`//- manifest\nkind: ConfigMap\ndata:\n${lines}`);
+    return () => expect(snapshots.flatMap(check)).toHaveLength(100);
+  });
 });
 
 describe("invalid-field", () => {

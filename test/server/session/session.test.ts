@@ -3,7 +3,7 @@ import type { Cluster, ClusterAnswer, ObjectKey } from "../../../server/cluster/
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { playedCluster } from "../../support/cluster.ts";
-import { eventually } from "../../support/eventually.ts";
+import { eventually, runWithItsTimers } from "../../support/eventually.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -26,7 +26,6 @@ function fakeCluster() {
   return { cluster, asked, source };
 }
 
-const soon = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 40));
 /** Until so many questions were asked of the cluster. */
 const counted = (asked: readonly unknown[], count: number): Promise<void> => eventually(() => expect(asked).toHaveLength(count));
 
@@ -289,8 +288,7 @@ test("a built-in kind's schema is asked for after the object, unless the file wa
   session.close("web.yaml");
   open("web.yaml", manifest);
   await counted(asked, 2);
-  asked[0]?.answer(liveObject());
-  await soon();
+  await runWithItsTimers(() => asked[0]?.answer(liveObject()));
   expect(described).toEqual([]);
   asked[1]?.answer(liveObject());
   await session.settled("web.yaml");
@@ -310,8 +308,7 @@ test("closing a file stops its reads, and what comes late changes nothing", asyn
   expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
   open("web.yaml", manifest);
   await counted(asked, 2);
-  asked[0]?.answer(liveObject());
-  await soon();
+  await runWithItsTimers(() => asked[0]?.answer(liveObject()));
   expect(refreshed).toEqual([]);
   session.dispose();
 });
@@ -382,7 +379,7 @@ test("answers while a long file is worked through are about its newest text", as
   const many = Array.from({ length: 2_000 }, (_, index) => `${named(`web-${index}`)}---\n`).join("");
   open("web.yaml", many + manifest.replace("replicas: 3", "replicas: 5"));
   const first = session.diagnosticsOf("web.yaml");
-  await soon();
+  await new Promise(setImmediate);
   session.change("web.yaml", many + manifest, 2);
   expect(await first).toMatchObject([{ code: "apply-conflict", document: 2_000 }]);
   session.dispose();

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { directivesOf } from "../../../shared/manifest/parseDocument.ts";
-import { cpuMsOf } from "../../support/cpuTime.ts";
+import { expectLinearGrowth } from "../../support/cpuTime.ts";
 
 const splits: readonly { readonly text: string; readonly parts: readonly string[] }[] = [
   { text: "", parts: [] },
@@ -21,10 +21,11 @@ test.each(splits)("documents of $text", ({ text, parts }) => {
   for (const { start, text: own } of documents) expect(text.startsWith(own, start)).toBe(true);
 });
 
-test("a file of 50,000 lines is split in a few milliseconds", () => {
-  const text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\ndata:\n  a: b\n  c: d\n---\n".repeat(7_000);
-  splitDocuments(text);
-  expect(cpuMsOf(() => expect(splitDocuments(text)).toHaveLength(7_001))).toBeLessThan(200);
+test("the time to split a file grows with its length", () => {
+  expectLinearGrowth(7_000, (count) => {
+    const text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\ndata:\n  a: b\n  c: d\n---\n".repeat(count);
+    return () => expect(splitDocuments(text)).toHaveLength(count + 1);
+  });
 });
 
 const directives: readonly { readonly text: string; readonly own: object }[] = [

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { cpuMsOf } from "../../support/cpuTime.ts";
+import { expectLinearGrowth } from "../../support/cpuTime.ts";
 
 const configMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\ndata:\n";
 
@@ -222,13 +222,14 @@ test.each(hostile)("$name", ({ text, code, word }) => {
 });
 
 test("20,000 keys in one map, with a key written twice, are no trouble", () => {
-  const keys = Array.from({ length: 20_000 }, (_, i) => `  key-${i}: "${"v".repeat(100)}"\n`).join("");
-  const spent = cpuMsOf(() => {
-    const { kind, problems } = parseDocument(`${configMap}${keys}  key-7: x\n`);
-    expect(kind).toBe("objects");
-    expect(problems.map((problem) => problem.code)).toEqual(["duplicate-key"]);
+  expectLinearGrowth(20_000, (length) => {
+    const keys = Array.from({ length }, (_, i) => `  key-${i}: "${"v".repeat(100)}"\n`).join("");
+    return () => {
+      const { kind, problems } = parseDocument(`${configMap}${keys}  key-7: x\n`);
+      expect(kind).toBe("objects");
+      expect(problems.map((problem) => problem.code)).toEqual(["duplicate-key"]);
+    };
   });
-  expect(spent).toBeLessThan(5000);
 });
 
 test("keys with a meaning in JavaScript are keys", () => {

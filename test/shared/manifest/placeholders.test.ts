@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { mayBecomeLive, touchesPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import { cpuMsOf } from "../../support/cpuTime.ts";
+import { expectLinearGrowth } from "../../support/cpuTime.ts";
 import { bundledType, objectIn } from "./support.ts";
 
 const configMap = bundledType("v1", "ConfigMap");
@@ -76,9 +76,11 @@ describe("where Flux fills in variables, what stands around them must be live to
   });
 });
 
-test.each(["a", "$", "<a ", "__a", "{{  ", "{{ .Values }}x", `\${a`, `\${A}b`])("100 kB of %s take no time", (piece) => {
-  const text = piece.repeat(100_000 / piece.length);
-  const filled = [text, `\${A}${text}c\${A}`].map((one) => ({ ...inData(JSON.stringify(one)), substituted: true }));
-  const live = `${"b".repeat(50_000)}${text}`;
-  expect(cpuMsOf(() => filled.map((object) => mayBecomeLive(object, at, configMap, live)), 2)).toBeLessThan(500);
+test.each(["a", "$", "<a ", "__a", "{{  ", "{{ .Values }}x", `\${a`, `\${A}b`])("100 kB of %s take linear time", (piece) => {
+  expectLinearGrowth(100_000, (length) => {
+    const text = piece.repeat(length / piece.length);
+    const filled = [text, `\${A}${text}c\${A}`].map((one) => ({ ...inData(JSON.stringify(one)), substituted: true }));
+    const live = `${"b".repeat(length / 2)}${text}`;
+    return () => filled.map((object) => mayBecomeLive(object, at, configMap, live));
+  });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { matches } from "../../../shared/schema/pattern.ts";
-import { cpuMsOf } from "../../support/cpuTime.ts";
+import { expectLinearGrowth } from "../../support/cpuTime.ts";
 
 const quantity = "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$";
 const duration = "^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$";
@@ -47,9 +47,8 @@ test.each([
 ])("does not answer %j", (pattern) => expect(matches(pattern, "a")).toBeUndefined());
 
 test("takes its time by the length of the text, whatever the pattern", () => {
-  const spent = cpuMsOf(() => {
-    expect(matches("^(a+)+$", `${"a".repeat(50_000)}!`)).toBe(false);
-    expect(matches("^(a|a?)+(a|a?)+$", `${"a".repeat(20_000)}!`)).toBe(false);
+  expectLinearGrowth(50_000, (length) => () => {
+    expect(matches("^(a+)+$", `${"a".repeat(length)}!`)).toBe(false);
+    expect(matches("^(a|a?)+(a|a?)+$", `${"a".repeat(length * 0.4)}!`)).toBe(false);
   });
-  expect(spent).toBeLessThan(5_000);
 });
