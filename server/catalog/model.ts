@@ -1,9 +1,21 @@
 /** The catalog finds the apply units of a workspace and renders them. It hides the deployers and renderers from the layers above. */
+import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
+/** All objects of a kind in the connected cluster; none where they cannot be read. */
+export type ListLiveObjects = (apiVersion: string, kind: string) => Promise<readonly Value[]>;
+
+export interface DiscoveryContext extends RenderContext {
+  readonly listLiveObjects?: ListLiveObjects;
+}
+
 export interface UnitCatalog {
+  /** Adds the units that only a build or the cluster shows to the index; true where that changed it. Call it after a refresh. */
+  discover(context: DiscoveryContext): Promise<boolean>;
+  /** One unavailable unit for each place at which the index stopped at a limit. */
+  findUnindexed(): readonly ApplyUnit[];
   /**
    * The units that take a file as input, narrowed by `.field-ownership.yaml`; none for a manifest that kubectl applies as written.
    * Reads only the index, so that it is cheap for thousands of files.
@@ -13,6 +25,6 @@ export interface UnitCatalog {
   findUnitsDeclaredIn(file: string, text: string): Promise<readonly ApplyUnit[]>;
   /** The units that the objects of a rendered unit declare. */
   findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
-  /** Never rejects for bad input: `rendering.refusal` says why there are no objects. */
+  /** Never rejects for bad input: `rendering.refusal` says why there are no objects. Calls with the same `open` map share their parents. */
   render(unit: ApplyUnit, context: RenderContext): Promise<RenderedUnit>;
 }

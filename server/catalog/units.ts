@@ -1,10 +1,10 @@
 /** Constructors of apply units. They alone make ids, so that a unit has the same id however it was found. */
 import path from "node:path";
-import { stringAt } from "../../shared/fieldpath/value.ts";
-import type { ApplyUnit, SourceLocation, UnitSource } from "../deployers/applyUnit.ts";
-import { nameWithin, toSlashes } from "../files/findFiles.ts";
-import type { GitOpsObject } from "../files/gitOps.ts";
-import type { ChartRelease } from "../files/projectConfig.ts";
+import { type ApplyUnit, relativeName, startOf, type UnitSource } from "../deployers/applyUnit.ts";
+import type { Declaration } from "../files/declarations.ts";
+
+export { relativeName } from "../deployers/applyUnit.ts";
+export { createReleaseUnit } from "../deployers/helm/discovery.ts";
 
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {
@@ -13,24 +13,42 @@ export function createKustomizationUnit(folder: string, repositoryRoots: readonl
   return { id: `kustomize:${name}`, name, tool: "kubectl", source: { kind: "kustomization", folder }, declaredAt };
 }
 
-/** The unit of `helm upgrade --install`. */
-export function createReleaseUnit(release: ChartRelease, repositoryRoots: readonly string[]): ApplyUnit {
-  const source: UnitSource = { kind: "chart", release };
-  if (release.by !== undefined) return createDeployedUnit(release.by, source, repositoryRoots);
-  const id = `helm:${release.name}:${[release.chart, ...release.values].map((file) => relativeName(file, repositoryRoots)).join(",")}`;
-  return { id, name: release.name, tool: "helm", source, declaredAt: startOf(path.join(release.chart, "Chart.yaml")) };
+/** `parent` builds the declaring object. `isShared`: other units build it too, so the id names the parent. */
+export function createDeclaredUnit(
+  declaration: Declaration,
+  repositoryRoots: readonly string[],
+  parent?: ApplyUnit,
+  isShared = false,
+): ApplyUnit {
+  const { tool, file, objectKey, variant } = declaration;
+  const id = [tool, relativeName(file, repositoryRoots), objectKey, variant].filter(Boolean).join(":");
+  return withDeclaration({ id: parent && isShared ? `${id}@${parent.id}` : id, ...(parent && { parent }) }, declaration);
 }
 
-export function createDeployedUnit(deployer: GitOpsObject, source: UnitSource, repositoryRoots: readonly string[]): ApplyUnit {
-  const { tool, name, file, folder, value } = deployer;
-  const id = [tool, stringAt(value, "kind"), name, relativeName(file, repositoryRoots), folder && relativeName(folder, repositoryRoots)];
-  return { id: id.join(":"), name, tool, source, declaredAt: startOf(file), deployer };
+export function withDeclaration({ id, parent }: Pick<ApplyUnit, "id" | "parent">, declaration: Declaration): ApplyUnit {
+  const { tool, name, file, range, deployer } = declaration;
+  return {
+    id,
+    name,
+    tool,
+    source: sourceOf(declaration),
+    declaredAt: { file, range },
+    declaration,
+    ...(deployer && { deployer }),
+    ...(parent && { parent }),
+  };
 }
 
-export function relativeName(file: string, repositoryRoots: readonly string[]): string {
-  return toSlashes(nameWithin(file, repositoryRoots)) || ".";
+/** Whether both come from the same object of the same file, as written or as built. */
+export function isSameDeclaration(a: Declaration, b: Declaration): boolean {
+  return a.file === b.file && a.objectKey === b.objectKey && a.variant === b.variant;
 }
 
-export function startOf(file: string): SourceLocation {
-  return { file, range: { start: 0, end: 0 } };
+function sourceOf({ name, sources, unavailable }: Declaration): UnitSource {
+  if (unavailable !== undefined) return { kind: "unavailable", ...unavailable };
+  const chart = sources.find(({ reads }) => reads === "chart");
+  if (chart !== undefined)
+    return { kind: "chart", release: { chart: chart.folder ?? "", name, values: chart.inputs, flags: [], namespace: undefined } };
+  const folder = sources.find((source) => source.folder !== undefined)?.folder;
+  return folder === undefined ? { kind: "remote" } : { kind: "kustomization", folder };
 }

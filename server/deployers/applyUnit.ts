@@ -1,7 +1,9 @@
 /** An apply unit is what one apply sends, by which tool and to where. It is plain data: finding one renders nothing of it. */
 import type { Range } from "../../shared/manifest/model.ts";
+import type { Declaration } from "../files/declarations.ts";
+import { nameWithin, toSlashes } from "../files/findFiles.ts";
 import type { GitOpsObject } from "../files/gitOps.ts";
-import type { ChartRelease } from "../files/projectConfig.ts";
+import type { Release } from "../render/helm/release.ts";
 
 export interface ApplyUnit {
   /** Identifies the unit in its repository. It holds no absolute path, so shards and fingerprints agree between checkouts. */
@@ -12,16 +14,25 @@ export interface ApplyUnit {
   readonly source: UnitSource;
   /** Where the unit is declared: its deployer object, kustomization or Chart.yaml. Findings without a better location stand here. */
   readonly declaredAt: SourceLocation;
-  /** The Flux or Argo CD object that applies the unit, as it is built. */
+  /** The Flux or Argo CD object that applies the unit; in a rendered unit, as it is built. */
   readonly deployer?: GitOpsObject;
+  /** Present where a deployer renders the unit. `source` is then only what the index knows of it. */
+  readonly declaration?: Declaration;
+  /** The unit whose build makes or changes the declaring object. */
+  readonly parent?: ApplyUnit;
 }
+
+/** Without a namespace, `.field-ownership.yaml` decides. */
+export type ReleaseRequest = Omit<Release, "namespace"> & { readonly namespace: string | undefined };
 
 export type UnitSource =
   /** Manifests that are applied as they are written. */
   | { readonly kind: "files"; readonly files: readonly string[] }
   /** A folder with a kustomization, or one for which the deployer generates it. */
   | { readonly kind: "kustomization"; readonly folder: string }
-  | { readonly kind: "chart"; readonly release: ChartRelease }
+  | { readonly kind: "chart"; readonly release: ReleaseRequest }
+  /** A folder of another repository. */
+  | { readonly kind: "remote" }
   /** Something is deployed that cannot be rendered here. */
   | ({ readonly kind: "unavailable" } & NotChecked);
 
@@ -40,6 +51,14 @@ export interface SourceLocation {
 
 /** The unit of `kubectl apply -f`. `name` is relative to the repository. */
 export function createFilesUnit(files: readonly string[], name: string): ApplyUnit {
-  const declaredAt = { file: files[0] ?? name, range: { start: 0, end: 0 } };
+  const declaredAt = startOf(files[0] ?? name);
   return { id: `files:${name}`, name, tool: "kubectl", source: { kind: "files", files }, declaredAt };
+}
+
+export function relativeName(file: string, repositoryRoots: readonly string[]): string {
+  return toSlashes(nameWithin(file, repositoryRoots)) || ".";
+}
+
+export function startOf(file: string): SourceLocation {
+  return { file, range: { start: 0, end: 0 } };
 }

@@ -4,10 +4,13 @@ import type { ApplyPolicy, PrunePolicy } from "../../shared/ownership/applyPolic
 import type { ApplyWith, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
+import type { Discovery } from "./discovery.ts";
 
 export interface Deployer {
   /** The kind of the objects that configure it; undefined for a command-line tool. */
   readonly kind: string | undefined;
+  /** Finds and renders the units that its objects declare. */
+  readonly discovery?: Discovery;
   /** The field manager under which it applies. */
   readonly manager: string;
   /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
@@ -37,7 +40,7 @@ export interface DeployerConfig {
   /** The live object at `settingsKey`, where it could be read. */
   readonly settings?: Value | undefined;
   /** The release, where the unit is a chart. */
-  readonly release?: { readonly name: string; readonly namespace?: string } | undefined;
+  readonly release?: { readonly name: string; readonly namespace?: string | undefined } | undefined;
 }
 
 /** The apply of one object. */

@@ -1,48 +1,70 @@
-/** What a file is applied as part of: a folder with a kustomization, or one that Flux or Argo CD apply. */
+/** What a file is applied as part of: a folder with a kustomization, or a folder or chart that a deployer applies. */
 import path from "node:path";
-import { valueAt } from "../../shared/fieldpath/value.ts";
+import type { Declaration, DeclaredSource } from "./declarations.ts";
 import { foldersFrom } from "./findFiles.ts";
-import type { GitOps, GitOpsObject } from "./gitOps.ts";
+import type { GitOpsObject } from "./gitOps.ts";
 import type { Kustomizations } from "./kustomization.ts";
+import type { RepositoryIndex } from "./repositoryIndex.ts";
 
-/** What is applied as one. */
 export interface AppliedFolder {
   readonly folder: string;
-  /** The Flux or Argo CD object that applies it. */
+  /** Both absent where kubectl applies the folder. */
+  readonly declaration?: Declaration;
   readonly by?: GitOpsObject;
 }
 
-/** Those that Flux and Argo CD apply first; then the outermost kustomizations that reach the file, or that it is, unless these apply them. */
-export function appliedFoldersOf(
+/** The folders that deployers apply come first; then the outermost kustomizations that reach the file and that no deployer applies. */
+export function findAppliedFolders(
   file: string,
   { foldersReaching, isListed, isIn }: Pick<Kustomizations, "foldersReaching" | "isListed" | "isIn">,
-  { appliersOf }: Pick<GitOps, "appliersOf">,
+  index: Pick<RepositoryIndex, "findNaming">,
 ): readonly AppliedFolder[] {
-  /** Flux applies all that lies in a folder without a kustomization. One further down speaks for its own folder. */
-  const looselyAround = (place: string): readonly string[] => {
+  const readAs = (places: readonly string[], ...modes: readonly DeclaredSource["reads"][]): readonly AppliedFolder[] =>
+    places.flatMap((place) =>
+      index.findNaming(place).flatMap((declaration) => {
+        const source = declaration.sources.find((one) => modes.includes(one.reads) && (one.folder === place || one.inputs.includes(place)));
+        return source === undefined
+          ? []
+          : { folder: source.folder ?? place, declaration, ...(declaration.deployer && { by: declaration.deployer }) };
+      }),
+    );
+  const nestedAround = (place: string): readonly AppliedFolder[] => {
     const above = foldersFrom(path.dirname(place));
     const end = above.findIndex(isIn);
-    return end < 0 ? above : above.slice(0, end);
+    return readAs(end < 0 ? above : above.slice(0, end), "nested");
   };
-  /** Argo CD takes the files of such a folder as they are, those further down only where it is told to. */
-  const asDirectory = (): readonly GitOpsObject[] => {
-    const [own = "", ...above] = foldersFrom(path.dirname(file));
-    const isDeep = ({ settings }: GitOpsObject): boolean => valueAt(settings, "directory", "recurse") === true;
-    const objects = [...appliersOf(own), ...above.flatMap(appliersOf).filter(isDeep)];
-    const isRendered = ({ settings }: GitOpsObject): boolean => ["helm", "plugin"].some((name) => valueAt(settings, name) !== undefined);
-    return objects.filter((object) => object.tool === "argo" && !isIn(object.folder) && !isRendered(object));
-  };
-  const appliersAt = (folder: string): readonly GitOpsObject[] => [
-    ...appliersOf(folder),
-    ...looselyAround(folder).flatMap(appliersOf).filter(isFlux),
+  const building = (folder: string): readonly AppliedFolder[] => [
+    ...readAs([folder], "directory", "tree", "nested", "opaque"),
+    ...nestedAround(folder),
   ];
-  const reaching = foldersReaching(file);
-  const loosely = /\.ya?ml$/.test(file) ? looselyAround(file).flatMap(appliersOf).filter(isFlux) : [];
-  const found = [...loosely, ...reaching.flatMap(appliersAt), ...(/\.(?:ya?ml|json)$/.test(file) ? asDirectory() : [])];
-  const others = reaching.filter((folder) => !isListed(folder) && appliersAt(folder).length === 0);
-  return [...[...new Set(found)].map((by) => ({ folder: by.folder, by })), ...others.map((folder) => ({ folder }))];
+  const around = foldersFrom(path.dirname(file));
+  const listing = [
+    ...readAs(
+      around.slice(0, 1).filter((folder) => !isIn(folder)),
+      "directory",
+      "opaque",
+    ),
+    ...readAs(around, "tree"),
+  ];
+  const reaching = foldersReaching(file).map((folder) => ({ folder, deployed: building(folder) }));
+  const deployed = [
+    ...(/\.ya?ml$/.test(file) ? nestedAround(file) : []),
+    ...reaching.flatMap((one) => one.deployed),
+    ...(/\.(?:ya?ml|json)$/.test(file) ? listing : []),
+  ];
+  const others = reaching.filter((one) => !isListed(one.folder) && one.deployed.length === 0);
+  return [...new Map(deployed.map((one) => [one.declaration, one])).values(), ...others.map(({ folder }) => ({ folder }))];
 }
 
-function isFlux({ tool }: GitOpsObject): boolean {
-  return tool === "flux";
+/** The declarations that install the chart that a file belongs to, or that take the file as values. */
+export function findChartDeclarations(file: string, index: Pick<RepositoryIndex, "findNaming" | "findDeclaredIn">): readonly Declaration[] {
+  const naming = (place: string): readonly Declaration[] =>
+    index
+      .findNaming(place)
+      .filter(({ sources }) => sources.some((one) => one.reads === "chart" && (one.folder === place || one.inputs.includes(place))));
+  const asValues = naming(file);
+  // A file such as values-prod.yaml lies in the chart, but belongs only to the releases that name it.
+  const isOptional = /^values.+\.ya?ml$/.test(path.basename(file)) || (asValues.length > 0 && path.basename(file) !== "values.yaml");
+  if (isOptional || index.findDeclaredIn(file).length > 0) return asValues;
+  return [...new Set([...asValues, ...foldersFrom(path.dirname(file)).flatMap(naming)])];
 }

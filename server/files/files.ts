@@ -2,17 +2,16 @@
 
 import { realpath } from "node:fs/promises";
 import path from "node:path";
-import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
-import { type AppliedFolder, appliedFoldersOf } from "./appliedFolders.ts";
-import { releaseAmong, releaseBy } from "./chartReleases.ts";
+import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./appliedFolders.ts";
 import { createCustomKinds, type Definition, kindIn } from "./customKinds.ts";
+import type { Declaration, DeclarationReader } from "./declarations.ts";
 import { foldersFrom, matchesAny, nameWithin, refusalOf } from "./findFiles.ts";
-import { changesObjects, createGitOps, type GitOps, type GitOpsObject } from "./gitOps.ts";
 import { createKustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
-import { type ChartRelease, type ConfiguredRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
-import { inTime, type OnUnread, readRegularFile } from "./regularFile.ts";
+import { type ConfiguredRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
+import { inTime, type OnUnread, readRegularFile, tooManyCode } from "./regularFile.ts";
+import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.ts";
 import { createSavedObjects, type SavedObject, type SavedObjects, type SavedQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
 
@@ -37,6 +36,8 @@ export interface FilesOptions {
   readonly repositoryRoots?: readonly string[];
   /** Definitions of kinds that were given: the workspace is searched for none then. */
   readonly definitions?: readonly Definition[];
+  /** The deployers whose objects are indexed. */
+  readonly deployers?: readonly DeclarationReader[];
   /** Default true. Until it is, nothing outside the roots is read. */
   readonly trusted?: boolean;
   /** Told once of each file that is there and cannot be read, of the first hundred. */
@@ -58,17 +59,21 @@ export interface Files {
   givenKind(apiVersion: string, kind: string): CustomKind | undefined;
   /** Looks for the objects of Flux and Argo CD, which takes as long; true where there may be others. */
   refreshGitOps(changed?: readonly string[]): Promise<boolean>;
-  /** Whether Flux fills in the variables of a file; true too while nobody has looked. */
+  /** Whether a deployer substitutes the variables of a file; true too before the first search. */
   hasVariables(file: string): boolean;
   /** Whether a Namespace of this name was found with them. */
   hasNamespace(name: string): boolean;
   roleOf(file: string): FileRole;
   /** The folders that are read, and whether the workspace is trusted. */
   reach(): { readonly repositoryRoots: readonly string[]; readonly trusted: boolean };
-  /** The objects of Flux and Argo CD that are written in a file. */
-  gitOpsIn: GitOps["writtenIn"];
-  /** The file in which a Flux object finds the variables of a ConfigMap or Secret. */
-  valuesFile: GitOps["valuesFile"];
+  readonly index: Omit<RepositoryIndex, "refresh" | "setBuilt">;
+  readonly setBuiltDeclarations: RepositoryIndex["setBuilt"];
+  /** A new object whenever the index or the configuration may have changed, as a key for caches. */
+  revision(): object;
+  /** Whether a kustomization or a deployer changes the file's objects, or takes the file as an input. */
+  isChanged(file: string): boolean;
+  /** The place at which indexing stopped at a limit, if it did. */
+  listTruncated(): readonly string[];
   /** The folders that a file may be applied as part of. */
   appliedFoldersOf(file: string): readonly AppliedFolder[];
   /** Whether just this text is saved; false too where the disk does not tell at once. */
@@ -77,21 +82,13 @@ export interface Files {
   refusals(): readonly string[];
   /** What `.field-ownership.yaml` says of a file. */
   rulesOf(file: string): FileRules | undefined;
-  /** The release that a file of a chart is applied as, if `.field-ownership.yaml` names it, or a single Flux or Argo CD object makes it. */
-  releaseOf(file: string): ChartRelease | undefined;
   /** The releases in `.field-ownership.yaml` that a file of a chart, or a values file, is a part of. */
   configuredReleasesOf(file: string): readonly ConfiguredRelease[];
-  /** Whether Flux installs charts of the repository. */
-  hasHelmReleases: GitOps["hasHelmReleases"];
-  /** Those that the Flux and Argo CD objects in a file make. */
-  releasesIn(file: string): readonly ChartRelease[];
 }
 
 /** More patterns for saved objects than anybody writes. */
 const maxGlobs = 100;
 const maxUnread = 100;
-/** More objects of Flux and Argo CD than apply what anybody has open. */
-const maxAppliers = 1_000;
 
 export function createFiles(initial: FilesOptions): Files {
   let options = initial;
@@ -102,11 +99,17 @@ export function createFiles(initial: FilesOptions): Files {
     options.onUnread?.(file, code);
   };
   const saved = createSavedObjects(onUnread);
-  const kustomizations = createKustomizations(onUnread);
+  let revision = {};
+  let truncated: readonly string[] = [];
+  const onUnindexed: OnUnread = (file, code) => {
+    if (code === tooManyCode && truncated.length === 0) truncated = [file];
+    onUnread(file, code);
+  };
+  const kustomizations = createKustomizations(onUnindexed);
   const customKinds = createCustomKinds(onUnread);
   const givenKinds = new Map<string, CustomKind | undefined>();
   const isSavedLive = (file: string): boolean => matchesAny(file, options.liveGlobs.slice(0, maxGlobs), options.roots, within());
-  const gitOps = createGitOps(onUnread, isSavedLive);
+  const index = createRepositoryIndex({ readers: () => options.deployers ?? [], kustomizations, isSavedLive, onUnread: onUnindexed });
   const projectConfigs = createProjectConfigs(onUnread);
   const charts = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxInAll: 64 * 1024 * 1024, onUnread });
   /** Folders of which it is known what lies around their files. */
@@ -119,21 +122,16 @@ export function createFiles(initial: FilesOptions): Files {
     return real && [...options.roots, ...(await Promise.all(real))];
   };
   const rulesOf = (file: string): FileRules | undefined => projectConfigs.of(path.resolve(file), repositoryRoots());
-  const isOfChart = ({ tool, folder, settings }: GitOpsObject): boolean =>
-    tool === "argo" && (isMap(valueAt(settings, "helm")) || charts.get(chartIn(folder)) === true);
-  const releaseMadeOf = (file: string): ChartRelease | undefined => {
-    const folders = foldersFrom(path.dirname(file));
-    return releaseAmong([...folders.flatMap(gitOps.appliersOf).filter(isOfChart), ...folders.flatMap(gitOps.helmReleasesOf)], file);
-  };
-  const appliedFoldersIn = (file: string): readonly AppliedFolder[] => appliedFoldersOf(file, kustomizations, gitOps);
-  /** What changes a file before it is applied, or takes it as input. `seen`: who was asked already. */
-  const changedBy = (file: string, seen = new Set<GitOpsObject>()): string | undefined => {
+  const appliedFoldersIn = (file: string): readonly AppliedFolder[] => findAppliedFolders(file, kustomizations, index);
+  const declarationsOf = (file: string): readonly Declaration[] => appliedFoldersIn(file).flatMap(({ declaration }) => declaration ?? []);
+  /** The file that changes this one before it is applied, or takes it as input. An object that is itself changed may change anything. */
+  const changedBy = (file: string, seen = new Set<Declaration>()): string | undefined => {
     const usage = kustomizations.usageOf(file);
     if (usage?.changes === true) return usage.by;
-    for (const { by } of appliedFoldersIn(file)) {
-      if (by === undefined || seen.has(by)) continue;
-      seen.add(by);
-      if (changesObjects(by) || changedBy(by.file, seen) !== undefined) return by.file;
+    for (const declaration of declarationsOf(file)) {
+      if (seen.has(declaration)) continue;
+      seen.add(declaration);
+      if (declaration.changes !== "nothing" || changedBy(declaration.file, seen) !== undefined) return declaration.file;
     }
     return undefined;
   };
@@ -141,23 +139,23 @@ export function createFiles(initial: FilesOptions): Files {
     configure(changes) {
       options = { ...options, ...changes };
       givenKinds.clear();
+      revision = {};
     },
     async refresh(around = []) {
       const files = new Set(around.map((file) => path.resolve(file)));
       const inside = await reallyWithin();
       const changed = await saved.refresh(options.liveGlobs.slice(0, maxGlobs), options.roots, inside);
-      let folders: ReadonlySet<string> = new Set();
-      // What applies a file may be applied by something else, which changes it.
-      for (let count = -1; count < files.size && files.size < around.length + maxAppliers; ) {
-        count = files.size;
-        folders = new Set([...files].map((file) => path.dirname(file)));
-        await kustomizations.refresh(folders, repositoryRoots(), inside);
-        for (const file of [...files]) for (const { by } of appliedFoldersIn(file)) if (by !== undefined) files.add(by.file);
-        for (const file of [...files]) for (const by of foldersFrom(path.dirname(file)).flatMap(gitOps.helmReleasesOf)) files.add(by.file);
-      }
+      const foldersOf = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
+      const hasDeployers = index.listWritten().length > 0;
+      await kustomizations.refresh(foldersOf(), repositoryRoots(), inside, hasDeployers);
+      // The objects that apply a file have their own configuration, and so have those that apply them.
+      for (const file of index.listIndirectFiles()) files.add(file);
+      for (const file of hasDeployers ? files : [])
+        for (const declaration of [...declarationsOf(file), ...findChartDeclarations(file, index)]) files.add(declaration.file);
+      const folders = foldersOf();
       await charts.refresh([...folders].flatMap(chartsAround), inside);
       await projectConfigs.refresh(folders, repositoryRoots(), inside);
-      readFolders = folders;
+      [readFolders, revision] = [folders, {}];
       return changed;
     },
     savedMentioning: saved.mentioning,
@@ -171,11 +169,25 @@ export function createFiles(initial: FilesOptions): Files {
       if (!givenKinds.has(id)) givenKinds.set(id, kindIn(options.definitions, apiVersion, kind));
       return givenKinds.get(id);
     },
-    refreshGitOps: async (changed) => gitOps.refresh(repositoryRoots(), await reallyWithin(), changed),
-    hasVariables: (file) => gitOps.substitutesIn(path.resolve(file)),
+    async refreshGitOps(changed) {
+      const hasChanged = await index.refresh(repositoryRoots(), await reallyWithin(), changed);
+      revision = {};
+      return hasChanged;
+    },
+    hasVariables: (file) =>
+      !index.isSearched() ||
+      foldersFrom(path.resolve(file))
+        .flatMap(index.findNaming)
+        .some(({ substitutes }) => substitutes),
     hasNamespace: (name) => customKinds.hasNamespace(name),
-    gitOpsIn: gitOps.writtenIn,
-    valuesFile: gitOps.valuesFile,
+    index,
+    setBuiltDeclarations(built, replaced) {
+      index.setBuilt(built, replaced);
+      revision = {};
+    },
+    revision: () => revision,
+    isChanged: (file) => changedBy(file) !== undefined,
+    listTruncated: () => truncated,
     reach: () => ({ repositoryRoots: repositoryRoots(), trusted: options.trusted !== false }),
     appliedFoldersOf: (file) => appliedFoldersIn(path.resolve(file)),
     roleOf(file) {
@@ -206,10 +218,6 @@ export function createFiles(initial: FilesOptions): Files {
       }),
     rulesOf,
     configuredReleasesOf: (file) => projectConfigs.releasesOf(path.resolve(file), repositoryRoots()),
-    releaseOf: (file) => projectConfigs.releaseOf(path.resolve(file), repositoryRoots()) ?? releaseMadeOf(path.resolve(file)),
-    hasHelmReleases: gitOps.hasHelmReleases,
-    releasesIn: (file) =>
-      [...gitOps.writtenIn(file).filter(isOfChart), ...gitOps.helmReleasesOf(file)].flatMap((by) => releaseBy(by) ?? []),
   };
 }
 

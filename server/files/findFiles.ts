@@ -5,10 +5,10 @@
 import { readdir, realpath } from "node:fs/promises";
 import path from "node:path";
 import { fixedFolder, globProblem, parseGlob } from "../../shared/manifest/glob.ts";
-import { codeOf, inTime, type OnUnread } from "./regularFile.ts";
+import { codeOf, inTime, type OnUnread, tooManyCode } from "./regularFile.ts";
 
 const skipped: ReadonlySet<string> = new Set([".git", "node_modules"]);
-const maxEntries = 50_000;
+const maxEntries = 200_000;
 
 /** Absolute paths, sorted. `within`: see `refusalOf`. */
 export async function filesMatching(
@@ -71,7 +71,11 @@ async function walk(glob: string, within: readonly string[] | undefined, onUnrea
   const folders = [fixedFolder(glob)];
   let entries = 0;
   if (within !== undefined && !(await leadsInto(fixedFolder(glob), within).catch(() => false))) return [];
-  for (let folder = folders.pop(); folder !== undefined && entries < maxEntries; folder = folders.pop()) {
+  for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
+    if (entries >= maxEntries) {
+      onUnread(fixedFolder(glob), tooManyCode);
+      break;
+    }
     const at = folder;
     const found = await inTime(() => readdir(at, { withFileTypes: true })).catch((error: unknown) => {
       if (codeOf(error) !== "ENOENT") onUnread(at, codeOf(error));

@@ -8,13 +8,20 @@ import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../shar
 import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { filesMatching, foldersFrom } from "./findFiles.ts";
 import { createParsedFiles, type ParsedFile } from "./parsedFiles.ts";
-import type { OnUnread } from "./regularFile.ts";
+import { type OnUnread, tooManyCode } from "./regularFile.ts";
 
 export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
 export interface Kustomizations {
-  /** Reads those in these folders and above, and where they don't tell all, those below the tops. */
-  refresh(folders: Iterable<string>, repositoryRoots: readonly string[], within: readonly string[] | undefined): Promise<unknown>;
+  /** Reads those in these folders and above. Where one is found, or with `everywhere`, also all below the roots. */
+  refresh(
+    folders: Iterable<string>,
+    repositoryRoots: readonly string[],
+    within: readonly string[] | undefined,
+    everywhere: boolean,
+  ): Promise<unknown>;
+  /** Whether the file is named as a patch or another input, and never as a resource. */
+  isFragment(file: string): boolean;
   /** The kustomization that changes the file or takes it as input; else the one by which it is applied with others, as it stands. */
   usageOf(file: string): Usage | undefined;
   /** The folders of all kustomizations that reach a file, its own where it is one, the nearest first. */
@@ -30,6 +37,7 @@ interface Usage {
   /** Its path. */
   readonly by: string;
   readonly changes: boolean;
+  readonly isResource: boolean;
 }
 
 /** What a kustomization names: an absolute path, where a folder stands for the kustomization in it. */
@@ -37,10 +45,11 @@ interface Named {
   readonly path: string;
   /** Whether it is applied otherwise than it stands, or not at all. */
   readonly changes: boolean;
+  readonly isResource: boolean;
 }
 
 const maxFoldersUp = 12;
-const maxFiles = 10_000;
+const maxFiles = 50_000;
 const [maxBytes, maxInAll] = [1024 * 1024, 64 * 1024 * 1024];
 
 export function createKustomizations(onUnread: OnUnread): Kustomizations {
@@ -49,16 +58,17 @@ export function createKustomizations(onUnread: OnUnread): Kustomizations {
   let others: readonly string[] = [];
 
   return {
-    async refresh(folders, repositoryRoots, within) {
+    async refresh(folders, repositoryRoots, within, everywhere) {
       const around = new Set([...folders].flatMap((folder) => foldersFrom(folder).slice(0, maxFoldersUp)));
       const near = [...around].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
-      await kustomizations.refresh(new Set([...near, ...others]), within);
+      if (!everywhere && others.length === 0) await kustomizations.refresh(near, within);
       // What is listed may be changed by an overlay anywhere else.
-      const isBase = near.some((file) => (kustomizations.get(file) ?? []).length > 0);
-      others = isBase
-        ? (await filesMatching([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, within, onUnread)).slice(0, maxFiles)
-        : [];
-      await kustomizations.refresh(new Set([...near, ...others]), within);
+      if (everywhere || others.length > 0 || near.some((file) => (kustomizations.get(file) ?? []).length > 0)) {
+        others = await filesMatching([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, within, onUnread);
+        const firstSkipped = others[maxFiles];
+        if (firstSkipped !== undefined) onUnread(firstSkipped, tooManyCode);
+        await kustomizations.refresh(new Set([...near, ...others.slice(0, maxFiles)]), within);
+      }
       usages = usagesIn(kustomizations.all());
     },
     usageOf(file) {
@@ -80,6 +90,7 @@ export function createKustomizations(onUnread: OnUnread): Kustomizations {
       for (const folder of folders) for (const { by } of usages.get(folder) ?? []) folders.add(path.dirname(by));
       return [...folders];
     },
+    isFragment: (file) => usages.get(file)?.every(({ isResource }) => !isResource) === true,
     isListed: (folder) => usages.has(folder),
     isIn: (folder) => kustomizationNames.some((name) => kustomizations.get(path.join(folder, name)) !== undefined),
   };
@@ -89,10 +100,10 @@ export function createKustomizations(onUnread: OnUnread): Kustomizations {
 function usagesIn(all: Iterable<readonly [file: string, ParsedFile<readonly Named[]>]>): Map<string, Usage[]> {
   const usages = new Map<string, Usage[]>();
   for (const [by, { parsed = [] }] of all) {
-    for (const { path: name, changes } of parsed) {
+    for (const { path: name, ...usage } of parsed) {
       const known = usages.get(name);
-      if (known === undefined) usages.set(name, [{ by, changes }]);
-      else known.push({ by, changes });
+      if (known === undefined) usages.set(name, [{ by, ...usage }]);
+      else known.push({ by, ...usage });
     }
   }
   return usages;
@@ -119,14 +130,18 @@ function namedIn(text: string, file: string): readonly Named[] {
   const named = (lists: readonly string[], changes: boolean): readonly Named[] =>
     lists
       .flatMap((list) => entriesOf(valueAt(kustomization, list)))
-      .map((name) => ({ path: path.resolve(path.dirname(file), name), changes }));
+      .map((name) => ({ path: path.resolve(path.dirname(file), name), changes, isResource: lists !== inputLists }));
   const generators = ["configMapGenerator", "secretGenerator"].flatMap((name) => listAt(kustomization, name));
   const sources = ["files", "envs"].flatMap((name) => generators.flatMap((entry) => entriesOf(valueAt(entry, name))));
   return [
     ...named(["resources", "bases"], isChanging),
     ...named(inputLists, true),
     // "key=path" or the path alone.
-    ...sources.map((source) => ({ path: path.resolve(path.dirname(file), source.replace(/^[^=]*=/, "")), changes: true })),
+    ...sources.map((source) => ({
+      path: path.resolve(path.dirname(file), source.replace(/^[^=]*=/, "")),
+      changes: true,
+      isResource: false,
+    })),
   ];
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { filesMatching, isFound, leadsInto } from "./findFiles.ts";
-import { codeOf, type OnUnread, readRegularFile, statRegularFile } from "./regularFile.ts";
+import { codeOf, type OnUnread, readRegularFile, statRegularFile, tooManyCode } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
 export interface ParsedFiles<T> {
@@ -97,7 +97,12 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
   return {
     refresh: (files, within) => readInto(files, within, new Map()),
     async search({ globs, roots, within, max }, changed) {
-      if (changed === undefined) return readInto((await filesMatching(globs, roots, within, onUnread)).slice(0, max), within, new Map());
+      if (changed === undefined) {
+        const found = await filesMatching(globs, roots, within, onUnread);
+        const firstSkipped = found[max];
+        if (firstSkipped !== undefined) onUnread(firstSkipped, tooManyCode);
+        return readInto(found.slice(0, max), within, new Map());
+      }
       const own = changed.filter((file) => isFound(file, globs, roots, within));
       if (own.length === 0) return false;
       const others = new Map(known);

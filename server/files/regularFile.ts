@@ -15,6 +15,9 @@ let stuck = 0;
 /** Told of a file or folder that is there and cannot be read, each time that it is looked at. */
 export type OnUnread = (file: string, code: string) => void;
 
+/** The code for `OnUnread` where a search stopped at a limit. */
+export const tooManyCode = "E2BIG";
+
 export async function statRegularFile(file: string): Promise<Stats> {
   const stats = await inTime(() => stat(file));
   if (!stats.isFile()) throw withCode("ENOTFILE");

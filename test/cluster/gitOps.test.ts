@@ -5,7 +5,7 @@
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test, vi } from "vitest";
-import { createRenderings } from "../../server/catalog/renderings.ts";
+import { createCatalog } from "../../server/catalog/catalog.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
@@ -33,9 +33,10 @@ test("a repository of Flux", { timeout: 600_000 }, async () => {
   const names = ["kustomization.yaml", "player/app/deployment.yaml", "player/tools/cleanup.yaml"].map((name) =>
     path.join(root, apps, name),
   );
+  const catalog = createCatalog(files);
   await files.refreshGitOps();
   await files.refresh(names);
-  const found = await createRenderings(files).of(new Map(names.map((name) => [name, readFileSync(name, "utf8")])));
+  const found = await catalog.of(new Map(names.map((name) => [name, readFileSync(name, "utf8")])));
   const wholes = names.flatMap((name) => {
     const part = found.get(name);
     if (part === undefined || "problem" in part) throw new Error(part?.problem ?? `${name} is part of nothing`);

@@ -5,7 +5,8 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { createRenderings, filesOfKustomization } from "../../server/catalog/renderings.ts";
+import { createCatalog } from "../../server/catalog/catalog.ts";
+import { filesOfKustomization } from "../../server/catalog/renderings.ts";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
@@ -156,7 +157,7 @@ async function asked<T>(overlay: string, ask: (session: Session, files: readonly
     settings: readSettings({ cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace: namespaces[overlay] } }),
     trusted: true,
     files,
-    renderings: createRenderings(files, { only: folder }),
+    renderings: createCatalog(files, { only: folder }),
     cluster: async () => createCluster(),
     now: Date.now,
     debounceMs: 0,

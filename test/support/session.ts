@@ -1,7 +1,6 @@
 /** A session on a folder of its own, offline unless a cluster is given. */
 import path from "node:path";
-import { withReleases } from "../../server/catalog/releases.ts";
-import { createRenderings } from "../../server/catalog/renderings.ts";
+import { createCatalog } from "../../server/catalog/catalog.ts";
 import type { Cluster, Log } from "../../server/cluster/ports.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
@@ -49,7 +48,7 @@ export function startSession(tree: Readonly<Record<string, string>> = {}, option
     flags,
     ...(connected && { connected }),
     files,
-    renderings: withReleases(files, createRenderings(files)),
+    renderings: createCatalog(files),
     now,
     debounceMs,
     // A busy machine is no disk that hangs.

@@ -10,7 +10,7 @@ import { isWithin } from "../../files/findFiles.ts";
 import { codeOf, inTime, readRegularFile } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import { readArchive, writeArchive } from "../../sources/archive.ts";
-import { unreadWords } from "../kustomize/layers.ts";
+import { unreadWords } from "../kustomize/inputFiles.ts";
 import { type Refusal, Refused } from "../model.ts";
 
 export interface ChartFile {

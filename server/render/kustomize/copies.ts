@@ -7,7 +7,8 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { documentsIn, fieldsOf, itemsOf, type LocatedValue, textInside } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
-import { fileSource, isInline, isLayer, type Layer, type NamedFile } from "./layers.ts";
+import { fileSource, isInline } from "./kustomizationFields.ts";
+import { isLayer, type Layer, type NamedFile } from "./layerModel.ts";
 import type { Sentinels } from "./sentinels.ts";
 
 const maxCopies = 12;

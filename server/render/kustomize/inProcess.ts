@@ -9,7 +9,7 @@ import { bundledKind } from "../../../shared/schema/bundled.ts";
 import { targetOf } from "../../../shared/yaml/node.ts";
 import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
 import { pointer, Refused, type RenderedObject, type Source } from "../model.ts";
-import { isLayer, type Layer } from "./layers.ts";
+import { isLayer, type Layer } from "./layerModel.ts";
 import { imageName } from "./sentinels.ts";
 import { sourceOfPart } from "./sources.ts";
 

@@ -5,7 +5,8 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { documentsIn, fieldsOf, itemsOf, type LocatedValue, listOf, placeOf, textInside } from "../locatedValues.ts";
 import type { Refusal } from "../model.ts";
-import { isInline, isLayer, type Layer } from "./layers.ts";
+import { isInline } from "./kustomizationFields.ts";
+import { isLayer, type Layer } from "./layerModel.ts";
 
 export interface LocalPart {
   readonly root: Layer;

@@ -8,7 +8,7 @@ import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/v
 import { groupBy } from "../../common/groupBy.ts";
 import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
 import { pointer, type RenderedObject, type Source } from "../model.ts";
-import { isLayer, type Layer, type NamedFile } from "./layers.ts";
+import { isLayer, type Layer, type NamedFile } from "./layerModel.ts";
 
 /** `annotated`: the same objects with kustomize's annotations; none where not even those could be built. `originOf`: a file of the copy. */
 export function withOrigins(

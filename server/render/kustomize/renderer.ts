@@ -9,39 +9,37 @@ import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { createLatestResultCache } from "../../common/lruCache.ts";
 import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
 import { type Refusal, Refused, type RenderedObject, type Rendering } from "../model.ts";
+import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
-import type { Applying } from "./additions.ts";
-import { afterBuild } from "./afterBuild.ts";
 import { type Copy, comparedIn, copyOf } from "./copies.ts";
+import { restoreFileNames } from "./errorText.ts";
 import { definitionsIn, holdsDefinitions, renderInProcess } from "./inProcess.ts";
-import { isLayer, type Layer, type ReadOptions, readLayers } from "./layers.ts";
+import { isLayer, type Layer, type ReadOptions } from "./layerModel.ts";
+import { readLayers } from "./layers.ts";
 import { type LocalPart, localPart } from "./localPart.ts";
 import { withOrigins } from "./origins.ts";
 import { createKustomize, type Kustomize } from "./runKustomize.ts";
 import { createSentinels } from "./sentinels.ts";
 import { type NamespaceSetting, withSources } from "./sources.ts";
 
-export interface RenderOptions extends ReadOptions, IsolationOptions {
+export interface RenderOptions extends ReadOptions, RenderContext, Omit<IsolationOptions, "signal"> {
+  /** Tells apart the builds of one folder with different overrides. */
+  readonly cacheKey?: string;
   /** Until the workspace is trusted nothing is run. */
   readonly trusted: boolean;
 }
 
-export interface Renderer {
-  /** Renders the kustomization in a folder; the files are read each time, and what they gave before is kept. */
-  render(folder: string, options: RenderOptions): Promise<Rendering>;
-}
-
-export function createRenderer(): Renderer {
+/** Its source is the folder of a kustomization. */
+export function createRenderer(): Renderer<string, RenderOptions> {
   const kept = createLatestResultCache<readonly RenderedObject[]>();
   return {
     async render(folder, options) {
       try {
-        const { root, files, applying, leftOut } = await readLayers(folder, options);
+        const { root, files, leftOut } = await readLayers(folder, options);
         const layers = [...layersFrom(root)];
         const asApplied = (objects: readonly RenderedObject[], more: readonly Refusal[] = []): Rendering => ({
-          objects: applying === undefined ? objects : afterBuild(objects, applying),
+          objects,
           files,
-          ...(options.by && { outside: outsideOf(files, [options.by.file, ...layers.flatMap(filesOf)]) }),
           ...(leftOut && { leftOut: [leftOut.refusal, ...more] }),
         });
         const plainly = renderInProcess(root);
@@ -51,8 +49,10 @@ export function createRenderer(): Renderer {
         if (!options.trusted)
           throw new Refused("kubectl", "Not checked: this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
         const built = local?.root ?? root;
-        const name = [folder, options.by?.file, options.by?.namespace, options.by?.name].join("\n");
-        const known = kept(name, digestOf(layers, files, applying), () => build(built, [...layersFrom(built)], createKustomize(options)));
+        const name = [folder, options.cacheKey].join("\n");
+        const known = kept(name, digestOf(layers, files), () =>
+          build(built, [...layersFrom(built)], createKustomize(options), options.top),
+        );
         if (local === undefined) return asApplied(await known);
         const objects = await known.catch((error: unknown) => {
           throw error instanceof Refused && error.refusal.code === "failed" ? leftOut : error;
@@ -82,7 +82,7 @@ function unsureOf({ value, sources }: RenderedObject, { namesElsewhere }: LocalP
   return { code: "remote", message, file: source?.file ?? "", range: source?.value ?? { start: 0, end: 0 } };
 }
 
-async function build(root: Layer, layers: readonly Layer[], kustomize: Kustomize): Promise<readonly RenderedObject[]> {
+async function build(root: Layer, layers: readonly Layer[], kustomize: Kustomize, top: string): Promise<readonly RenderedObject[]> {
   const definitions = definitionsIn(root, layers);
   const isLeftOut = definitions === undefined ? (): boolean => false : holdsDefinitions;
   const compared = comparedIn(layers);
@@ -93,8 +93,10 @@ async function build(root: Layer, layers: readonly Layer[], kustomize: Kustomize
   const first = markedWith(true);
   const [plain, marked] = await Promise.all([kustomize.build(copyOf(root, isLeftOut)), first.built]);
   if ("problem" in plain) {
-    // It changes what others list.
-    const problem = root.isComponent && !plain.isMissing ? "no kustomization uses this component" : plain.problem;
+    // The plain copy joins files, so only the other one tells which file is broken.
+    const apart = /object\d+\.yaml/.test(plain.problem) ? await kustomize.build(copyOf(root, isLeftOut, "origins")) : plain;
+    const cause = restoreFileNames(("problem" in apart ? apart : plain).problem, layers, top);
+    const problem = root.isComponent && !plain.isMissing ? "no kustomization uses this component" : cause;
     throw new Refused(plain.isMissing ? "kubectl" : "failed", `Not checked: ${problem}`, root.file);
   }
   // Something may not like a key that it does not know.
@@ -113,8 +115,8 @@ async function withOriginsBy(kustomize: Kustomize, copy: Copy, all: readonly Val
   return withOrigins(all, "objects" in built ? built.objects : [], copy.originOf, root);
 }
 
-/** Equal for equal files, and equal settings of who applies them. */
-function digestOf(layers: readonly Layer[], files: ReadonlyMap<string, string>, applying: Applying | undefined): string {
+/** Equal for equal files, and equal edits of the deployer. */
+function digestOf(layers: readonly Layer[], files: ReadonlyMap<string, string>): string {
   const hash = createHash("sha256");
   for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(`${file}\0${text.length}\0${text}`);
   // What is no text.
@@ -129,7 +131,10 @@ function digestOf(layers: readonly Layer[], files: ReadonlyMap<string, string>, 
     }
     for (const item of itemsOf(part)) add(item);
   };
-  if (applying !== undefined) add(applying.settings);
+  for (const [name, part] of layers[0]?.fields ?? []) {
+    hash.update(`${name}\0`);
+    add(part);
+  }
   return hash.digest("base64");
 }
 
@@ -138,15 +143,6 @@ function layersFrom(root: Layer): ReadonlySet<Layer> {
   const all = new Set([root]);
   for (const layer of all) for (const below of [...layer.resources, ...layer.components]) if (isLayer(below)) all.add(below);
   return all;
-}
-
-function filesOf({ file, resources, inputs }: Layer): readonly string[] {
-  return [file, ...[...resources, ...inputs.values()].map((one) => one.file)];
-}
-
-function outsideOf(files: ReadonlyMap<string, string>, own: readonly string[]): ReadonlySet<string> {
-  const inside = new Set(own);
-  return new Set([...files.keys()].filter((file) => !inside.has(file)));
 }
 
 function namespacesIn(layers: readonly Layer[]): readonly NamespaceSetting[] {

@@ -4,6 +4,7 @@ import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { findTool, type ToolName, toolVariables } from "../../files/findTool.ts";
 import { type IsolationOptions, inPrivateFolder, lastError, runIsolated, whatHappened } from "../runIsolated.ts";
 import type { Copy } from "./copies.ts";
+import { findRootCause } from "./errorText.ts";
 
 /** The objects as kustomize prints them, or why there are none. */
 export type Built = { readonly objects: readonly Value[] } | { readonly problem: string; readonly isMissing: boolean };
@@ -38,7 +39,7 @@ export function createKustomize(options: IsolationOptions): Kustomize {
         options,
       );
       if (exitCode === 0 && failure === undefined) return { objects: documentsAsKubectl(output.toString("utf8")).documents };
-      last = { problem: `${name} ${whatHappened(failure, maxMs) ?? lastError(stderr)}`, isMissing: failure !== undefined };
+      last = { problem: `${name} ${whatHappened(failure, maxMs) ?? lastError(findRootCause(stderr))}`, isMissing: failure !== undefined };
       // An error about the kustomization itself would be the same with the other program.
       if (failure === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr)) return last;
     }

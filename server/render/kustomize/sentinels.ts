@@ -7,7 +7,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { fieldsOf, itemsOf, type LocatedValue, type Place, placeOf, placeOfEnd } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
-import type { NamedFile } from "./layers.ts";
+import type { NamedFile } from "./layerModel.ts";
 
 /** What a mark stands for. */
 export interface Marked extends Place {

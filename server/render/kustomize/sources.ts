@@ -5,7 +5,7 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
-import { fieldsOf, inPlaceOf, type LocatedValue, listOf, mapOf, placeOf, type TextPlace, wholeFile } from "../locatedValues.ts";
+import { fieldsOf, inPlaceOf, itemsOf, type LocatedValue, listOf, mapOf, placeOf, type TextPlace, wholeFile } from "../locatedValues.ts";
 import { pointer, type RenderedObject, type Rendering, type Source } from "../model.ts";
 import type { Marked, Sentinels } from "./sentinels.ts";
 
@@ -171,6 +171,18 @@ function sourceOf(mark: Marked, rendered: Value): Source {
 /** The place of a part of a kustomization or manifest, for the value that became of it. */
 export function sourceOfPart(part: LocatedValue, rendered: Value): Source {
   return sourceOf({ ...placeOf(part), written: part.value, part }, rendered);
+}
+
+/** The sources of an object that is applied as it is written. */
+export function locateFields(object: LocatedValue): ReadonlyMap<string, Source> {
+  const sources = new Map<string, Source>();
+  const visit = (part: LocatedValue, at: string): void => {
+    sources.set(at, sourceOfPart(part, part.value));
+    for (const [name, field] of fieldsOf(part)) visit(field, pointer(at, name));
+    for (const [index, item] of itemsOf(part).entries()) visit(item, `${at}/${index}`);
+  };
+  visit(object, "");
+  return sources;
 }
 
 /** What stands around the written value in the rendered one. */

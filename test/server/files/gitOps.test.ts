@@ -2,6 +2,7 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { discoveries } from "../../../server/deployers/registry.ts";
 import { createFiles } from "../../../server/files/files.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -26,7 +27,7 @@ async function applying(
 ): Promise<readonly string[]> {
   const { root: top } = folderWith(tree);
   for (const folder of git) mkdirSync(path.join(top, folder, ".git"), { recursive: true });
-  const files = createFiles({ roots: [path.join(top, root)], liveGlobs: [] });
+  const files = createFiles({ roots: [path.join(top, root)], liveGlobs: [], deployers: discoveries });
   const name = path.join(top, file);
   await files.refresh([name]);
   await files.refreshGitOps();

@@ -124,11 +124,11 @@ test("a release has all files of its chart, and those with its values", async ()
   });
   const releaseOf = async (name: string) => {
     await files.refresh([path.join(root, name)]);
-    return files.releaseOf(path.join(root, name));
+    return files.configuredReleasesOf(path.join(root, name)).at(-1);
   };
   const shop = { chart: path.join(root, "charts/shop"), name: "shop", values: [path.join(root, "environments/shop.yaml")] };
-  expect(await releaseOf("charts/shop/templates/web.yaml")).toEqual(shop);
-  expect(await releaseOf("environments/shop.yaml")).toEqual(shop);
+  expect(await releaseOf("charts/shop/templates/web.yaml")).toMatchObject(shop);
+  expect(await releaseOf("environments/shop.yaml")).toMatchObject(shop);
   expect((await releaseOf("charts/blog/values.yaml"))?.name).toBe("blog");
   expect(await releaseOf("environments/other.yaml")).toBeUndefined();
 });

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createRenderings } from "../../../server/catalog/renderings.ts";
+import { createCatalog } from "../../../server/catalog/catalog.ts";
 import { createFiles } from "../../../server/files/files.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -12,10 +12,11 @@ async function applied(file: string, tree: Readonly<Record<string, string>>): Pr
   const { root } = folderWith(tree);
   const files = createFiles({ roots: [root], liveGlobs: [], trusted: false });
   const name = path.join(root, file);
+  const catalog = createCatalog(files);
   await files.refreshGitOps();
   await files.refresh([name]);
   if (files.roleOf(name).kind !== "overlayInput") return "as it stands";
-  const found = (await createRenderings(files).of(new Map([[name, readFileSync(name, "utf8")]]))).get(name);
+  const found = (await catalog.of(new Map([[name, readFileSync(name, "utf8")]]))).get(name);
   if (found === undefined || "problem" in found) return found?.problem;
   return found.rendering.objects.flatMap(({ value, sources }) => {
     const elsewhere = [...sources].filter(([, source]) => source.file !== name && source.around !== undefined);

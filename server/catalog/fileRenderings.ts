@@ -1,0 +1,144 @@
+/** The editor's view of the catalog: for each open file, the one unit that it is shown as a part of, and the units that it configures. */
+
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
+import { groupBy } from "../common/groupBy.ts";
+import { cached, indexBy } from "../common/maps.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { Files } from "../files/files.ts";
+import { isSetIn, type RenderedObject } from "../render/model.ts";
+import { listBuiltObjects } from "./builtObjects.ts";
+import type { UnitCatalog } from "./model.ts";
+import { type PartOf, type RenderedUnit, type Renderings, reasonOf } from "./renderings.ts";
+import { listAncestors, type UnitFinder } from "./unitFinder.ts";
+import { createKustomizationUnit, relativeName } from "./units.ts";
+
+type Texts = ReadonlyMap<string, string>;
+
+/** With more units than this, the user is asked which is meant before any is rendered. */
+const maxCandidates = 10;
+const choose = 'say which one you mean with "overlay" in .field-ownership.yaml';
+
+export function createFileRenderings(files: Files, finder: UnitFinder, catalog: UnitCatalog): Renderings {
+  const renderedWith = memoize((_open: Texts) => new Map<string, Promise<RenderedUnit>>());
+  const render = (unit: ApplyUnit, open: Texts): Promise<RenderedUnit> =>
+    cached(renderedWith(open), unit.id, () => catalog.render(unit, { open }));
+  const nameOf = (place: string): string => relativeName(place, files.reach().repositoryRoots);
+  const isPart: Renderings["isPart"] = (file, role) =>
+    role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0;
+
+  async function findPart(file: string, open: Texts): Promise<PartOf | undefined> {
+    const available = finder.findUnitsUsing(file).filter(({ source }) => source.kind !== "unavailable");
+    // Of several entries in .field-ownership.yaml the last wins.
+    const units = available.every(({ source, declaration }) => source.kind === "chart" && !declaration) ? available.slice(-1) : available;
+    if (units.length === 0) return undefined;
+    const users = finder.findAllUnitsUsing(file);
+    const undeployed = files
+      .appliedFoldersOf(file)
+      .flatMap(({ folder, declaration }) => (declaration ? [] : createKustomizationUnit(folder, files.reach().repositoryRoots)));
+    const all = uniqueById([...users, ...undeployed]);
+    const choiceOf = createChoices(all);
+    const folders = [...new Set(all.flatMap((unit) => choiceOf(unit) ?? []))].sort();
+    const sameName = groupBy(all, ({ name }) => name);
+    const shortName = (unit: ApplyUnit): string => {
+      const choice = (sameName.get(unit.name)?.length ?? 0) > 1 ? choiceOf(unit) : undefined;
+      return choice === undefined ? unit.name : nameOf(choice);
+    };
+    const parts = await Promise.all(
+      (units.length > maxCandidates ? [] : units).map(async (unit): Promise<RenderedUnit> => {
+        const [chosen, alsoIn] = [choiceOf(unit), users.filter(({ id }) => id !== unit.id).map(shortName)];
+        return { ...(await render(unit, open)), name: shortName(unit), alsoIn, folders, ...(chosen && { chosen }) };
+      }),
+    );
+    // A deployer may exclude a file of its folder.
+    const taking = parts.filter(
+      ({ rendering, release }) => rendering.refusal !== undefined || release !== undefined || rendering.files.has(file),
+    );
+    const [first, second] = taking;
+    if (first === undefined && parts.length > 0)
+      return { problem: `${parts.map(({ name }) => name).join(", ")} does not apply this file`, folders };
+    if (first !== undefined && second === undefined)
+      return first.rendering.refusal ? { problem: reasonOf(first.rendering.refusal), folders } : first;
+    const candidates = taking.filter(({ rendering }) => rendering.refusal === undefined);
+    const problem =
+      folders.length > 1
+        ? `it is part of ${folders.map(nameOf).join(", ")}: ${choose}`
+        : `it is part of ${units.map(shortName).join(", ")}`;
+    return { problem, folders, candidates };
+  }
+
+  /** The units that a file declares, and those that it patches or gives values, a source or a version. */
+  async function findConfiguredUnits(file: string, text: string, open: Texts): Promise<readonly ApplyUnit[]> {
+    const units = [...(await catalog.findUnitsDeclaredIn(file, text)), ...files.index.findReferringTo(file).flatMap(finder.findInstances)];
+    const parents = files.isChanged(file) || files.roleOf(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
+    for (const parent of parents.length > maxCandidates ? [] : parents) {
+      const rendered = await render(parent, open);
+      if (listBuiltObjects(rendered.rendering).length === 0) continue;
+      const edited = new Set(rendered.rendering.objects.filter((one) => setsContent(one, file)).map(({ value }) => kindAndName(value)));
+      const isEdited = ({ source, declaration }: ApplyUnit): boolean =>
+        source.kind === "chart" && [kindAndName(declaration?.value), ...(declaration?.references ?? [])].some((name) => edited.has(name));
+      units.push(...(await catalog.findChildUnits(rendered)).filter(isEdited));
+    }
+    const setsFields = ({ declaration, source }: ApplyUnit): boolean => declaration?.changes === "fields" || source.kind === "remote";
+    return uniqueById(units.filter(setsFields));
+  }
+
+  return {
+    isPart,
+    async of(texts) {
+      const found = new Map<string, PartOf>();
+      for (const file of texts.keys()) {
+        const part = await findPart(file, texts);
+        if (part !== undefined) found.set(file, part);
+      }
+      return found;
+    },
+    async appliedBy({ file, name, value }, texts) {
+      const units = uniqueById([...files.index.findDeclaredIn(file), ...files.index.findBuiltFrom(file)].flatMap(finder.findInstances));
+      const named = units.filter((unit) => unit.name === name && stringAt(unit.deployer?.value, "kind") === stringAt(value, "kind"));
+      const all = await Promise.all((named.length > maxCandidates ? [] : named).map((unit) => render(unit, texts)));
+      const [one, other] = all.length === 1 ? all : all.filter(({ by }) => by !== undefined && equalValues(by.value, value));
+      if (one === undefined || other !== undefined) return undefined;
+      const { refusal, leftOut, isUnsure } = one.rendering;
+      return refusal === undefined && leftOut === undefined && isUnsure === undefined ? one : undefined;
+    },
+    async setIn(texts) {
+      const found = new Map<string, RenderedUnit[]>();
+      for (const [file, text] of texts) {
+        for (const unit of await findConfiguredUnits(file, text, texts)) {
+          const { rendering, ...rendered } = await render(unit, texts);
+          const objects = rendering.objects.filter((object) =>
+            rendered.release === undefined ? setsContent(object, file) : isSetIn(object, file),
+          );
+          if (objects.length > 0) cached(found, file, () => []).push({ ...rendered, rendering: { ...rendering, objects } });
+        }
+      }
+      return found;
+    },
+  };
+}
+
+function uniqueById(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
+  return [...new Map(units.map((unit) => [unit.id, unit])).values()];
+}
+
+function kindAndName(object: Value | undefined): string {
+  return `${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`;
+}
+
+function setsContent({ sources }: RenderedObject, file: string): boolean {
+  return [...sources].some(([field, source]) => source.file === file && field !== "" && !field.startsWith("/metadata"));
+}
+
+/** For each unit, the path that selects it as `overlay`: its folder, its deployer's file, or those of a unit above it. */
+function createChoices(units: readonly ApplyUnit[]): (unit: ApplyUnit) => string | undefined {
+  const byPath = indexBy(units, listChoices);
+  return (unit) => listChoices(unit).find((place) => byPath.get(place)?.length === 1) ?? listChoices(unit)[0];
+}
+
+function listChoices(unit: ApplyUnit): readonly string[] {
+  return listAncestors(unit).flatMap(({ source, declaration }) =>
+    [source.kind === "kustomization" ? source.folder : [], declaration?.file ?? []].flat(),
+  );
+}

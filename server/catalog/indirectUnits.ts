@@ -1,0 +1,151 @@
+/** Finds the units that the index cannot see: a chart makes their objects, an overlay sets their folders, or only the cluster has them. */
+import path from "node:path";
+import { isMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { discoveries } from "../deployers/registry.ts";
+import type { Declaration } from "../files/declarations.ts";
+import type { Files } from "../files/files.ts";
+import { isWithin } from "../files/findFiles.ts";
+import { objectKeyOf } from "../files/indexedFile.ts";
+import { placesOf } from "../files/repositoryIndex.ts";
+import type { RenderContext } from "../render/renderer.ts";
+import { listBuiltObjects } from "./builtObjects.ts";
+import type { DiscoveryContext, ListLiveObjects } from "./model.ts";
+import type { RenderedUnit } from "./renderings.ts";
+import type { UnitFinder } from "./unitFinder.ts";
+import type { RenderUnit } from "./unitRenderer.ts";
+import { createDeclaredUnit } from "./units.ts";
+
+export interface IndirectUnits {
+  /** True where the index has changed. */
+  discover(context: DiscoveryContext): Promise<boolean>;
+  findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
+  /** Replaces the units of objects that generate others by what the cluster shows of them. */
+  withLiveUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[];
+}
+
+export function createIndirectUnits(files: Files, finder: UnitFinder, render: RenderUnit): IndirectUnits {
+  const { index } = files;
+  /** What the last search read: the index, and the texts of the builds. */
+  let searched: { readonly written: unknown; readonly texts: ReadonlyMap<string, string> } | undefined;
+  let built: readonly ApplyUnit[] = [];
+  let live: readonly ApplyUnit[] = [];
+  let published = "";
+
+  const writtenOf = ({ declaration }: ApplyUnit): Declaration | undefined => declaration && finder.findWritten(declaration);
+
+  async function findChildUnits({ unit, rendering }: RenderedUnit): Promise<readonly ApplyUnit[]> {
+    const declared = await Promise.all(
+      listBuiltObjects(rendering).map((one) => index.declare({ ...one, value: one.object.value }, one.file)),
+    );
+    return declared.flat().flatMap((declaration) => finder.adoptChild(declaration, unit) ?? []);
+  }
+
+  function differsFromIndex(child: ApplyUnit): boolean {
+    const written = writtenOf(child);
+    return (
+      written === undefined ||
+      (child.parent !== undefined && (written.isIncomplete === true || describe(written) !== describe(child.declaration)))
+    );
+  }
+
+  function publish(units: readonly ApplyUnit[]): void {
+    const ids = new Set(units.map(({ id }) => id));
+    const replaced = new Set(units.flatMap((unit) => writtenOf(unit) ?? []));
+    // Other overlays still build a replaced object as it is written.
+    const unchanged = [...replaced].flatMap((one) => (one.isIncomplete ? [] : finder.findInstances(one))).filter(({ id }) => !ids.has(id));
+    const declarations = [...units, ...unchanged].flatMap((unit) => {
+      const copy = unit.declaration && { ...unit.declaration };
+      if (copy !== undefined) finder.bind(copy, unit);
+      return copy ?? [];
+    });
+    files.setBuiltDeclarations(declarations, replaced);
+  }
+
+  /** Repeats, since a unit that is found may install the chart that makes the next. */
+  async function searchBuilds(context: RenderContext): Promise<void> {
+    const [written, texts, seen] = [index.listWritten(), new Map<string, string>(), new Set<string>()];
+    const found: ApplyUnit[] = [];
+    for (let count = -1; count < found.length; ) {
+      count = found.length;
+      for (const parent of index.listIndirectFiles().flatMap(finder.findUnitsUsing)) {
+        if (seen.has(parent.id)) continue;
+        seen.add(parent.id);
+        const rendered = await render(parent, context);
+        for (const [file, text] of rendered.rendering.files) texts.set(file, text);
+        found.push(...(await findChildUnits(rendered)).filter(differsFromIndex));
+      }
+      if (count < found.length) publish([...found, ...live]);
+    }
+    [built, searched] = [found, { written, texts }];
+  }
+
+  async function searchCluster(list: ListLiveObjects): Promise<readonly ApplyUnit[]> {
+    const { repositoryRoots } = files.reach();
+    const declared = [...index.listWritten(), ...built.flatMap(({ declaration }) => declaration ?? [])];
+    const names = new Set(
+      declared.filter(({ unavailable }) => unavailable === undefined).map(({ value, name }) => `${stringAt(value, "kind")} ${name}`),
+    );
+    const units: ApplyUnit[] = [];
+    for (const root of repositoryRoots) {
+      const repository = await index.repositoryOf(path.join(root, ".git"));
+      const generators = declared.filter(({ unavailable, file }) => unavailable !== undefined && isWithin(file, root));
+      if (repository.remotes.length === 0 && generators.length === 0) continue;
+      for (const kind of discoveries.flatMap((discovery) => discovery.live ?? [])) {
+        for (const object of await list(kind.apiVersion, kind.kind)) {
+          const owner = generators.find(({ value }) => isOwnedBy(object, value));
+          const isNew = !names.has(`${kind.kind} ${stringAt(object, "metadata", "name")}`);
+          const declaration =
+            isNew && (owner !== undefined || kind.pointsAt(object, repository)) ? await declareLive(object, owner, root) : undefined;
+          if (declaration !== undefined) units.push(createDeclaredUnit(declaration, repositoryRoots));
+        }
+      }
+    }
+    return units;
+  }
+
+  /** It is located at the object that generates it, or else at the first file that it applies. */
+  async function declareLive(object: Value, owner: Declaration | undefined, root: string): Promise<Declaration | undefined> {
+    const value = new Map([...(isMap(object) ? object : [])].filter(([name]) => name !== "status" && name !== "operation"));
+    const declareIn = async (file: string): Promise<Declaration | undefined> =>
+      (await index.declare({ value, key: objectKeyOf(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
+    const atRoot = await declareIn(path.join(root, ".git"));
+    const [place] = atRoot === undefined ? [] : placesOf(atRoot);
+    const file = owner?.file ?? (place && index.findFirstFile(place));
+    const declaration = file ? await declareIn(file) : undefined;
+    return declaration && { ...declaration, isLive: true };
+  }
+
+  function withLiveUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
+    return units.flatMap((unit) => {
+      const generator = unit.declaration?.unavailable && unit.declaration.value;
+      const generated = generator ? live.filter(({ declaration }) => isOwnedBy(declaration?.value, generator)) : [];
+      return generated.length > 0 ? generated : unit;
+    });
+  }
+
+  return {
+    withLiveUnits,
+    findChildUnits: (parent) => findChildUnits(parent).then(withLiveUnits),
+    async discover({ listLiveObjects, ...context }) {
+      const isEdited = [...(context.open ?? [])].some(([file, text]) => (searched?.texts.get(file) ?? text) !== text);
+      if (searched?.written !== index.listWritten() || isEdited) await searchBuilds(context);
+      live = listLiveObjects === undefined ? [] : await searchCluster(listLiveObjects);
+      const before = published;
+      published = [...built, ...live].map(({ id, declaration }) => `${id} ${describe(declaration)}`).join("\n");
+      if (published !== "" || before !== "") publish([...built, ...live]);
+      return published !== before;
+    },
+  };
+}
+
+function describe(declaration: Declaration | undefined): string {
+  return JSON.stringify(declaration?.sources);
+}
+
+function isOwnedBy(object: Value | undefined, owner: Value): boolean {
+  return listAt(object, "metadata", "ownerReferences").some(
+    (reference) =>
+      stringAt(reference, "kind") === stringAt(owner, "kind") && stringAt(reference, "name") === stringAt(owner, "metadata", "name"),
+  );
+}

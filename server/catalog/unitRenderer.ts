@@ -1,0 +1,172 @@
+/** Renders units. A deployer's object is taken from the build of the unit above it, which is rendered once for all its children. */
+import path from "node:path";
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import { valueAt } from "../../shared/fieldpath/value.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
+import { cached } from "../common/maps.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { DeployedRendering, UnitWorkspace } from "../deployers/discovery.ts";
+import { discoveries } from "../deployers/registry.ts";
+import type { Declaration } from "../files/declarations.ts";
+import type { Files } from "../files/files.ts";
+import { isWithin } from "../files/findFiles.ts";
+import { createChartRenderer } from "../render/helm/renderer.ts";
+import { createRenderer } from "../render/kustomize/renderer.ts";
+import type { LocatedValue } from "../render/locatedValues.ts";
+import { Refused } from "../render/model.ts";
+import { throwRefusal, toRefusal } from "../render/refusals.ts";
+import type { RenderContext } from "../render/renderer.ts";
+import { type BuiltObject, listBuiltObjects } from "./builtObjects.ts";
+import type { RenderedUnit } from "./renderings.ts";
+import { listAncestors, type UnitFinder } from "./unitFinder.ts";
+import { withDeclaration } from "./units.ts";
+import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
+import { createObjectReader, locateUnwritten } from "./writtenObjects.ts";
+
+export type RenderUnit = (unit: ApplyUnit, context: RenderContext) => Promise<RenderedUnit>;
+
+interface Outcome extends DeployedRendering {
+  /** With its deployer object as it is built. */
+  readonly unit: ApplyUnit;
+}
+
+/** `defaults`: what holds for every render, such as the source cache and the environment of the tools. */
+export function createUnitRenderer(
+  files: Files,
+  finder: UnitFinder,
+  defaults: RenderContext & { readonly env?: NodeJS.ProcessEnv },
+): RenderUnit {
+  const [kustomize, helm] = [createRenderer(), createChartRenderer()];
+  const reader = createObjectReader();
+  /** A run is identified by its map of unsaved texts. */
+  const runOf = memoize((_open: object) => ({
+    parents: new Map<string, Promise<RenderedUnit>>(),
+    declared: new Map<LocatedValue, Promise<readonly Declaration[]>>(),
+  }));
+
+  const topOf = (place: string): string => files.reach().repositoryRoots.find((root) => isWithin(place, root)) ?? place;
+  const optionsOf = (context: RenderContext) => ({ ...context, roots: files.reach().repositoryRoots, trusted: files.reach().trusted });
+
+  function chartRenderer({ deployer, declaredAt }: ApplyUnit, context: RenderContext, top?: string): UnitWorkspace["renderChart"] {
+    return async (request) => {
+      const entry = request.remote === undefined ? path.join(request.chart, "Chart.yaml") : declaredAt.file;
+      const release = {
+        ...request,
+        namespace: request.namespace ?? files.rulesOf(entry)?.namespace ?? "default",
+        ...(deployer && { by: deployer }),
+      };
+      return { release, rendering: await helm.render(release, { ...optionsOf(context), top: top ?? topOf(path.dirname(entry)) }) };
+    };
+  }
+
+  async function renderDeclared(
+    unit: ApplyUnit,
+    written: Declaration,
+    context: RenderContext,
+    texts: Map<string, string>,
+  ): Promise<Outcome> {
+    const { file, objectKey: key, range } = written;
+    const run = runOf(context.open ?? context);
+    const ancestors = await Promise.all(
+      listAncestors(unit.parent).map((above) => cached(run.parents, above.id, () => render(above, { ...context, trace: "fields" }))),
+    );
+    const repository = await files.index.repositoryOf(file);
+    const notes: string[] = [];
+    const workspaceOf = (one: ApplyUnit): UnitWorkspace =>
+      createUnitWorkspace({
+        ...{ files, file, repository, context, ancestors, texts, notes, parse: reader.parse },
+        renderChart: chartRenderer(one, context, repository.top),
+        buildKustomization: ({ folder, top }, overrides, generated) =>
+          kustomize.render(folder, {
+            ...optionsOf(context),
+            top,
+            overrides,
+            cacheKey: unit.id,
+            ...(generated && { open: generated, trace: "fields" }),
+          }),
+      });
+    const isOwn = (built: BuiltObject): boolean => built.file === file && built.key === key;
+
+    async function renderObject(object: LocatedValue | undefined): Promise<Outcome> {
+      const declared = object && (await cached(run.declared, object, () => files.index.declare({ value: object.value, key, range }, file)));
+      const declaration = declared?.find(({ variant }) => variant === written.variant);
+      const discovery = declaration && discoveries.find((one) => one.accepts(declaration));
+      // An overlay deletes the object, so it applies nothing.
+      if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), isUnsure: true } };
+      const built = withDeclaration(unit, { ...written, ...declaration });
+      refuseUnavailable(built);
+      const { rendering, ...rest } = await discovery.render(declaration, object, workspaceOf(built));
+      return { ...rest, unit: built, rendering: { ...rendering, notes: [...new Set([...notes, ...(rendering.notes ?? [])])] } };
+    }
+
+    const above = ancestors[0]?.rendering;
+    if (above !== undefined) {
+      const built = listBuiltObjects(above).find(isOwn);
+      const refusal = above.refusal ?? (built === undefined ? above.leftOut?.[0] : undefined);
+      if (refusal !== undefined) throwRefusal(refusal);
+      if (built !== undefined) recordSourceTexts(built.object, above, texts);
+      return renderObject(built?.locate());
+    }
+    const text = context.open?.get(file) ?? (await workspaceOf(unit).readText(file, repository.top)) ?? "";
+    texts.set(file, text);
+    const object = written.isLive ? locateUnwritten(written, text) : reader.find(written, text);
+    const outcome = await renderObject(object);
+    // A bootstrap object applies its own folder, whose kustomization may patch it.
+    const patched = listBuiltObjects(outcome.rendering).find(isOwn);
+    if (patched === undefined || equalValues(valueAt(patched.object.value, "spec") ?? null, valueAt(object.value, "spec") ?? null))
+      return outcome;
+    recordSourceTexts(patched.object, outcome.rendering, texts);
+    return renderObject(patched.locate());
+  }
+
+  async function renderSource(unit: ApplyUnit, context: RenderContext, texts: Map<string, string>): Promise<Outcome> {
+    const { source, declaration } = unit;
+    refuseUnavailable(unit);
+    if (declaration !== undefined) return renderDeclared(unit, declaration, context, texts);
+    if (source.kind === "chart") return { unit, ...(await chartRenderer(unit, context)(source.release)) };
+    if (source.kind !== "kustomization") throw new Error(`${unit.id} needs no rendering`);
+    return { unit, rendering: await kustomize.render(source.folder, { ...optionsOf(context), top: topOf(source.folder) }) };
+  }
+
+  async function render(requested: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
+    const texts = new Map<string, string>();
+    const { unit, release, rendering } = await renderSource(requested, context, texts).catch(
+      (error: unknown): Outcome => ({ unit: requested, rendering: { objects: [], files: new Map(), refusal: toRefusal(error) } }),
+    );
+    const outside = new Set([...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)));
+    return {
+      unit: release === undefined ? unit : { ...unit, source: { kind: "chart", release } },
+      name: unit.name,
+      path: entryPathOf(unit),
+      by: unit.deployer,
+      ...(release && { release }),
+      rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside },
+      findOtherUnits: (file) =>
+        finder
+          .findAllUnitsUsing(file)
+          .filter(({ id }) => !listAncestors(unit).some((own) => own.id === id))
+          .map(({ name }) => name),
+      alsoIn: [],
+      folders: [],
+    };
+  }
+
+  return async (unit, context) => {
+    const { parents } = runOf(context.open ?? context);
+    const rendered = await (parents.get(unit.id) ?? render(unit, { ...defaults, ...context }));
+    const isParent = context.trace !== "objects" && listBuiltObjects(rendered.rendering).length > 0;
+    if (isParent) parents.set(unit.id, Promise.resolve(rendered));
+    return rendered;
+  };
+}
+
+function refuseUnavailable({ source, declaredAt }: ApplyUnit): void {
+  if (source.kind === "unavailable")
+    throw new Refused("remote", `Not checked: ${source.reason}`, declaredAt.file, declaredAt.range, source.nextStep);
+}
+
+/** The path by which `.field-ownership.yaml` configures the unit. */
+function entryPathOf({ source, declaredAt }: ApplyUnit): string {
+  if (source.kind === "kustomization") return path.join(source.folder, "kustomization.yaml");
+  return source.kind === "chart" && path.isAbsolute(source.release.chart) ? path.join(source.release.chart, "Chart.yaml") : declaredAt.file;
+}

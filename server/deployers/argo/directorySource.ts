@@ -1,0 +1,63 @@
+/** A folder of plain manifests as Argo CD reads it. Counterpart in Go: `findManifests` of the repo-server. */
+import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { Glob } from "../../../shared/manifest/glob.ts";
+import { countValues } from "../../render/kustomize/inputFiles.ts";
+import { locateFields } from "../../render/kustomize/sources.ts";
+import type { LocatedValue } from "../../render/locatedValues.ts";
+import { type Refusal, Refused, type RenderedObject, type Rendering } from "../../render/model.ts";
+import { refusalAt, refuseAt, withGaps } from "../../render/refusals.ts";
+import type { SourceFolder } from "../discovery.ts";
+import { parseFlatGlob } from "../globs.ts";
+import { fieldAt, parseObjects } from "../locatedFields.ts";
+import { walkFolder } from "../sourceFolders.ts";
+import { refuseUnknownOptions } from "../uncertainty.ts";
+import type { SourceRequest } from "./source.ts";
+
+const maxValues = 1_000_000;
+
+export async function renderDirectorySource({ source, workspace }: SourceRequest, { folder, top }: SourceFolder): Promise<Rendering> {
+  const [options, at] = [fieldAt(source, "directory"), fieldAt(source, "path") ?? source];
+  refuseUnknownOptions(options, "source.directory", ["recurse", "include", "exclude", "jsonnet"]);
+  const [include, exclude] = [readGlob(fieldAt(options, "include")), readGlob(fieldAt(options, "exclude"))];
+  const files = new Map<string, string>();
+  const objects: RenderedObject[] = [];
+  const gaps: Refusal[] = [];
+  let values = 0;
+  await walkFolder(folder, at, workspace.open, async ({ file, name, type }) => {
+    if (type === "folder") return valueAt(options?.value, "recurse") === true;
+    if (!/\.(?:ya?ml|json|jsonnet)$/.test(name) || exclude?.test(name) || include?.test(name) === false) return false;
+    const text = await workspace.readText(file, top);
+    if (text === undefined || text.includes("+argocd:skip-file-rendering")) return false;
+    if (name.endsWith(".jsonnet")) {
+      gaps.push(refusalAt(at, `${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin"));
+      return false;
+    }
+    files.set(file, text);
+    for (const manifest of readManifests(file, text)) {
+      values += countValues(manifest.value, maxValues - values);
+      if (values >= maxValues) refuseAt(at, "with their aliases its files are too large", "Split the Application", "tooLarge");
+      objects.push({ value: manifest.value, sources: locateFields(manifest) });
+    }
+    return false;
+  });
+  return withGaps({ objects, files }, gaps);
+}
+
+/** A file that does not decode as objects is skipped, unless it looks like a manifest. */
+function readManifests(file: string, text: string): readonly LocatedValue[] {
+  try {
+    const documents = parseObjects(file, text);
+    const broken = documents.find(({ value }) => !stringAt(value, "kind"));
+    return broken === undefined
+      ? documents
+      : refuseAt(broken, "Argo CD rejects a document without a kind", "Add the kind, or exclude the file");
+  } catch (error) {
+    if (!(error instanceof Refused) || [/apiVersion"?:/, /kind"?:/, /metadata"?:/].every((key) => key.test(text))) throw error;
+    return [];
+  }
+}
+
+function readGlob(pattern: LocatedValue | undefined): Glob | undefined {
+  if (!pattern?.value) return undefined;
+  return parseFlatGlob(String(pattern.value)) ?? refuseAt(pattern, "this pattern is not supported", "Use only *, ?, [a-z] and {a,b}");
+}

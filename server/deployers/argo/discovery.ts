@@ -1,0 +1,75 @@
+/** Finds and renders Argo CD Applications, written or generated. Counterpart in Go: `GenerateManifests` of the repo-server. */
+import path from "node:path";
+import { isMap, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { Declared, DeclaredSource, Repository } from "../../files/declarations.ts";
+import { isSameRepository } from "../../files/repository.ts";
+import { withValues } from "../../render/locatedValues.ts";
+import type { Discovery } from "../discovery.ts";
+import { fieldAt, isKind, isSet } from "../locatedFields.ts";
+import { mayBeOwnRepository } from "../sourceFolders.ts";
+import { expandApplicationSet } from "./applicationSet.ts";
+import { renderApplication } from "./renderApplication.ts";
+import { detectSourceType, isRegistrySource, sourcesOf } from "./source.ts";
+import { findLocalValueFiles } from "./valueFiles.ts";
+
+export const applicationDiscovery: Discovery = {
+  mentions: (text) => /apiVersion["']?:[ \t]?["']?argoproj\.io\//.test(text) && /kind["']?:[ \t]?["']?Application/.test(text),
+  patchesPath: (text) =>
+    /path["']?: ?["']?\/spec\/(?:source|generators|template\/spec\/source)/.test(text) || / apiVersion: argoproj\.io/.test(text),
+  accepts: ({ tool }) => tool === "argo",
+
+  async declare(value, _file, repository) {
+    if (isKind(value, "argoproj.io", "Application")) return declareApplication(value, repository);
+    if (!isKind(value, "argoproj.io", "ApplicationSet")) return [];
+    const { applications, gap } = await expandApplicationSet(value, repository);
+    const declared: Declared[] = [];
+    for (const application of applications) declared.push(...(await declareApplication(application, repository, value)));
+    if (gap === undefined) return declared;
+    const name = stringAt(value, "metadata", "name") ?? "";
+    const unavailable = {
+      reason: `ApplicationSet ${name} ${gap}`,
+      nextStep: "Connect to the cluster that runs Argo CD, so that its Applications are used",
+    };
+    return [...declared, { tool: "argo", name, value, sources: [], changes: "nothing", unavailable }];
+  },
+
+  render({ value, deployer }, object, workspace) {
+    const template = deployer?.madeBy && fieldAt(object, "spec", "template");
+    return renderApplication(template ? withValues(template, value) : object, workspace);
+  },
+
+  live: {
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "Application",
+    pointsAt: (object, { remotes }) =>
+      sourcesOf(object).some(
+        (source) => !isRegistrySource(source) && remotes.some((url) => isSameRepository(url, stringAt(source, "repoURL") ?? "")),
+      ),
+  },
+};
+
+async function declareApplication(value: Value, repository: Repository, madeBy?: Value): Promise<readonly Declared[]> {
+  const name = stringAt(value, "metadata", "name");
+  if (name === undefined || !isMap(valueAt(value, "spec"))) return [];
+  const written = sourcesOf(value);
+  const sources = await Promise.all(written.map((source) => declareSource(source, value, repository)));
+  const folder = sources.find((source) => source.folder !== undefined)?.folder ?? "";
+  const namespace = stringAt(madeBy ?? value, "metadata", "namespace");
+  const hasOptions = (source: Value): boolean =>
+    [["kustomize"], ["directory", "include"], ["directory", "exclude"]].some((keys) => isSet(valueAt(source, ...keys)));
+  const changesFields = written.some(hasOptions) || sources.some(({ reads }) => reads === "chart" || reads === "opaque");
+  const changes = changesFields ? "fields" : stringAt(value, "spec", "destination", "namespace") ? "namespace" : "nothing";
+  return [
+    { tool: "argo", name, value, sources, changes, deployer: { tool: "argo", name, namespace, value, folder, ...(madeBy && { madeBy }) } },
+  ];
+}
+
+async function declareSource(source: Value, application: Value, repository: Repository): Promise<DeclaredSource> {
+  const named = stringAt(source, "path");
+  const isLocal = named !== undefined && !isRegistrySource(source) && mayBeOwnRepository(stringAt(source, "repoURL"), repository.remotes);
+  const folder = isLocal ? await repository.resolve(named) : undefined;
+  const type = await detectSourceType(source, folder, repository.exists);
+  if (type === "helm") return { folder, reads: "chart", inputs: await findLocalValueFiles(source, folder, application, repository) };
+  const inputs = folder === undefined ? [] : textsAt(source, "kustomize", "components").map((one) => path.resolve(folder, one));
+  return { folder, reads: type === "plugin" ? "opaque" : valueAt(source, "directory", "recurse") === true ? "tree" : "directory", inputs };
+}

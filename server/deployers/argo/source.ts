@@ -1,0 +1,75 @@
+/** What all types of Argo CD sources share: how the type is detected, and the build environment. */
+import path from "node:path";
+import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { LocatedValue } from "../../render/locatedValues.ts";
+import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
+import { fieldAt, isSet } from "../locatedFields.ts";
+import { hasKustomization, openGitFolder } from "../sourceFolders.ts";
+
+/** One source of an Application, while it is rendered. */
+export interface SourceRequest {
+  readonly application: LocatedValue;
+  /** With the overrides of `.argocd-source.yaml`. */
+  readonly source: LocatedValue;
+  readonly workspace: UnitWorkspace;
+}
+
+/** `sources` replaces `source`. */
+export function sourcesOf(application: Value): readonly Value[] {
+  const [several, one] = [listAt(application, "spec", "sources"), valueAt(application, "spec", "source")];
+  return several.length > 0 || !isMap(one) ? several : [one];
+}
+
+/** Whether it comes from a Helm repository or an OCI registry instead of Git. */
+export function isRegistrySource(source: Value): boolean {
+  return Boolean(stringAt(source, "chart") || stringAt(source, "repoURL")?.startsWith("oci://"));
+}
+
+export async function detectSourceType(
+  source: Value,
+  folder: string | undefined,
+  exists: (file: string) => Promise<boolean>,
+): Promise<"helm" | "kustomize" | "directory" | "plugin"> {
+  if (isMap(valueAt(source, "plugin"))) return "plugin";
+  if (isRegistrySource(source)) return "helm";
+  // The controller removes options that hold only zero values.
+  const explicit = (["helm", "kustomize", "directory"] as const).find((type) => isSet(valueAt(source, type)));
+  if (explicit !== undefined || folder === undefined) return explicit ?? "directory";
+  if (await hasKustomization(folder, exists)) return "kustomize";
+  return (await exists(path.join(folder, "Chart.yaml"))) ? "helm" : "directory";
+}
+
+export function openRepository(source: Value, named: string, at: LocatedValue, workspace: UnitWorkspace): Promise<SourceFolder> {
+  const git = { url: stringAt(source, "repoURL"), ref: stringAt(source, "targetRevision"), path: named };
+  return openGitFolder(git, workspace.repository.remotes, at, workspace);
+}
+
+/** Where to report what a fetched source decides. */
+export function revisionLine(source: LocatedValue): LocatedValue {
+  return fieldAt(source, "targetRevision") ?? fieldAt(source, "chart") ?? fieldAt(source, "path") ?? source;
+}
+
+/** Stands for a variable that is only known at sync time. It is valid in labels and image tags. */
+export const unknownVariable = "argocd-build-variable";
+export const unknownVariableOrigin = "Argo CD's build environment";
+
+/** Counterpart in Go: `Env.Envsubst`. A variable that Argo CD does not define is empty. */
+export function expandBuildVariables(text: string, source: Value, application: Value): string {
+  const variables = new Map([
+    ["$", "$"],
+    ["ARGOCD_APP_NAME", stringAt(application, "metadata", "name")],
+    ["ARGOCD_APP_NAMESPACE", stringAt(application, "spec", "destination", "namespace")],
+    ["ARGOCD_APP_PROJECT_NAME", stringAt(application, "spec", "project")],
+    ["ARGOCD_APP_SOURCE_REPO_URL", stringAt(source, "repoURL")],
+    ["ARGOCD_APP_SOURCE_PATH", stringAt(source, "path")],
+    ["ARGOCD_APP_SOURCE_TARGET_REVISION", stringAt(source, "targetRevision")],
+  ]);
+  return text.replace(/\$(?:\{(\w*)\}|([-$*#@!?\d]|\w+))/g, (_, braced: string | undefined, bare: string | undefined) => {
+    const name = braced ?? bare ?? "";
+    const value = variables.get(name) ?? "";
+    return name.startsWith("ARGOCD_APP_REVISION") || value.includes("{{") || value.length > maxVariableLength ? unknownVariable : value;
+  });
+}
+
+/** Bounds the result: a long value may be named often. */
+const maxVariableLength = 500;

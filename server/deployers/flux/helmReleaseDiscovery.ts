@@ -1,0 +1,165 @@
+/** Finds and renders Flux HelmReleases. */
+import { createHash } from "node:crypto";
+import path from "node:path";
+import { isMap, listAt, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { joinWithin, pathExists } from "../../files/repository.ts";
+import type { Release } from "../../render/helm/release.ts";
+import { inPlaceOf, type LocatedValue } from "../../render/locatedValues.ts";
+import type { Rendering } from "../../render/model.ts";
+import { refuseAt } from "../../render/refusals.ts";
+import { chartSource, ociChartSource, remoteChart } from "../chartValues.ts";
+import type { Discovery, UnitWorkspace } from "../discovery.ts";
+import { fieldAt, isKind, itemsAt } from "../locatedFields.ts";
+import { setFields } from "../objectEdits.ts";
+import { refuseUnknownOptions } from "../uncertainty.ts";
+import { commonMetadataEdits, runPostRenderer } from "./postRender.ts";
+import { readReleaseValues } from "./releaseValues.ts";
+import { findLocalFolder, findSource, mentionsFlux, openSourceFolder } from "./sources.ts";
+
+const isHelmRelease = (object: Value): boolean => isKind(object, "helm.toolkit.fluxcd.io", "HelmRelease");
+
+export const helmReleaseDiscovery: Discovery = {
+  mentions: mentionsFlux,
+  accepts: ({ value }) => isHelmRelease(value),
+
+  async declare(value, _file, repository) {
+    const [name, spec] = [stringAt(value, "metadata", "name"), valueAt(value, "spec")];
+    if (!isHelmRelease(value) || name === undefined || !isMap(spec)) return [];
+    const referenced =
+      stringAt(spec, "chartRef", "kind") === "HelmChart" ? repository.findObjects("HelmChart", stringAt(spec, "chartRef", "name")) : [];
+    const chartSpec = valueAt(referenced[0] ?? spec.get("chart"), "spec");
+    const [chart, reference] = [stringAt(chartSpec, "chart"), valueAt(chartSpec, "sourceRef")];
+    const folder =
+      chart === undefined || stringAt(reference, "kind") === undefined ? undefined : await findLocalFolder(reference, chart, repository);
+    const inputs = folder === undefined ? [] : valuesFilesOf(chartSpec).map((file) => resolveBesideChart(folder, chart ?? "", file));
+    const deployer = { tool: "flux", name, namespace: stringAt(value, "metadata", "namespace"), value, folder: folder ?? "" } as const;
+    const references = [spec.get("chartRef") ?? [], listAt(spec, "valuesFrom")]
+      .flat()
+      .map((one) => `${stringAt(one, "kind")} ${stringAt(one, "name")}`);
+    return [{ tool: "flux", name, value, deployer, references, sources: [{ folder, reads: "chart", inputs }], changes: "fields" }];
+  },
+
+  async render({ name, deployer }, object, workspace) {
+    const spec = fieldAt(object, "spec") ?? object;
+    const target = stringAt(spec.value, "targetNamespace") || undefined;
+    const chart = await resolveChart(spec, deployer?.namespace, workspace);
+    const values = await readReleaseValues(spec, deployer?.namespace, workspace);
+    const { release, rendering } = await workspace.renderChart({
+      ...chart,
+      values: [...chart.values, ...values],
+      flags: [],
+      name: shortenReleaseName(stringAt(spec.value, "releaseName") || (target === undefined ? name : `${target}-${name}`)),
+      namespace: target ?? deployer?.namespace,
+      skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
+    });
+    return { release, rendering: await postRender(rendering, object, release, workspace) };
+  },
+};
+
+async function postRender(rendered: Rendering, object: LocatedValue, release: Release, workspace: UnitWorkspace): Promise<Rendering> {
+  let rendering = rendered;
+  for (const renderer of itemsAt(object, "spec", "postRenderers")) {
+    const options = fieldAt(renderer, "kustomize");
+    refuseUnknownOptions(renderer, "postRenderers", ["kustomize"]);
+    refuseUnknownOptions(options, "postRenderers.kustomize", ["patches", "patchesStrategicMerge", "patchesJson6902", "images"]);
+    if (options !== undefined) rendering = await runPostRenderer(rendering, options, workspace);
+  }
+  const at = fieldAt(object, "metadata", "name") ?? object;
+  const originLabels = ["name", "namespace"].map((key) => ({
+    path: ["metadata", "labels", `helm.toolkit.fluxcd.io/${key}`],
+    part: { ...at, value: stringAt(object.value, "metadata", key) ?? release.namespace, text: inPlaceOf(at) },
+  }));
+  const edits = [...commonMetadataEdits(fieldAt(object, "spec") ?? object), ...originLabels];
+  return { ...rendering, objects: rendering.objects.map((one) => setFields(one, edits)) };
+}
+
+/** The version is unknown where Flux appends a digest, commit or generation to it. */
+type ResolvedChart = Pick<Release, "chart" | "remote" | "values" | "replacesDefaults" | "hasUnknownVersion">;
+
+async function resolveChart(spec: LocatedValue, namespace: string | undefined, workspace: UnitWorkspace): Promise<ResolvedChart> {
+  const reference = fieldAt(spec, "chartRef");
+  if (reference === undefined) return resolveChartSpec(fieldAt(spec, "chart") ?? spec, namespace, workspace);
+  const source = (await findSource(reference, namespace, workspace)) ?? refuseMissingSource(reference);
+  const kind = stringAt(reference.value, "kind");
+  if (kind === "HelmChart") return resolveChartSpec(source, stringAt(source.value, "metadata", "namespace") ?? namespace, workspace);
+  if (kind !== "OCIRepository") refuseAt(reference, `charts from a ${kind} are not fetched`, "Check the chart with --helm", "remote");
+  const ref = fieldAt(source, "spec", "ref");
+  const version = fieldAt(ref, "digest") ?? fieldAt(ref, "semver") ?? fieldAt(ref, "tag");
+  if (version === undefined || fieldAt(ref, "semverFilter") !== undefined)
+    refuseAt(
+      ref ?? reference,
+      "its OCIRepository does not select the chart by a tag, a digest or a plain range",
+      "Add ref.tag, or check the chart with --helm",
+      "remote",
+    );
+  const chart = ociChartSource(stringAt(source.value, "spec", "url") ?? "", String(version.value).replace("_", "+"));
+  return { chart: "", remote: remoteChart(chart, version, workspace), values: [], hasUnknownVersion: true };
+}
+
+const chartOptions: readonly string[] = [
+  ...["chart", "version", "sourceRef", "interval", "reconcileStrategy", "valuesFiles", "valuesFile", "ignoreMissingValuesFiles"],
+  ...["verify", "suspend"],
+];
+
+/** `helmChart`: a HelmChart, or the template for one in a HelmRelease. */
+async function resolveChartSpec(helmChart: LocatedValue, namespace: string | undefined, workspace: UnitWorkspace): Promise<ResolvedChart> {
+  const spec = fieldAt(helmChart, "spec");
+  const [name, reference] = [fieldAt(spec, "chart"), fieldAt(spec, "sourceRef")];
+  if (spec === undefined || name === undefined || reference === undefined)
+    refuseAt(helmChart, "it names no chart and source", "Add spec.chartRef, or chart and sourceRef in spec.chart.spec");
+  refuseUnknownOptions(spec, "chart.spec", chartOptions);
+  const [chart, files] = [String(name.value), valuesFilesOf(spec.value)];
+  const optional = valueAt(spec.value, "ignoreMissingValuesFiles") === true;
+  const common = {
+    replacesDefaults: files.length > 0,
+    hasUnknownVersion: files.length > 0 || stringAt(spec.value, "reconcileStrategy") === "Revision",
+  };
+  const source = await findSource(reference, namespace, workspace);
+  if (stringAt(reference.value, "kind") === "HelmRepository") {
+    const url = stringAt(source?.value, "spec", "url") ?? refuseMissingSource(reference);
+    const version = fieldAt(spec, "version");
+    const remote = remoteChart(chartSource(url, chart, version && String(version.value ?? "")), version ?? name, workspace);
+    return { ...common, chart: "", remote, values: files.map((inChart) => ({ inChart, optional })) };
+  }
+  const { folder, top, remote } = await openSourceFolder(spec, "chart", source, workspace);
+  const paths = files.map((file) => resolveBesideChart(folder, chart, file));
+  if (remote !== undefined) {
+    const values = paths.map((file) => ({ inChart: path.relative(folder, file), optional }));
+    return {
+      ...common,
+      chart: path.relative(top, folder),
+      remote: remoteChart(remote, fieldAt(source, "spec", "ref", "tag") ?? name, workspace),
+      values,
+    };
+  }
+  const exist = await Promise.all(paths.map((file) => !optional || pathExists(file)));
+  const values = paths.filter((_, index) => exist[index]);
+  return { ...common, chart: folder, values, replacesDefaults: values.length > 0 };
+}
+
+function valuesFilesOf(chartSpec: Value | undefined): readonly string[] {
+  return [stringAt(chartSpec, "valuesFile") ?? [], textsAt(chartSpec, "valuesFiles")].flat();
+}
+
+/** The paths of values files start where that of the chart does. */
+function resolveBesideChart(folder: string, chart: string, file: string): string {
+  return joinWithin(path.resolve(folder, path.posix.relative(path.posix.join("/", chart), "/")), file);
+}
+
+function refuseMissingSource(reference: LocatedValue): never {
+  const source = `${stringAt(reference.value, "kind")} ${stringAt(reference.value, "name")}`;
+  return refuseAt(
+    reference,
+    `its chart comes from the ${source}, which the repository does not define unambiguously`,
+    "Add that object to the repository, or check the chart with --helm",
+    "remote",
+  );
+}
+
+const maxReleaseName = 53;
+
+/** Counterpart in Go: `ShortenName` of helm-controller. */
+function shortenReleaseName(name: string): string {
+  const hash = createHash("sha256").update(name).digest("hex").slice(0, 12);
+  return name.length <= maxReleaseName ? name : `${name.slice(0, maxReleaseName - hash.length - 1)}-${hash}`;
+}

@@ -1,0 +1,97 @@
+/** Finds and builds Flux Kustomizations. Counterpart in Go: `Generator` of Flux's pkg/kustomize. */
+import path from "node:path";
+import { isMap, listAt, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { pathExists } from "../../files/repository.ts";
+import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
+import type { LocatedValue } from "../../render/locatedValues.ts";
+import { refuseAt } from "../../render/refusals.ts";
+import type { Discovery, SourceFolder, UnitWorkspace } from "../discovery.ts";
+import { appendItems, listComponents, setField } from "../kustomizationEdits.ts";
+import { fieldAt, isKind } from "../locatedFields.ts";
+import { setFields } from "../objectEdits.ts";
+import { hasKustomization, relocateFetched, walkFolder } from "../sourceFolders.ts";
+import { addPatchesAndImages, commonMetadataEdits } from "./postRender.ts";
+import { createIgnoreTest } from "./sourceIgnore.ts";
+import { findLocalFolder, findSource, mentionsFlux, openSourceFolder } from "./sources.ts";
+import { substituteVariables } from "./substitution.ts";
+
+const changingOptions: readonly string[] = [
+  ...["namePrefix", "nameSuffix", "patches", "patchesStrategicMerge", "patchesJson6902", "images", "components", "commonMetadata"],
+  ...["postBuild", "buildMetadata"],
+];
+
+const isKustomization = (object: Value): boolean => isKind(object, "kustomize.toolkit.fluxcd.io", "Kustomization");
+
+export const kustomizationDiscovery: Discovery = {
+  mentions: mentionsFlux,
+  patchesPath: (text) =>
+    /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) || (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
+  accepts: ({ value }) => isKustomization(value),
+
+  async declare(value, _file, repository) {
+    const [name, spec] = [stringAt(value, "metadata", "name"), valueAt(value, "spec")];
+    if (!isKustomization(value) || name === undefined || !isMap(spec)) return [];
+    const named = stringAt(spec, "path");
+    // With neither a path nor a source it is a fragment, and does not mean the whole repository.
+    const isFragment = named === undefined && !spec.has("sourceRef");
+    const folder = isFragment ? undefined : await findLocalFolder(spec.get("sourceRef"), named ?? "", repository);
+    const inputs = folder === undefined ? [] : textsAt(spec, "components").map((component) => path.resolve(folder, component));
+    const changesFields = changingOptions.some((option) => spec.has(option));
+    const patchesPostBuild = listAt(spec, "patches").some((patch) => stringAt(patch, "patch")?.includes("postBuild"));
+    return [
+      {
+        tool: "flux",
+        name,
+        value,
+        deployer: { tool: "flux", name, namespace: stringAt(value, "metadata", "namespace"), value, folder: folder ?? "" },
+        sources: [{ folder, reads: "nested", inputs }],
+        changes: changesFields ? "fields" : spec.has("targetNamespace") ? "namespace" : "nothing",
+        substitutes: isMap(spec.get("postBuild")) || patchesPostBuild,
+        isIncomplete: named === undefined || named.includes("${"),
+      },
+    ];
+  },
+
+  async render({ deployer }, object, workspace) {
+    const spec = fieldAt(object, "spec") ?? object;
+    const at =
+      fieldAt(spec, "path") ??
+      fieldAt(spec, "sourceRef") ??
+      refuseAt(spec, "it has no sourceRef and no path", "Add them, or list the file as a patch");
+    const source = await findSource(fieldAt(spec, "sourceRef"), deployer?.namespace, workspace);
+    const folder = await openSourceFolder(spec, "path", source, workspace);
+    const components = await listComponents(spec, folder);
+    const edit = (fields: KustomizationFields): KustomizationFields =>
+      new Map([
+        ...addPatchesAndImages(fields, spec),
+        ...setField("namespace", fieldAt(spec, "targetNamespace")),
+        ...["namePrefix", "nameSuffix", "buildMetadata"].flatMap((name) => setField(name, fieldAt(spec, name))),
+        ...appendItems(fields, "components", components),
+      ]);
+    const listResources = (): Promise<readonly string[]> =>
+      scanManifests(folder, stringAt(source?.value, "spec", "ignore") ?? "", at, workspace);
+    const built = await workspace.buildKustomization(folder, { at, edit, listResources, loadsOutsideRoot: true });
+    const rendering = await substituteVariables(relocateFetched(built, folder, at), spec, deployer?.namespace, workspace);
+    const edits = commonMetadataEdits(spec);
+    return { rendering: { ...rendering, objects: rendering.objects.map((one) => setFields(one, edits)) } };
+  },
+};
+
+/** The resources of the kustomization that Flux generates. Its artifacts hold no symbolic links. */
+async function scanManifests(
+  { folder, top }: SourceFolder,
+  specIgnore: string,
+  at: LocatedValue,
+  workspace: UnitWorkspace,
+): Promise<readonly string[]> {
+  const isIgnored = createIgnoreTest(top, specIgnore, at, workspace);
+  const isInArtifact = async (file: string): Promise<boolean> => (await pathExists(file)) && !(await isIgnored(file));
+  const resources: string[] = [];
+  await walkFolder(folder, at, workspace.open, async ({ file, name, type }) => {
+    const isManifest = type === "file" && /\.ya?ml$/.test(name) && !(await isIgnored(file));
+    const isResource = isManifest || (type === "folder" && (await hasKustomization(file, isInArtifact)));
+    if (isResource) resources.push(`./${name}`);
+    return !isResource;
+  });
+  return resources;
+}

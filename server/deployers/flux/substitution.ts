@@ -1,0 +1,123 @@
+/**
+ * Flux's post-build variables. Counterpart in Go: `SubstituteVariables` of Flux's pkg/kustomize.
+ * Invariant: a variable is substituted only where its value is public and certain; otherwise its `${…}` stays.
+ */
+import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { sourceOfPart } from "../../render/kustomize/sources.ts";
+import { fieldsAt, type LocatedValue, textIn } from "../../render/locatedValues.ts";
+import { pointer, type RenderedObject, type Rendering, type Source } from "../../render/model.ts";
+import { isEncrypted } from "../chartValues.ts";
+import type { UnitWorkspace } from "../discovery.ts";
+import { fieldAt } from "../locatedFields.ts";
+import { refuseUnknownOptions } from "../uncertainty.ts";
+
+interface Variables {
+  /** A secret variable has no value. */
+  readonly known: ReadonlyMap<string, LocatedValue | undefined>;
+  /** A source is not in the repository, so there may be others. */
+  readonly isOpen: boolean;
+  /** How many characters may still be substituted: a long value may be named often. */
+  left: number;
+}
+
+const maxSubstituted = 32 * 1024 * 1024;
+
+/** `spec` and `namespace` are the Kustomization's. */
+export async function substituteVariables(
+  rendering: Rendering,
+  spec: LocatedValue,
+  namespace: string | undefined,
+  workspace: UnitWorkspace,
+): Promise<Rendering> {
+  const postBuild = fieldAt(spec, "postBuild");
+  if (postBuild === undefined) return rendering;
+  refuseUnknownOptions(postBuild, "postBuild", ["substitute", "substituteFrom", "substituteStrategy"]);
+  const variables = await loadVariables(postBuild, namespace, workspace);
+  if (variables.known.size === 0 && !variables.isOpen && stringAt(postBuild.value, "substituteStrategy") !== "Always") return rendering;
+  return {
+    ...rendering,
+    objects: rendering.objects.map((object) => (optsOutOfVariables(object.value) ? object : substituteIn(object, variables))),
+  };
+}
+
+/** Whether an object keeps its `${…}`, whatever Flux substitutes elsewhere. */
+export function optsOutOfVariables(object: Value): boolean {
+  return ["labels", "annotations"].some(
+    (map) => stringAt(object, "metadata", map, "kustomize.toolkit.fluxcd.io/substitute") === "disabled",
+  );
+}
+
+async function loadVariables(postBuild: LocatedValue, namespace: string | undefined, workspace: UnitWorkspace): Promise<Variables> {
+  const known = new Map<string, LocatedValue | undefined>();
+  let isOpen = false;
+  for (const reference of listAt(postBuild.value, "substituteFrom")) {
+    const kind = stringAt(reference, "kind") ?? "";
+    const source = await workspace.findObject(kind, stringAt(reference, "name") ?? "", namespace);
+    if (source === undefined) {
+      // It may override any earlier variable.
+      known.clear();
+      isOpen = true;
+      continue;
+    }
+    for (const [name, part] of [...fieldsAt(source, "data"), ...fieldsAt(source, "stringData")])
+      known.set(name, kind === "ConfigMap" && !isEncrypted(String(part.value)) ? part : undefined);
+  }
+  for (const [name, part] of fieldsAt(postBuild, "substitute")) known.set(name, part);
+  return { known, isOpen, left: maxSubstituted };
+}
+
+function substituteIn(object: RenderedObject, variables: Variables): RenderedObject {
+  const sources = new Map(object.sources);
+  const visit = (value: Value, at: string): Value => {
+    if (isList(value)) return value.map((item, index) => visit(item, `${at}/${index}`));
+    if (isMap(value)) return new Map([...value].map(([name, below]) => [name, visit(below, pointer(at, name))]));
+    const found = typeof value === "string" && value.includes("${") ? substituteText(value, variables) : undefined;
+    if (found === undefined) return value;
+    const source = sources.get(at);
+    if (found.source !== undefined) sources.set(at, { ...found.source, ...(source && { writtenBy: source }) });
+    else if (source !== undefined) sources.set(at, { ...source, around: undefined });
+    return found.value;
+  };
+  return { ...object, value: visit(object.value, ""), sources };
+}
+
+/** `source`: where the value is written, where it is that of one variable. */
+function substituteText(text: string, variables: Variables): { readonly value: Value; readonly source?: Source } | undefined {
+  const { known, isOpen } = variables;
+  let isCertain = !text.includes("$$");
+  const substituteInnermost = (from: string): string =>
+    from.replace(variable, (_, name: string, fallback: string | undefined) => {
+      const value = known.get(name)?.value;
+      variables.left -= typeof value === "string" ? value.length : 0;
+      if (variables.left < 0) isCertain = false;
+      if (!isCertain) return "";
+      if (value === undefined ? isOpen || known.has(name) : /[${}]/.test(String(value))) isCertain = false;
+      return (typeof value === "string" ? value.replaceAll("\n", "") : "") || (fallback ?? "");
+    });
+  let result = substituteInnermost(text);
+  // A default may have variables of its own.
+  for (let depth = 0; depth < maxDefaults && isCertain && result.includes("${"); depth++) result = substituteInnermost(result);
+  const value = isCertain && !result.includes("${") ? reread(text, result) : undefined;
+  if (value === undefined) return undefined;
+  const name = onlyVariable.exec(text)?.[1] ?? "";
+  const part = known.get(name);
+  if (part === undefined || part.value !== result) return { value };
+  const inside = textIn(part, 0, result.length);
+  const isText = typeof value === "string";
+  return { value, source: sourceOfPart({ ...inside, value, text: { ...inside.text, isText } }, value) };
+}
+
+const maxDefaults = 8;
+const onlyVariable = /^\$\{([A-Za-z_]\w*)(?::?[=-].*)?\}$/s;
+/** With the forms of a default: `${NAME:=web}`, `${NAME:-web}`. Other operators, such as `${NAME^^}`, stay unknown. */
+const variable = /\$\{([A-Za-z_]\w*)(?::?[=-]([^${}]*))?\}/g;
+
+/** Variables are substituted in a YAML text, which is read once more: a plain `3` becomes a number. Undefined where it becomes a map or a list. */
+function reread(before: string, after: string): Value | undefined {
+  const isPlain = /^[\w$/.]/.test(before) && !/[\n]|: | #|[:\s]$/.test(before);
+  // A block may hold any text. In quotes a value must not bring quotes of its own.
+  if (!isPlain) return before.includes("\n") || after.split("'").length === before.split("'").length ? after : undefined;
+  const value = valueAt(documentsAsKubectl(`value: ${after}`).documents[0], "value");
+  return value === undefined || isMap(value) || isList(value) ? undefined : value;
+}

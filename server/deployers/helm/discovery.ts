@@ -1,0 +1,32 @@
+/** Finds the releases that the Helm command installs. No object declares them: they come from `.field-ownership.yaml` or from flags. */
+import path from "node:path";
+import type { Files } from "../../files/files.ts";
+import { foldersFrom } from "../../files/findFiles.ts";
+import { type ApplyUnit, type ReleaseRequest, relativeName, startOf } from "../applyUnit.ts";
+import { toRelease } from "./configuredRelease.ts";
+
+/** The unit of `helm upgrade --install`. */
+export function createReleaseUnit(release: ReleaseRequest, repositoryRoots: readonly string[]): ApplyUnit {
+  const { name, namespace, chart, remote, rules } = release;
+  const { file, range } = remote?.declaredAt ?? startOf(path.join(chart, "Chart.yaml"));
+  const id = ["helm", relativeName(path.dirname(file), repositoryRoots), rules?.context, namespace, name].filter(Boolean).join(":");
+  return { id, name, tool: "helm", source: { kind: "chart", release }, declaredAt: { file, range } };
+}
+
+export function findConfiguredUnits(file: string, files: Files): readonly ApplyUnit[] {
+  return files.configuredReleasesOf(file).map((entry) => createReleaseUnit(toRelease(entry), files.reach().repositoryRoots));
+}
+
+/** The unit of a chart's file that no known release takes; none for any other file. */
+export function findUnreleasedChart(file: string, files: Files): readonly ApplyUnit[] {
+  const { kind } = files.roleOf(file);
+  if (kind !== "chart" && kind !== "values" && kind !== "template") return [];
+  const chart = path.dirname((kind === "template" && foldersFrom(file).find((folder) => path.basename(folder) === "templates")) || file);
+  const name = relativeName(chart, files.reach().repositoryRoots);
+  const source = {
+    kind: "unavailable",
+    reason: "no release of this chart is known",
+    nextStep: "Check it with --helm, or name its release in .field-ownership.yaml",
+  } as const;
+  return [{ id: `helm:${name}`, name, tool: "helm", source, declaredAt: startOf(path.join(chart, "Chart.yaml")) }];
+}

@@ -1,0 +1,99 @@
+/** Finds and lists the folder that a deployer's Git source names. */
+import { readdir } from "node:fs/promises";
+import path from "node:path";
+import { cached } from "../common/maps.ts";
+import { isWithin, toSlashes } from "../files/findFiles.ts";
+import { kustomizationNames } from "../files/kustomization.ts";
+import { inTime } from "../files/regularFile.ts";
+import { isSameRepository, joinWithin, pathExists } from "../files/repository.ts";
+import { type LocatedValue, placeOf } from "../render/locatedValues.ts";
+import type { Rendering, Source } from "../render/model.ts";
+import { refuseAt } from "../render/refusals.ts";
+import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
+
+export interface GitFolder {
+  readonly url: string | undefined;
+  readonly ref: string | undefined;
+  readonly path: string;
+}
+
+const maxEntries = 10_000;
+
+/** Without an address or remotes there is nothing to compare, and the repository is taken to be this one. */
+export function mayBeOwnRepository(url: string | undefined, remotes: readonly string[]): boolean {
+  return url === undefined || url.includes("${") || remotes.length === 0 || remotes.some((remote) => isSameRepository(url, remote));
+}
+
+/** The working tree where the address is this repository's, whatever the revision; else the fetched checkout. */
+export async function openGitFolder(
+  git: GitFolder,
+  remotes: readonly string[],
+  at: LocatedValue,
+  workspace: UnitWorkspace,
+): Promise<SourceFolder> {
+  const { repository, open } = workspace;
+  const folder = mayBeOwnRepository(git.url, remotes) ? await repository.resolve(git.path) : undefined;
+  if (folder !== undefined && ((await pathExists(folder)) || [...open.keys()].some((file) => isWithin(file, folder))))
+    return { folder, top: repository.top };
+  if (git.url === undefined || (folder !== undefined && remotes.length > 0))
+    refuseAt(at, `${git.path} is not in this repository`, "Correct the path, or check the repository that holds it");
+  const remote = { kind: "git", url: git.url, ...(git.ref && git.ref !== "HEAD" && { ref: git.ref }) } as const;
+  const top = await workspace.resolveRemote(remote, at);
+  if (!(await pathExists(joinWithin(top, git.path))))
+    refuseAt(at, `${git.path} is not in the fetched repository`, "Correct the path or the revision");
+  return { folder: joinWithin(top, git.path), top, remote };
+}
+
+export async function hasKustomization(folder: string, exists: (file: string) => Promise<boolean> = pathExists): Promise<boolean> {
+  return (await Promise.all(kustomizationNames.map((name) => exists(path.join(folder, name))))).includes(true);
+}
+
+export interface FolderEntry {
+  readonly file: string;
+  /** Relative to the listed folder, with forward slashes. */
+  readonly name: string;
+  readonly type: "file" | "folder" | "link";
+}
+
+/** Visits a folder's entries in lexical order, unsaved files included. `visit` answers whether to enter a folder. */
+export async function walkFolder(
+  root: string,
+  at: LocatedValue,
+  open: ReadonlyMap<string, string>,
+  visit: (entry: FolderEntry) => Promise<boolean>,
+): Promise<void> {
+  const unsaved = new Map<string, Map<string, FolderEntry["type"]>>();
+  for (const file of open.keys()) {
+    for (let one = file; one.startsWith(`${root}${path.sep}`); one = path.dirname(one))
+      cached(unsaved, path.dirname(one), () => new Map()).set(path.basename(one), one === file ? "file" : "folder");
+  }
+  let count = 0;
+  async function walk(folder: string): Promise<void> {
+    const entries = new Map(unsaved.get(folder));
+    const saved = await inTime(() => readdir(folder, { withFileTypes: true })).catch(() =>
+      entries.size > 0 ? [] : refuseAt(at, `${path.basename(folder)} is not a readable folder`, "Check the path and its permissions"),
+    );
+    for (const entry of saved) entries.set(entry.name, entry.isDirectory() ? "folder" : entry.isSymbolicLink() ? "link" : "file");
+    entries.delete(".git");
+    count += entries.size;
+    if (count > maxEntries) refuseAt(at, `${path.basename(root)} holds too many files`, "List its manifests in a kustomization.yaml");
+    for (const [name, type] of [...entries].sort(([a], [b]) => (a < b ? -1 : 1))) {
+      const file = path.join(folder, name);
+      if ((await visit({ file, name: toSlashes(path.relative(root, file)), type })) && type === "folder") await walk(file);
+    }
+  }
+  await walk(root);
+}
+
+/** Moves locations in a fetched checkout to the line that names it, so that no finding or fix points into the cache. */
+export function relocateFetched(rendering: Rendering, { top, remote }: SourceFolder, at: LocatedValue): Rendering {
+  if (remote === undefined) return rendering;
+  const place = placeOf(at);
+  const relocate = (source: Source): Source =>
+    isWithin(source.file, top) ? { ...place, isText: false, around: undefined, isDeclaration: true, writtenBy: source } : source;
+  const objects = rendering.objects.map((object) => ({
+    ...object,
+    sources: new Map([...object.sources].map(([field, source]) => [field, relocate(source)])),
+  }));
+  return { ...rendering, objects };
+}

@@ -1,0 +1,179 @@
+/**
+ * The index of what deployers apply in a workspace. Their objects stand anywhere, so all YAML files are searched once; lookups then need
+ * no disk. Patches and templates declare nothing: what they make is added with `setBuilt`.
+ */
+import path from "node:path";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { cached, createUniqueNames, indexBy } from "../common/maps.ts";
+import type { Declaration, DeclarationReader, Repository } from "./declarations.ts";
+import { filesMatching, foldersFrom, isWithin, levelsBetween } from "./findFiles.ts";
+import { indexFile, type WrittenObject } from "./indexedFile.ts";
+import { type Kustomizations, kustomizationNames } from "./kustomization.ts";
+import { createParsedFiles } from "./parsedFiles.ts";
+import { type OnUnread, tooManyCode } from "./regularFile.ts";
+import { createRepositoryFinder } from "./repository.ts";
+
+export interface RepositoryIndex {
+  /** Searches what changed on disk, all of it or only these files; true where the declarations may have changed. */
+  refresh(repositoryRoots: readonly string[], within: readonly string[] | undefined, changed?: readonly string[]): Promise<boolean>;
+  isSearched(): boolean;
+  /** All that is written in the workspace, patches included. */
+  listWritten(): readonly Declaration[];
+  findDeclaredIn(file: string): readonly Declaration[];
+  /** The declarations that name this path as their folder or as an input. */
+  findNaming(place: string): readonly Declaration[];
+  /** The declarations that take values or a version from an object in this file. */
+  findReferringTo(file: string): readonly Declaration[];
+  /** The declarations that are made from this file by a build, or are located in it. */
+  findBuiltFrom(file: string): readonly Declaration[];
+  /** The file itself, or the one that best stands for a folder. */
+  findFirstFile(place: string): string | undefined;
+  /** The files that may hold an object, patches included. */
+  findFilesWith(kind: string, name: string): readonly string[];
+  /** Whether a kustomization takes the file as a patch or another input, and none as a resource. */
+  isFragment(file: string): boolean;
+  /** The templates, patches and incomplete objects whose declarations only a build shows. */
+  listIndirectFiles(): readonly string[];
+  /** Declarations that builds or the cluster showed, and the written ones whose folders they correct. */
+  setBuilt(built: readonly Declaration[], replaced: ReadonlySet<Declaration>): void;
+  repositoryOf(file: string): Promise<Repository>;
+  /** What an object declares, whether it is written in the file or built from it. */
+  declare(object: Omit<WrittenObject, "start">, file: string): Promise<readonly Declaration[]>;
+}
+
+export interface IndexOptions {
+  readonly readers: () => readonly DeclarationReader[];
+  readonly kustomizations: Pick<Kustomizations, "isFragment" | "usageOf">;
+  /** Saved live objects apply nothing. */
+  readonly isSavedLive: (file: string) => boolean;
+  readonly onUnread: OnUnread;
+}
+
+const [maxBytes, maxInAll] = [1024 * 1024, 256 * 1024 * 1024];
+const [maxFiles, maxDeclarations] = [50_000, 20_000];
+/** Objects of one name are compared pairwise to tell clusters apart. */
+const maxSameName = 200;
+
+export function createRepositoryIndex({ readers, kustomizations, isSavedLive, onUnread }: IndexOptions): RepositoryIndex {
+  const files = createParsedFiles({ parse: (text, file) => indexFile(text, file, readers()), maxBytes, maxInAll, onUnread });
+  let findRepository = createRepositoryFinder([], async () => []);
+  let written: readonly Declaration[] | undefined;
+  let [byFile, byPlace, builtByPlace] = [byPlaces([]), byPlaces([]), byPlaces([])];
+  let [byReference, builtByFile] = [byPlaces([]), byPlaces([])];
+  let replaced: ReadonlySet<Declaration> = new Set();
+  let filesByName: ReadonlyMap<string, readonly string[]> = new Map();
+  let sameNames = new Map<string, Set<Value>>();
+  /** A generator looked at which files there are, so any change on disk may matter. */
+  let hasListedFiles = false;
+  let indexedFiles = "";
+
+  const objectsIn = (file: string): readonly WrittenObject[] => files.get(file)?.objects ?? [];
+  const isTemplate = (file: string): boolean =>
+    foldersFrom(file).some((at) => path.basename(at) === "templates" && files.get(path.join(at, "..", "Chart.yaml")) !== undefined);
+  const needsBuild = ({ file, isIncomplete }: Declaration): boolean =>
+    isIncomplete === true && kustomizations.usageOf(file)?.changes === true;
+
+  async function repositoryOf(file: string): Promise<Repository> {
+    const findObjects = (kind: string, name?: string): readonly Value[] =>
+      (filesByName.get(name === undefined ? kind : `${kind} ${name}`) ?? [])
+        .slice(0, maxSameName)
+        .map((other) => ({ other, distance: other === file ? -1 : levelsBetween(file, other) }))
+        .sort((a, b) => a.distance - b.distance)
+        .flatMap(({ other }) => objectsIn(other).map(({ value }) => value))
+        .filter((value) => stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name));
+    return { ...(await findRepository(file)), findObjects };
+  }
+
+  const declare: RepositoryIndex["declare"] = async ({ value, key, range }, file) => {
+    const repository = await repositoryOf(file);
+    const declared = await Promise.all(readers().map((reader) => reader.declare(value, file, repository)));
+    const unique = createUniqueNames();
+    return declared.flat().map(({ deployer, ...one }) => ({
+      ...one,
+      file,
+      range,
+      objectKey: key,
+      isManifest: stringAt(value, "kind") !== undefined,
+      variant: unique(one.value === value ? "" : one.name),
+      ...(deployer && { deployer: { ...deployer, file, sameName: sameNames.get(`${one.tool} ${one.name}`) ?? new Set([one.value]) } }),
+    }));
+  };
+
+  async function declareAll(names: readonly string[]): Promise<readonly Declaration[]> {
+    const all: Declaration[] = [];
+    const groups = new Map<string, Set<Value>>();
+    for (const file of names) {
+      for (const object of objectsIn(file)) {
+        if (all.length >= maxDeclarations) onUnread(file, tooManyCode);
+        else for (const one of await declare(object, file)) all.push(withSameName(one, groups));
+      }
+    }
+    sameNames = groups;
+    return all;
+  }
+
+  return {
+    async refresh(roots, within, changed) {
+      const hasChanged = await files.search({ globs: ["**/*.{yaml,yml,gotmpl}"], roots, within, max: maxFiles }, changed);
+      const names = [...files.all()].flatMap(([file, { parsed }]) =>
+        parsed?.names.length && !isSavedLive(file) && !isTemplate(file) ? file : [],
+      );
+      const indexed = [...roots, ...names].join();
+      if (!hasChanged && written !== undefined && !hasListedFiles && indexedFiles === indexed) return false;
+      [indexedFiles, hasListedFiles] = [indexed, false];
+      findRepository = createRepositoryFinder(roots, (folder) => {
+        hasListedFiles = true;
+        return filesMatching(["**/*.{yaml,yml,json}"], [folder], within, onUnread);
+      });
+      filesByName = indexBy(names, (file) => (files.get(file)?.names ?? []).flatMap((name) => [name, ...name.split(" ", 1)]));
+      written = await declareAll(names);
+      [byFile, byPlace] = [indexBy(written, ({ file }) => [file]), byPlaces(written)];
+      byReference = indexBy(written, ({ references = [] }) => references);
+      return true;
+    },
+    isSearched: () => written !== undefined,
+    listWritten: () => written ?? [],
+    findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (byFile.get(file) ?? [])),
+    findNaming: (place) => [
+      ...(byPlace.get(place) ?? []).filter((one) => !replaced.has(one) && !kustomizations.isFragment(one.file) && !needsBuild(one)),
+      ...(builtByPlace.get(place) ?? []),
+    ],
+    findReferringTo: (file) =>
+      (files.get(file)?.names ?? []).flatMap((name) => byReference.get(name) ?? []).filter((one) => !kustomizations.isFragment(one.file)),
+    findBuiltFrom: (file) => builtByFile.get(file) ?? [],
+    findFirstFile: (place) =>
+      [...kustomizationNames, "Chart.yaml"].map((name) => path.join(place, name)).find((file) => files.get(file) !== undefined) ??
+      [...files.all()].find(([file]) => file.startsWith(place) && isWithin(file, place))?.[0],
+    findFilesWith: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
+    isFragment: kustomizations.isFragment,
+    listIndirectFiles: () =>
+      [...files.all()].flatMap(([file, { parsed }]) => {
+        if (parsed === undefined) return [];
+        const declared = byFile.get(file) ?? [];
+        const isPatch = parsed.patchesPath || (kustomizations.isFragment(file) && declared.some((one) => placesOf(one).length > 0));
+        return isPatch || declared.some((one) => one.isIncomplete) || (parsed.objects.length > 0 && isTemplate(file)) ? file : [];
+      }),
+    setBuilt(built, corrected) {
+      [builtByPlace, builtByFile, replaced] = [byPlaces(built), indexBy(built, ({ file }) => [file]), corrected];
+    },
+    repositoryOf,
+    declare,
+  };
+}
+
+/** The folders and files of the repository that a declaration names. */
+export function placesOf({ sources }: Declaration): readonly string[] {
+  return sources.flatMap(({ folder, inputs }) => [folder ?? [], inputs].flat());
+}
+
+function byPlaces(declarations: readonly Declaration[]): ReadonlyMap<string, readonly Declaration[]> {
+  return indexBy(declarations, placesOf);
+}
+
+function withSameName(declaration: Declaration, groups: Map<string, Set<Value>>): Declaration {
+  const { deployer, tool, name, value } = declaration;
+  if (deployer === undefined || deployer.folder === "") return declaration;
+  const sameName = cached(groups, `${tool} ${name}`, () => new Set<Value>());
+  if (sameName.size < maxSameName) sameName.add(value);
+  return { ...declaration, deployer: { ...deployer, sameName } };
+}

@@ -1,0 +1,98 @@
+/** Reads the files that kustomizations name. Invariant: only regular files whose real path lies in the repository, and of bounded size. */
+import { realpath, stat } from "node:fs/promises";
+import path from "node:path";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { cached } from "../../common/maps.ts";
+import { createSemaphore } from "../../common/semaphore.ts";
+import { foldersFrom, isWithin } from "../../files/findFiles.ts";
+import { codeOf, inTime, readRegularFile } from "../../files/regularFile.ts";
+import { decodeText } from "../../files/textEncoding.ts";
+import { documentsIn, type LocatedValue, placeOf, wholeFile } from "../locatedValues.ts";
+import { type Refusal, Refused } from "../model.ts";
+import type { NamedFile, ReadOptions } from "./layerModel.ts";
+
+export interface InputFiles {
+  /** Of all files that were read. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** `by`: the entry that names the file. Throws `Refused`. */
+  read(file: string, isYaml: boolean, by: LocatedValue | undefined): Promise<NamedFile>;
+  nextId(): number;
+}
+
+const maxFiles = 10_000;
+export const maxBytes: number = 32 * 1024 * 1024;
+const maxValues = 1_000_000;
+
+export async function createInputFiles({ top, open = new Map<string, string>() }: ReadOptions): Promise<InputFiles> {
+  const realTop = await inTime(() => realpath(top)).catch(() => top);
+  const texts = new Map<string, string>();
+  const known = new Map<string, Promise<NamedFile>>();
+  // Time in this queue does not count against the timeout for the disk.
+  const reads = createSemaphore(8);
+  let [ids, bytes, values] = [0, 0, 0];
+
+  async function read(file: string, isYaml: boolean, by: LocatedValue | undefined): Promise<NamedFile> {
+    const name = path.basename(file);
+    const unsaved = open.get(file);
+    // What was not saved yet has no real path.
+    const there = inTime(() => realpath(file)).catch((error: unknown) =>
+      unsaved === undefined ? Promise.reject(error) : realFolderOf(file),
+    );
+    const real = await there.catch((error: unknown) => refuse("broken", `${name} ${unreadWords(error)}`, by, file));
+    if (!isWithin(real, realTop)) refuse("outside", `${name} lies outside of the repository`, by, file);
+    const content =
+      unsaved === undefined
+        ? await readRegularFile(file, maxBytes).catch((error: unknown) => refuse("broken", `${name} ${unreadWords(error)}`, by, file))
+        : Buffer.from(unsaved);
+    bytes += content.length;
+    if (bytes > maxBytes || known.size > maxFiles)
+      refuse("tooLarge", "the files of this kustomization are too many or too large", by, file);
+    const text = unsaved ?? decodeText(content);
+    texts.set(file, text);
+    const documents = isYaml ? documentsIn(text, wholeFile(file, text)) : [];
+    for (const { value } of documents) values += countValues(value, maxValues - values);
+    if (values >= maxValues) refuse("tooLarge", "with its aliases this file is too large", undefined, file);
+    return { file, id: ids++, content, text, documents };
+  }
+
+  return {
+    texts,
+    read: (file, isYaml, by) => cached(known, `${isYaml} ${file}`, () => reads.run(() => read(file, isYaml, by))),
+    nextId: () => ids++,
+  };
+}
+
+export function refuse(code: Refusal["code"], message: string, by: LocatedValue | undefined, file?: string): never {
+  const place = by && placeOf(by);
+  throw new Refused(code, `Not checked: ${message}`, place?.file ?? file ?? "", place?.value);
+}
+
+/** Why a file can't be read, behind its name. */
+export function unreadWords(error: unknown): string {
+  const code = codeOf(error);
+  if (code === "ENOENT" || code === "ENOTDIR") return "is not there";
+  return code === "EFBIG" ? "is too large" : `cannot be read (${code})`;
+}
+
+/** Of a new file, which may lie in a new folder. */
+async function realFolderOf(file: string): Promise<string> {
+  for (const folder of foldersFrom(path.dirname(file))) {
+    const real = await inTime(() => realpath(folder)).catch(() => undefined);
+    if (real !== undefined) return real;
+  }
+  return file;
+}
+
+export async function isFile(file: string): Promise<boolean> {
+  return inTime(() => stat(file)).then(
+    (stats) => !stats.isDirectory(),
+    () => false,
+  );
+}
+
+/** How many values there are, each counted as often as an alias repeats it, up to a limit. */
+export function countValues(value: Value, limit: number): number {
+  let count = 1;
+  if (isMap(value) || isList(value)) for (const item of value.values()) if (count < limit) count += countValues(item, limit - count);
+  return count;
+}

@@ -1,0 +1,139 @@
+/**
+ * The fields of a kustomization: which are understood, and which files they name.
+ * Invariant: an unknown key refuses the whole, because kustomize may read a path or a command from it.
+ */
+import path from "node:path";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
+import type { Refusal } from "../model.ts";
+import { refuse } from "./inputFiles.ts";
+
+/** Something that a kustomization names. */
+export interface Named {
+  /** As it is written. */
+  readonly path: string;
+  /** `yaml`: a patch or the like. `raw`: what a generator reads. */
+  readonly role: "resource" | "component" | "yaml" | "raw";
+  readonly part: LocatedValue;
+}
+
+/** What kustomize would fetch: it knows repositories by their hosts too. */
+export function isRemote(name: string): boolean {
+  return /^(?:[a-z][a-z0-9+.-]*:|[\w.-]+@|(?:www\.)?github\.com[/:])/i.test(name) || /[?]ref=/.test(name);
+}
+
+/** Keys by which a kustomization runs programs or fetches, with what to do about them. */
+const refusedKeys: ReadonlyMap<string, readonly [Refusal["code"], string]> = new Map([
+  ["generators", ["plugin", "generators are plugins, which are never run"]],
+  ["validators", ["plugin", "validators are plugins, which are never run"]],
+  ["helmCharts", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
+  ["helmGlobals", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
+  ["helmChartInflationGenerator", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
+]);
+
+/** Whether it is built into kustomize and names no file. An annotation would make it a program. */
+export function isHarmlessTransformer(value: Value): boolean {
+  const metadata = valueAt(value, "metadata");
+  return (
+    stringAt(value, "apiVersion") === "builtin" &&
+    /^(?:Label|Annotations|Namespace|Prefix|Suffix|PrefixSuffix|ImageTag|ReplicaCount)Transformer$/.test(stringAt(value, "kind") ?? "") &&
+    hasOnly(value, transformerKeys) &&
+    hasOnly(metadata, ["name", "namespace"])
+  );
+}
+
+function hasOnly(value: Value | undefined, keys: readonly string[]): boolean {
+  return isMap(value) && [...value.keys()].every((key) => keys.includes(key));
+}
+
+const transformerKeys: readonly string[] = [
+  ...["apiVersion", "kind", "metadata", "fieldSpecs", "labels", "annotations", "prefix", "suffix", "imageTag", "replica"],
+  ...["unsetOnly", "setRoleBindingSubjects"],
+];
+const generatorKeys: readonly string[] = ["name", "namespace", "behavior", "type", "literals", "files", "envs", "env", "options"];
+const patchKeys: readonly string[] = ["path", "patch", "target", "options"];
+
+/**
+ * All keys that are understood, with those of their entries where these name files. kustomize takes keys in any case, so `Path` would be a path too:
+ * what is not here as it stands refuses the whole.
+ */
+const knownKeys: ReadonlyMap<string, readonly string[] | undefined> = new Map([
+  ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions", "buildMetadata"].map(plain),
+  ...["resources", "bases", "components", "crds", "configurations", "patchesStrategicMerge", "transformers"].map(plain),
+  ...["commonLabels", "commonAnnotations", "labels", "images", "imageTags", "replicas", "vars", "generatorOptions"].map(plain),
+  ["openapi", ["path", "version"]],
+  ["patches", patchKeys],
+  ["patchesJson6902", patchKeys],
+  ["replacements", ["path", "source", "targets", "sourceValue"]],
+  ["configMapGenerator", generatorKeys],
+  ["secretGenerator", generatorKeys],
+]);
+
+function plain(name: string): [string, undefined] {
+  return [name, undefined];
+}
+
+export function refuseUnknown(fields: ReadonlyMap<string, LocatedValue>): void {
+  for (const [name, part] of fields) {
+    const refused = refusedKeys.get(name);
+    if (refused !== undefined && !isEmpty(part.value)) refuse(...refused, part);
+    if (!knownKeys.has(name) && refused === undefined) refuse("broken", `"${name}" is no key of a kustomization`, part);
+    // They would name the files of our copy.
+    if (name === "buildMetadata" && isList(part.value) && part.value.some((one) => one !== "managedByLabel"))
+      refuse("broken", "its buildMetadata would write into each object where it comes from", part);
+    const keys = knownKeys.get(name);
+    if (keys === undefined) continue;
+    for (const entry of isMap(part.value) ? [part] : itemsOf(part)) {
+      for (const [key, at] of fieldsOf(entry)) if (!keys.includes(key)) refuse("broken", `"${key}" is no key of ${name}`, at);
+    }
+  }
+}
+
+function isEmpty(value: Value): boolean {
+  return value === null || (isList(value) && value.length === 0);
+}
+
+export function namedIn(fields: ReadonlyMap<string, LocatedValue>): readonly Named[] {
+  const entries = (...names: readonly string[]): readonly LocatedValue[] =>
+    names.flatMap((name) => {
+      const part = fields.get(name);
+      return part === undefined ? [] : itemsOf(part);
+    });
+  const named = (
+    role: Named["role"],
+    parts: readonly (LocatedValue | undefined)[],
+    pathIn = (text: string): string => text,
+  ): readonly Named[] =>
+    parts.flatMap((part) => (typeof part?.value === "string" && part.value !== "" ? { path: pathIn(part.value), role, part } : []));
+  const below = (name: string, parts: readonly LocatedValue[]): readonly (LocatedValue | undefined)[] =>
+    parts.map((part) => fieldsOf(part).get(name));
+  const generators = entries("configMapGenerator", "secretGenerator");
+  const lists = (name: string): readonly LocatedValue[] =>
+    below(name, generators).flatMap((part) => (part === undefined ? [] : itemsOf(part)));
+  const openapi = fields.get("openapi");
+  return [
+    ...named("resource", entries("resources", "bases")),
+    ...named("component", entries("components")),
+    // Before the others: what is a patch too is read as one.
+    ...named("raw", openapi === undefined ? [] : [fieldsOf(openapi).get("path")]),
+    ...named("raw", [...lists("envs"), ...below("env", generators)]),
+    ...named("raw", lists("files"), (text) => fileSource(text).path),
+    ...named("yaml", entries("crds", "configurations", "transformers")),
+    ...named(
+      "yaml",
+      entries("patchesStrategicMerge").filter(({ value }) => !isInline(value)),
+    ),
+    ...named("yaml", below("path", entries("patches", "patchesJson6902", "replacements"))),
+  ];
+}
+
+/** A patch that is written where its path could be. */
+export function isInline(value: Value): boolean {
+  return typeof value === "string" && /[\n{]/.test(value);
+}
+
+/** An entry of a generator's `files`: the path, and the key that its content gets. */
+export function fileSource(text: string): { readonly key: string; readonly path: string } {
+  const at = text.indexOf("=");
+  return at < 0 ? { key: path.posix.basename(text), path: text } : { key: text.slice(0, at), path: text.slice(at + 1) };
+}

@@ -1,0 +1,26 @@
+/** Says why something is not rendered, at the value that causes it. */
+import { type LocatedValue, placeOf } from "./locatedValues.ts";
+import { type Refusal, Refused, type Rendering } from "./model.ts";
+
+export function refusalAt(at: LocatedValue, reason: string, nextStep: string, code: Refusal["code"] = "broken"): Refusal {
+  const { file, key, value } = placeOf(at);
+  return { code, message: `Not checked: ${reason}`, nextStep, file, range: key ?? value };
+}
+
+export function refuseAt(at: LocatedValue, reason: string, nextStep: string, code?: Refusal["code"]): never {
+  return throwRefusal(refusalAt(at, reason, nextStep, code));
+}
+
+export function throwRefusal({ code, message, file, range, nextStep }: Refusal): never {
+  throw new Refused(code, message, file, range, nextStep);
+}
+
+/** For `catch`: rethrows every other error. */
+export function toRefusal(error: unknown): Refusal {
+  if (error instanceof Refused) return error.refusal;
+  throw error;
+}
+
+export function withGaps(rendering: Rendering, gaps: readonly Refusal[]): Rendering {
+  return gaps.length === 0 ? rendering : { ...rendering, leftOut: [...(rendering.leftOut ?? []), ...gaps] };
+}
