@@ -4,7 +4,7 @@
  */
 import { extentOf } from "../../shared/ownership/changedPlaces.ts";
 import { isPartial } from "../../shared/ownership/droppedFields.ts";
-import { knownManager, kubectlClientSide, plainName } from "../../shared/ownership/managers.ts";
+import { forces, knownManager, kubectlClientSide, plainName } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import { outcomeOf, refusedFields } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
@@ -176,13 +176,14 @@ function placeName(source: LiveSource): string {
   return source.from === "file" ? source.file : source.context;
 }
 
-/** Which apply is meant: "server-side as team-cd", "by Flux, with force". */
+/** Which apply is meant: "server-side as team-cd", "by Helm, with force". */
 export function applyText({ manager, with: way, force }: Pick<Decided, "manager" | "with"> & Partial<Pick<Decided, "force">>): string {
   if (way === "helm3") return "by Helm 3";
   if (manager === kubectlClientSide) return "client-side by kubectl";
   const identity = { manager, operation: way === "server-side" ? "Apply" : "Update", apiVersion: "", subresource: "" } as const;
   const kind = manager === "kubectl" ? undefined : knownManager(identity)?.kind;
   const isTool = kind === "deployer" || kind === "release";
-  const forced = force === true ? ", with force" : "";
+  // Flux and Argo CD always override conflicts, and their own "force" option means recreating the object.
+  const forced = force === true && !forces(manager, "server-side") ? ", with force" : "";
   return isTool ? `by ${plainName(identity, { aliases: {} })}${forced}` : `${way} as ${manager}${forced}`;
 }

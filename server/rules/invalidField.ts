@@ -29,8 +29,8 @@ export const invalidField: Rule = {
     const { apiVersion, kind } = snapshot.object;
     const isCustom = bundledKind(apiVersion, kind) === undefined;
     for (const found of invalidFields(snapshot)) {
-      // The rule moved-item says it in its own finding.
-      if (movedItems(snapshot).some(({ to }) => isAtOrBelow(found.path, to))) continue;
+      // moved-item reports what follows from a changed key.
+      if (!isTypo(found) && movedItems(snapshot).some(({ to }) => isAtOrBelow(found.path, to))) continue;
       const certainty = isCustom && { certainty: schemaCertainty(snapshot).certainty };
       report({
         path: found.path,
@@ -42,6 +42,11 @@ export const invalidField: Rule = {
     }
   },
 };
+
+/** The value is invalid by itself, whatever else the object has. */
+export function isTypo({ problem }: InvalidField): boolean {
+  return problem.kind === "notAllowed" || problem.kind === "invalidName";
+}
 
 /** Why the apply fails, in one sentence. */
 export function invalidText(snapshot: Snapshot, { path, problem }: InvalidField): string {

@@ -3,7 +3,7 @@ import { movedItems } from "../../shared/ownership/droppedFields.ts";
 import { invalidFields } from "../../shared/ownership/invalidFields.ts";
 import { shortPath, whoSet } from "../../shared/ownership/words.ts";
 import { sets } from "./applyConflict.ts";
-import { adviseOnInvalid, invalidText } from "./invalidField.ts";
+import { adviseOnInvalid, invalidText, isTypo } from "./invalidField.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -30,7 +30,10 @@ export const movedItem: Rule = {
           : `delete ${old} and add ${own}${losers.length > 0 ? `, without what ${who} set in it` : ": its key has changed"}`;
       const rescue = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
       const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : rescue;
-      const invalid = invalidFields(snapshot).find(({ path }) => isAtOrBelow(path, to));
+      const errors = invalidFields(snapshot).filter(({ path }) => isAtOrBelow(path, to));
+      const invalid = errors.find((error) => !isTypo(error));
+      // A mistyped value is reported at its own line, by invalid-field.
+      if (invalid === undefined && errors.length > 0) continue;
       report({
         path: to,
         verdict: invalid === undefined ? "changes" : "fails",

@@ -39,7 +39,7 @@ async function expectCure(manifest: string, code: string, failure: string): Prom
 }
 
 test("an autoscaler keeps its replicas under plain kubectl apply, and other removals still happen", async () => {
-  const before = deployment("advised", { spec: "replicas: 3\n  minReadySeconds: 5" });
+  const before = deployment("advised", { spec: "replicas: 3\nminReadySeconds: 5" });
   await apply(before);
   await playWrite(cluster, { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" }, parse(before));
   await runAdvice(before, "takes-over");
@@ -66,7 +66,7 @@ test("a StatefulSet is recreated and orphans its pods", async () => {
 });
 
 test("a damaged last-applied annotation is removed", async () => {
-  const manifest = deployment("advised-damaged", {});
+  const manifest = `# field-manager: kubectl-client-side-apply\n${deployment("advised-damaged", {})}`;
   await apply(manifest);
   await must("kubectl", ["annotate", "deployment/advised-damaged", "--overwrite", "kubectl.kubernetes.io/last-applied-configuration={"]);
   await expectCure(manifest, "unreadable-last-applied", "JSON");

@@ -34,7 +34,7 @@ const workloads = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
 function adviseOnWorkload(snapshot: Snapshot, change: ImmutableChange): string {
   const label = findNewSelectorLabel(snapshot, change);
   if (label !== undefined && isCommonLabel(snapshot, label))
-    return `If kustomize adds ${label}, use labels without includeSelectors instead of commonLabels, which also makes Services stop matching the running pods`;
+    return `If commonLabels adds ${label}, use labels without includeSelectors instead. commonLabels also changes the selectors of Services, which then match no pod`;
   const recreate = snapshot.policy?.advice?.recreate;
   return [
     `To recreate it and keep the pods running, ${describeDeletion(snapshot, ["--cascade=orphan"])}`,

@@ -37,12 +37,7 @@ test.each<[string, LiveAnswer | undefined, Applier, object]>([
     { ...applier("ci"), force: true } as Applier,
     { state: "changes", sentence: "Apply would change 2 fields", count: 2, appliedBy: "server-side as ci, with force" },
   ],
-  [
-    "a tool that everybody knows",
-    undefined,
-    { ...applier("kustomize-controller"), force: true } as Applier,
-    { appliedBy: "by Flux, with force" },
-  ],
+  ["a tool that everybody knows", undefined, { ...applier("kustomize-controller"), force: true } as Applier, { appliedBy: "by Flux" }],
   [
     "a client-side apply",
     undefined,

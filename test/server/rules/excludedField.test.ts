@@ -45,7 +45,7 @@ test("both in the file is an invalid field", () =>
 describe("nothing to say", () => {
   test("ours goes with the apply", () =>
     against(
-      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field 💡\n"),
+      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field\n"),
       container("value: a # @ci"),
     ));
   test("an empty value is none", () => against(container(from), container('value: "" # @ops=Update')));
@@ -57,7 +57,7 @@ describe("nothing to say", () => {
     ));
   test("client-side it is patched away, where the last apply had sent it", () =>
     against(
-      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field 💡\n"),
+      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field\n"),
       `metadata:
   name: app
   annotations:

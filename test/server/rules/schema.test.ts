@@ -13,7 +13,7 @@ describe("unknown-field", () => {
 kind: Deployment
 spec:
   replica: 3
-  ^^^^^^^ warning unknown-field 💡 replica is no field of spec … Did you mean replicas?
+  ^^^^^^^ warning unknown-field 💡 replica is not a field of spec … Did you mean replicas?
   Paused: true
   ^^^^^^ warning unknown-field 💡 paused?
   template:
@@ -21,7 +21,7 @@ spec:
       containers:
         - name: a
           zzzzzzzz: 1
-          ^^^^^^^^ warning unknown-field 💡 zzzzzzzz is no field of containers[a] (by Kubernetes 1.37)
+          ^^^^^^^^ warning unknown-field 💡 zzzzzzzz is not a field of containers[a] (by Kubernetes 1.37)
 `));
 
   test("with the cluster's schema it is an error", () => {
@@ -234,7 +234,7 @@ apiVersion: example.dev/v1
 kind: Widget
 servers:
   - port: 1
-    ^^^^^^^ error missing-merge-key this item of servers has no name, by which the items are told apart
+    ^^^^^^^ error missing-merge-key this item of servers has no name, which the list uses as its merge key
   - name: b
   - text
     ^^^^ error missing-merge-key this item of servers must be a map with name

@@ -120,18 +120,13 @@ test("what applies one of them may say it for that one", async () => {
 });
 
 test.each([
-  ["Flux is suspended", "kustomize-controller", kustomization("suspend: true"), "Applied by Flux, with force, but suspended"],
-  [
-    "nobody syncs by itself",
-    "argocd-controller",
-    application("ServerSideApply=true"),
-    "Applied by Argo CD, with force, when somebody syncs",
-  ],
+  ["Flux is suspended", "kustomize-controller", kustomization("suspend: true"), "Applied by Flux, but suspended"],
+  ["nobody syncs by itself", "argocd-controller", application("ServerSideApply=true"), "Applied by Argo CD, when somebody syncs"],
   [
     "Argo CD syncs by itself",
     "argocd-controller",
     application("ServerSideApply=true").replace("syncPolicy: {", "syncPolicy: {automated: {}, "),
-    "Applied by Argo CD, with force",
+    "Applied by Argo CD",
   ],
 ])("the status says when nothing is applied for now: %s", async (_, manager, object, text) => {
   const { session } = await look({ "clusters/apps.yaml": object, "live/web.yaml": live(manager, "labels: {}") });

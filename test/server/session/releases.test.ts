@@ -46,7 +46,7 @@ test("it makes removals certain, of all open objects of the release, until Helm 
   };
   for (const name of ["one", "two"]) open(`${name}.yaml`, configMap(name, '{a: "1"}'));
   const isKnown = async (file: string) => (await session.objectsOf(file))[0]?.release?.isKnown;
-  const guess = [`Apply won't delete data.gone (live "2"), added in the cluster with kubectl edit: the file lacks it`];
+  const guess = [`Apply won't delete data.gone (live "2"), added in the cluster with kubectl edit: it is not in the file`];
   // Only its live object tells which release an object belongs to, so both must have been read.
   for (const file of ["one.yaml", "two.yaml"]) expect([await said(file), await isKnown(file)]).toEqual([guess, false]);
 

@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import { redactForFrames } from "../../../server/plan/redactValues.ts";
+
+const head = (kind: string): string => `apiVersion: example.test/v1\nkind: ${kind}\nmetadata: {name: web}\n`;
+
+function redact(file: string, text: string, kind = "Deployment"): string {
+  const start = text.indexOf("replicas");
+  const object = { apiVersion: "v1", kind, namespace: "shop", name: "web" };
+  return redactForFrames(file, text, [{ range: { start, end: start + 8 }, object }]);
+}
+
+test.each([
+  ["values.yaml", "password: canary\nreplicas: 2\n"],
+  ["flow.yaml", "web: {password: canary, replicas: 2, token: canary}\n"],
+  ["comment.yaml", "replicas: 2 # canary\r\n"],
+  ["release.yaml", `${head("Namespace")}---\n${head("HelmRelease")}spec:\n  values:\n    replicas: 2\n    password: canary\n`],
+  [
+    "application.yaml",
+    `${head("Application")}spec:\n  source:\n    helm:\n      values: |\n        password: canary\n        replicas: 2\n`,
+  ],
+  ["values-from.yaml", `${head("ConfigMap")}data:\n  prod: |\n    password: canary\n    replicas: 2\n`],
+  ["kustomization.yaml", "helmCharts:\n- valuesInline:\n    password: canary\n    replicas: 2\n"],
+])("%s shows only the value that the finding is about", (file, text) => {
+  const shown = redact(file, text);
+  expect(shown).not.toContain("canary");
+  expect(shown.indexOf("replicas: 2")).toBe(text.indexOf("replicas: 2"));
+  expect(redact(file, text, "Secret")).not.toMatch(/canary|replicas/);
+});
+
+test("a plain manifest keeps its context lines", () => {
+  const text = `${head("Deployment")}spec:\n  paused: true\n  replicas: 2\n`;
+  expect(redact("web.yaml", text)).toBe(text);
+});

@@ -1,0 +1,46 @@
+/** Advice that depends on the tool, the kind or the platform. `checkDiagnostics` holds that every error and warning has some. */
+import { expect, test } from "vitest";
+import { check } from "../../../server/rules/check.ts";
+import { readFixture } from "../../support/fixture.ts";
+
+function adviceFor(options: string, manifest: string, live: string): string {
+  const { snapshots } = readFixture(`//- manifest ${options}\n${manifest}\n//- live\n${live}\n`);
+  return snapshots
+    .flatMap(check)
+    .map(({ advice }) => advice)
+    .join("\n");
+}
+
+test.each([
+  ["manager=ci", "`kubectl delete StorageClass.v1.storage.k8s.io/"],
+  ["manager=helm", "let Helm apply it again"],
+  ["manager=kustomize-controller", "kustomize.toolkit.fluxcd.io/force: enabled"],
+  ["manager=argocd-controller", "Force=true,Replace=true"],
+])("an immutable field with %s", (options, advice) => {
+  expect(adviceFor(options, "kind: StorageClass\nprovisioner: b", "provisioner: a # @setup")).toContain(advice);
+});
+
+test("a claim is never to be recreated", () => {
+  const advice = adviceFor(
+    "manager=kustomize-controller",
+    "kind: PersistentVolumeClaim\nspec:\n  storageClassName: b",
+    "spec:\n  storageClassName: a # @setup",
+  );
+  expect(advice).toMatch(/^Keep the live value.*may delete its data$/);
+});
+
+test.each([
+  ["manager=helm", '"true" and apply once with --server-side=true --force-conflicts'],
+  ["manager=ci force=on", '"true" (the webhook'],
+])("AKS's opt-out with %s", (options, rest) => {
+  const webhook = (selector: string): string => `webhooks:\n  - name: a.example.test # @setup\n    namespaceSelector: ${selector}`;
+  const live = webhook("{matchExpressions: [{key: control-plane, operator: DoesNotExist}]} # @admissionsenforcer=Update");
+  const advice = adviceFor(options, `kind: ValidatingWebhookConfiguration\n${webhook("{matchLabels: {a: b}}")}`, live);
+  expect(advice).toContain(`admissions.enforcer/disabled: ${rest}`);
+});
+
+test("a name that would end the quoted command gets no command", () => {
+  const name = 'metadata: {name: "a`id`"}\n';
+  const advice = adviceFor("manager=ci", `kind: StorageClass\n${name}provisioner: b`, `${name}provisioner: a # @setup`);
+  expect(advice).toContain("run kubectl delete and apply again");
+});
