@@ -1,4 +1,5 @@
 /** Finds the apply units of a workspace and renders them. */
+import type { Capabilities } from "../cluster/ports.ts";
 import { type ApplyUnit, relativeName, startOf } from "../deployers/applyUnit.ts";
 import { discoveries } from "../deployers/registry.ts";
 import type { Files } from "../files/files.ts";
@@ -22,12 +23,16 @@ export interface CatalogOptions extends OverlayChoice {
 export function createCatalog(files: Files, options: CatalogOptions = {}): UnitCatalog & Renderings {
   files.configure({ deployers: discoveries });
   const finder = createUnitFinder(files, options);
-  const render = createUnitRenderer(files, finder, options);
+  let findCapabilities = async (_unit: ApplyUnit): Promise<Capabilities> => ({});
+  const render = createUnitRenderer(files, finder, options, (unit) => findCapabilities(unit));
   const { discover, findChildUnits, withLiveUnits } = createIndirectUnits(files, finder, render);
   const catalog: UnitCatalog = {
     discover,
     findChildUnits,
     render,
+    useCapabilities(find) {
+      findCapabilities = find;
+    },
     findUnitsUsing(file) {
       const own = files.index.findDeclaredIn(file).filter((declaration) => !declaration.isManifest);
       return own.length > 0 ? own.flatMap(finder.findInstances) : finder.findUnitsUsing(file);

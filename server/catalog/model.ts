@@ -2,7 +2,7 @@
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
-import type { RenderedUnit } from "./renderings.ts";
+import type { CapabilityConsumer, RenderedUnit } from "./renderings.ts";
 
 /** All objects of a kind in the connected cluster; none where they cannot be read. */
 export type ListLiveObjects = (apiVersion: string, kind: string) => Promise<readonly Value[]>;
@@ -11,7 +11,7 @@ export interface DiscoveryContext extends RenderContext {
   readonly listLiveObjects?: ListLiveObjects;
 }
 
-export interface UnitCatalog {
+export interface UnitCatalog extends CapabilityConsumer {
   /** Adds the units that only a build or the cluster shows to the index; true where that changed it. Call it after a refresh. */
   discover(context: DiscoveryContext): Promise<boolean>;
   /** One unavailable unit for each place at which the index stopped at a limit. */

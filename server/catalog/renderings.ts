@@ -1,4 +1,5 @@
 /** Rendered units, and the editor's queries about them. */
+import type { Capabilities } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { FileRole } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
@@ -7,7 +8,12 @@ import { readLayers } from "../render/kustomize/layers.ts";
 import { standsAlone } from "../render/kustomize/renderer.ts";
 import { type Refusal, Refused, type Rendering } from "../render/model.ts";
 
-export interface Renderings {
+export interface CapabilityConsumer {
+  /** Sets how charts learn of their unit's cluster. The catalog exists before the session or service that may ask one. */
+  useCapabilities(find: (unit: ApplyUnit) => Promise<Capabilities>): void;
+}
+
+export interface Renderings extends Partial<CapabilityConsumer> {
   /** Whether a file may be a part of something that is rendered. */
   isPart(file: string, role: FileRole["kind"]): boolean;
   /** By path, for each of these files that is applied as part of something; their texts are read as they are here. */

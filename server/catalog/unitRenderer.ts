@@ -3,9 +3,11 @@ import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
+import type { Capabilities } from "../cluster/ports.ts";
 import { cached } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { DeployedRendering, UnitWorkspace } from "../deployers/discovery.ts";
+import { findChartFile } from "../deployers/helm/discovery.ts";
 import { discoveries } from "../deployers/registry.ts";
 import type { Declaration } from "../files/declarations.ts";
 import type { Files } from "../files/files.ts";
@@ -19,7 +21,7 @@ import type { RenderContext } from "../render/renderer.ts";
 import { type BuiltObject, listBuiltObjects } from "./builtObjects.ts";
 import type { RenderedUnit } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
-import { withDeclaration } from "./units.ts";
+import { entryPathOf, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
 import { createObjectReader, locateUnwritten } from "./writtenObjects.ts";
 
@@ -35,6 +37,7 @@ export function createUnitRenderer(
   files: Files,
   finder: UnitFinder,
   defaults: RenderContext & { readonly env?: NodeJS.ProcessEnv },
+  findCapabilities: (unit: ApplyUnit) => Promise<Capabilities>,
 ): RenderUnit {
   const [kustomize, helm] = [createRenderer(), createChartRenderer()];
   const reader = createObjectReader();
@@ -47,15 +50,23 @@ export function createUnitRenderer(
   const topOf = (place: string): string => files.reach().repositoryRoots.find((root) => isWithin(place, root)) ?? place;
   const optionsOf = (context: RenderContext) => ({ ...context, roots: files.reach().repositoryRoots, trusted: files.reach().trusted });
 
-  function chartRenderer({ deployer, declaredAt }: ApplyUnit, context: RenderContext, top?: string): UnitWorkspace["renderChart"] {
+  function chartRenderer(unit: ApplyUnit, context: RenderContext, top?: string): UnitWorkspace["renderChart"] {
+    const { deployer, declaredAt } = unit;
     return async (request) => {
-      const entry = request.remote === undefined ? path.join(request.chart, "Chart.yaml") : declaredAt.file;
+      const entry = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
       const release = {
         ...request,
         namespace: request.namespace ?? files.rulesOf(entry)?.namespace ?? "default",
         ...(deployer && { by: deployer }),
       };
-      return { release, rendering: await helm.render(release, { ...optionsOf(context), top: top ?? topOf(path.dirname(entry)) }) };
+      return {
+        release,
+        rendering: await helm.render(release, {
+          ...optionsOf(context),
+          capabilities: () => findCapabilities(unit),
+          top: top ?? topOf(path.dirname(entry)),
+        }),
+      };
     };
   }
 
@@ -163,10 +174,4 @@ export function createUnitRenderer(
 function refuseUnavailable({ source, declaredAt }: ApplyUnit): void {
   if (source.kind === "unavailable")
     throw new Refused("remote", `Not checked: ${source.reason}`, declaredAt.file, declaredAt.range, source.nextStep);
-}
-
-/** The path by which `.field-ownership.yaml` configures the unit. */
-function entryPathOf({ source, declaredAt }: ApplyUnit): string {
-  if (source.kind === "kustomization") return path.join(source.folder, "kustomization.yaml");
-  return source.kind === "chart" && path.isAbsolute(source.release.chart) ? path.join(source.release.chart, "Chart.yaml") : declaredAt.file;
 }

@@ -1,10 +1,10 @@
 /** Constructors of apply units. They alone make ids, so that a unit has the same id however it was found. */
 import path from "node:path";
 import { type ApplyUnit, relativeName, startOf, type UnitSource } from "../deployers/applyUnit.ts";
+import { findChartFile } from "../deployers/helm/discovery.ts";
 import type { Declaration } from "../files/declarations.ts";
 
 export { relativeName } from "../deployers/applyUnit.ts";
-export { createReleaseUnit } from "../deployers/helm/discovery.ts";
 
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {
@@ -51,4 +51,10 @@ function sourceOf({ name, sources, unavailable }: Declaration): UnitSource {
     return { kind: "chart", release: { chart: chart.folder ?? "", name, values: chart.inputs, flags: [], namespace: undefined } };
   const folder = sources.find((source) => source.folder !== undefined)?.folder;
   return folder === undefined ? { kind: "remote" } : { kind: "kustomization", folder };
+}
+
+/** The path by which `.field-ownership.yaml` configures the unit. */
+export function entryPathOf({ source, declaredAt }: ApplyUnit): string {
+  if (source.kind === "kustomization") return path.join(source.folder, "kustomization.yaml");
+  return source.kind === "chart" && path.isAbsolute(source.release.chart) ? findChartFile(source.release.chart) : declaredAt.file;
 }

@@ -1,6 +1,7 @@
 /** The options that the shared flags stand for. */
 
 import type { ways } from "../../shared/manifest/pathRules.ts";
+import type { Capabilities } from "../cluster/ports.ts";
 import type { FetchPolicy } from "../sources/policy.ts";
 
 /** Where live objects and schemas come from. */
@@ -26,6 +27,8 @@ export interface CheckOptions extends ClusterOptions {
   readonly kustomize: string | undefined;
   /** What Helm makes of a chart is checked. */
   readonly chart: ChartFlags | undefined;
+  /** For every chart that is rendered. */
+  readonly capabilities?: Capabilities;
   /** Absent: nothing is downloaded. */
   readonly fetch?: FetchPolicy;
   readonly fieldManager: string | undefined;
@@ -46,8 +49,10 @@ export interface CheckOptions extends ClusterOptions {
 
 /** A release, as Helm is told of it. */
 export interface ChartFlags {
-  /** The chart's folder. */
+  /** A folder, a `.tgz`, `REPO/NAME` or an address. */
   readonly folder: string;
+  readonly version?: string | undefined;
+  readonly resetValues?: boolean;
   readonly values: readonly string[];
   /** Its name; undefined: found out. */
   readonly release: string | undefined;

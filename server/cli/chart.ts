@@ -2,37 +2,73 @@
 
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { createReleaseUnit } from "../catalog/units.ts";
-import { createProjectConfigs } from "../files/projectConfig.ts";
+import { createReleaseUnit, findChartFile } from "../deployers/helm/discovery.ts";
+import { parseChartReference } from "../files/configuredReleases.ts";
+import { type ConfiguredRelease, createProjectConfigs } from "../files/projectConfig.ts";
 import type { Plan } from "../model/plan.ts";
 import { listSentObjects } from "../plan/summary.ts";
+import type { Release } from "../render/helm/release.ts";
 import type { ChartFlags, CheckOptions } from "./arguments.ts";
-import { readInputs } from "./inputs.ts";
+import { type Input, readInputs } from "./inputs.ts";
 import type { Environment, Subject } from "./model.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
-export async function readRelease(chart: ChartFlags, options: CheckOptions, environment: Environment): Promise<Subject> {
+export async function readRelease(flags: ChartFlags, options: CheckOptions, environment: Environment): Promise<Subject> {
   const { cwd, cluster } = environment;
-  const folder = path.resolve(cwd, chart.folder);
-  const { inputs, problems } = await readInputs(chart.values, { ...environment, recursive: false });
+  const { inputs, problems } = await readInputs(flags.values, { ...environment, recursive: false });
   if (problems.length > 0) return { inputs: [], problems };
+  const chart = resolveChart(flags, inputs, cwd);
+  if (chart.remote === undefined && flags.version !== undefined)
+    return { inputs: [], problems: [`--chart-version is for a chart in a repository, and ${flags.folder} is a local one`] };
+
   const given = inputs.map(({ name, path: file = name }) => file);
-  const chartFile = path.join(folder, "Chart.yaml");
-  const roots = findRepositoryRoots([chartFile], cwd);
+  const anchor = path.resolve(cwd, chart.remote?.declaredAt.file ?? findChartFile(chart.chart));
+  const roots = findRepositoryRoots([anchor], cwd);
   const configs = createProjectConfigs(() => undefined);
-  await configs.refresh([folder], roots, undefined);
-  const found = configs.releaseOf(chartFile, roots);
+  await configs.refresh([path.dirname(anchor)], roots, undefined);
   // The values of one release say nothing about another.
-  const configured = chart.release === undefined || chart.release === found?.name ? found : undefined;
+  const named = configs.releasesOf(anchor, roots).filter(({ name }) => name === (flags.release ?? name));
+  const configured = chooseConfigured(named, given, options);
   const namespace =
     options.namespace ??
-    configs.of(chartFile, roots)?.namespace ??
+    (configured?.rules ?? configs.of(anchor, roots))?.namespace ??
     (options.live === undefined ? await namespaceOf(options, cluster) : undefined) ??
     "default";
-  const name = chart.release ?? configured?.name;
-  const values = given.length > 0 ? given : (configured?.values ?? []);
-  const release = { chart: folder, values, flags: chart.passed, name: name ?? path.basename(folder), namespace };
+  const name = flags.release ?? configured?.name;
+  const release: Release = {
+    ...chart,
+    name: name ?? chart.name,
+    namespace,
+    values: given.length > 0 ? given : (configured?.values ?? []),
+    flags: flags.passed,
+    ...(configured && { rules: configured.rules }),
+    ...(flags.resetValues && { resetsValues: true }),
+  };
   return { inputs, problems, unit: createReleaseUnit(release, roots), isReleaseGuessed: name === undefined };
+}
+
+/** `name` is a guess at the release's. */
+function resolveChart({ folder, version }: ChartFlags, values: readonly Input[], cwd: string): Pick<Release, "chart" | "remote" | "name"> {
+  const reference = parseChartReference(folder, cwd);
+  const chart = path.resolve(cwd, folder);
+  if (reference === undefined) return { chart, name: path.basename(chart).replace(/(?:-v?\d+\.\d+\.\d[\w.+-]{0,99})?\.tgz$/, "") };
+  // No line names the chart, so what it decides stands at the top of the file in which it can be overridden.
+  const { name = folder, path: file = name, text = "" } = values.at(-1) ?? {};
+  const source = { kind: "chart", ...reference, ...(version !== undefined && { version }) } as const;
+  return { chart: "", name: reference.chart, remote: { source, declaredAt: { file, text, range: { start: 0, end: 0 } } } };
+}
+
+/** Of several releases of the chart, the last of those that best match the flags. */
+function chooseConfigured(
+  releases: readonly ConfiguredRelease[],
+  values: readonly string[],
+  { namespace, context }: CheckOptions,
+): ConfiguredRelease | undefined {
+  const countMatches = ({ rules, values: own }: ConfiguredRelease): number =>
+    [namespace && rules.namespace === namespace, context && rules.context === context, ...values.map((file) => own.includes(file))].filter(
+      Boolean,
+    ).length;
+  return releases.toSorted((a, b) => countMatches(a) - countMatches(b)).at(-1);
 }
 
 async function namespaceOf({ kubeconfig, context }: CheckOptions, cluster: Environment["cluster"]): Promise<string | undefined> {

@@ -12,24 +12,30 @@ const helmFlags: readonly Flag[] = [
   { name: "set-string", value: "KEY=VALUE", description: "set a string value" },
   { name: "set-json", value: "KEY=JSON", description: "set a JSON value" },
   { name: "set-literal", value: "KEY=VALUE", description: "set a literal string value" },
+];
+
+const capabilityFlags: readonly Flag[] = [
   { name: "api-versions", short: "a", value: "VERSION", description: "an API version for the chart's .Capabilities" },
   { name: "kube-version", value: "VERSION", description: "the Kubernetes version for the chart's .Capabilities" },
 ];
 
 const chartFlags: readonly Flag[] = [
-  { name: "helm", value: "CHART", description: "a Helm chart, rendered by your own helm" },
+  { name: "helm", value: "CHART", description: "a Helm chart: a folder, a .tgz, REPO/NAME or oci://…" },
+  { name: "chart-version", value: "VERSION", description: "the version or range of a remote chart (default: the latest)" },
   { name: "values", value: "FILE", description: "a values file of the chart (repeatable)" },
   { name: "release", value: "NAME", description: "the release name (default: detected)" },
+  { name: "reset-values", description: "the upgrade uses --reset-values" },
   ...helmFlags,
 ];
 
 /** What is applied: files, a kustomization or a chart. */
-export const inputFlags: FlagGroup<Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "chart" | "fetch">> = {
+export const inputFlags: FlagGroup<Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "chart" | "capabilities" | "fetch">> = {
   flags: [
     { name: "filename", short: "f", value: "PATH", description: "a manifest, a folder of manifests, or - for stdin (repeatable)" },
     { name: "recursive", short: "R", description: "include subfolders" },
     { name: "kustomize", short: "k", value: "FOLDER", description: "a kustomization" },
     ...chartFlags,
+    ...capabilityFlags,
     ...fetchFlags.flags,
   ],
   read(given) {
@@ -42,8 +48,27 @@ export const inputFlags: FlagGroup<Pick<CheckOptions, "inputs" | "recursive" | "
     const misplaced = folder === undefined ? chartFlags.find(({ name }) => given.list(name).length > 0) : undefined;
     if (misplaced !== undefined) throw new UsageError(`--${misplaced.name} is for a chart: say --helm CHART`);
     const passed = helmFlags.flatMap(({ name }) => given.list(name).map((value) => `--${name}=${value}`));
-    const chart = folder === undefined ? undefined : { folder, values: given.list("values"), release: given.string("release"), passed };
-    return { inputs, recursive: given.boolean("recursive"), kustomize, chart, ...fetchFlags.read(given) };
+    const chart =
+      folder === undefined
+        ? undefined
+        : {
+            folder,
+            values: given.list("values"),
+            release: given.string("release"),
+            passed,
+            version: given.string("chart-version"),
+            ...(given.boolean("reset-values") && { resetValues: true }),
+          };
+    const [kubeVersion, apiVersions] = [given.string("kube-version"), given.list("api-versions").flatMap((list) => list.split(","))];
+    const capabilities = { ...(kubeVersion !== undefined && { kubeVersion }), ...(apiVersions.length > 0 && { apiVersions }) };
+    return {
+      inputs,
+      recursive: given.boolean("recursive"),
+      ...(Object.keys(capabilities).length > 0 && { capabilities }),
+      kustomize,
+      chart,
+      ...fetchFlags.read(given),
+    };
   },
 };
 

@@ -15,6 +15,7 @@ export function notes({ plans, nameOf }: PlanRun, saved: string | undefined): st
   return [
     ...new Set(broken.map(({ file, reason }) => `error: ${nameOf(file)}: ${reason}`)),
     ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
+    ...new Set(plans.flatMap((plan) => plan.notes ?? []).map((text) => `note: ${text}`)),
     ...gathered(reports.flatMap(({ object, applier, live }) => (live.state === "live" ? applierNote(keyName(object), applier) : []))),
     ...gathered(reports.flatMap(releaseNote)),
     ...gathered(reports.flatMap(schemaNote)),

@@ -42,7 +42,7 @@ export async function planInputs(options: CheckOptions, environment: Environment
   const { inputs, unit } = subject;
   if (fatal.length > 0 || (inputs.length === 0 && unit === undefined)) return undefined;
 
-  const repositoryRoots = findRepositoryRoots(unit ? [unit.declaredAt.file] : inputs.map((input) => input.path), cwd);
+  const repositoryRoots = findRepositoryRoots(unit ? [path.resolve(cwd, unit.declaredAt.file)] : inputs.map((input) => input.path), cwd);
   // A custom resource that is applied together with its CRD is judged by it.
   const own = inputs.flatMap(({ text, name, path = name }) => definitionsIn(text, nameWithin(path, repositoryRoots)).definitions);
   const disk = { ...(await savedFiles(options, cwd)), repositoryRoots, definitions: [...crds.definitions, ...own] };
@@ -58,9 +58,10 @@ export async function planInputs(options: CheckOptions, environment: Environment
     const units = await service.findUnits(inputs, { only: unit, whole: request.whole === true });
     const planOptions = { ...request, ...toClusterOptions(options, say), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
-      const isSubject = plan.unit === unit && options.chart !== undefined;
+      const isSubject = plan.unit.id === unit?.id && options.chart !== undefined;
       const [gap] = isSubject && plan.objects.length === 0 ? plan.gaps : [];
-      if (gap !== undefined) return void say(`error: ${cannotRead(options.chart?.folder ?? "", gap.reason)}`);
+      if (gap !== undefined)
+        return void say(`error: ${cannotRead(options.chart?.folder ?? "", [gap.reason, gap.nextStep ?? []].flat().join(". "))}`);
       const release = isSubject && subject.isReleaseGuessed ? findOtherRelease(plan) : undefined;
       if (release !== undefined && options.chart !== undefined)
         return await planInputs({ ...options, chart: { ...options.chart, release } }, environment, request);

@@ -9,7 +9,6 @@ import { lineIndex } from "../../shared/manifest/lineIndex.ts";
 import { type PathRule, type PathRules, type RulesProblem, readPathRules } from "../../shared/manifest/pathRules.ts";
 import { listReleaseEntries, type ReleaseEntry, selectReleases } from "./configuredReleases.ts";
 import { foldersFrom, nameWithin, toSlashes } from "./findFiles.ts";
-import type { GitOpsObject } from "./gitOps.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import type { OnUnread } from "./regularFile.ts";
 
@@ -32,8 +31,6 @@ export interface ProjectConfigs {
   refresh(folders: Iterable<string>, repositoryRoots: readonly string[], within: readonly string[] | undefined): Promise<unknown>;
   /** `repositoryRoots`: the folders above which nothing is looked for; files outside of them have no rules. */
   of(file: string, repositoryRoots: readonly string[]): FileRules | undefined;
-  /** The release that a file of a chart, or one with its values, is a part of. */
-  releaseOf(file: string, repositoryRoots: readonly string[]): ChartRelease | undefined;
   /** The releases that a file of a chart, or a values file, is a part of, in the order of their entries. */
   releasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
 }
@@ -42,18 +39,6 @@ export interface ConfiguredRelease extends ReleaseEntry {
   readonly rules: FileRules;
   /** Of the `.field-ownership.yaml`. */
   readonly text: string;
-}
-
-/** A chart with its name and values in the cluster. */
-export interface ChartRelease {
-  readonly chart: string;
-  readonly values: readonly string[];
-  readonly name: string;
-  readonly namespace?: string;
-  /** Values that are no files, as flags for Helm. */
-  readonly flags?: readonly string[];
-  /** The Argo CD Application or Flux HelmRelease that makes it, which may have values too. */
-  readonly by?: GitOpsObject;
 }
 
 interface ProjectConfig extends PathRules {
@@ -96,7 +81,6 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
       const problems = problemsOf(config, nameWithin(configFile, repositoryRoots));
       return release?.rules ?? { file: configFile, ...problems, ...mergeRules(config, matchEntries(config, configFile, file)) };
     },
-    releaseOf: (file, repositoryRoots) => releasesOf(file, repositoryRoots).at(-1),
     releasesOf,
   };
 }

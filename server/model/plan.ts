@@ -27,6 +27,8 @@ export interface Plan {
   readonly leftOut: readonly (SourceLocation & { readonly reason: string; readonly broken: boolean })[];
   /** Settings and entries of `.field-ownership.yaml` that have no effect. */
   readonly warnings: readonly string[];
+  /** Assumptions that the rendering rests on, such as the version that a range resolved to. */
+  readonly notes?: readonly string[];
   readonly texts: SourceTexts;
   /** The plan has only those objects of the unit that one open file contributes to. */
   readonly isPartial?: boolean;

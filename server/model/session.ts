@@ -19,7 +19,7 @@ import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { UnitCatalog } from "../catalog/model.ts";
 import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
-import type { Cluster, HelmRelease, Log, ObjectKey, SeenRelease } from "../cluster/ports.ts";
+import type { Capabilities, Cluster, HelmRelease, Log, ObjectKey, SeenRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
@@ -53,6 +53,8 @@ export interface SessionOptions {
   readonly anyNamespace?: boolean;
   /** What Helm 3 released last, as `helm get manifest` prints it. */
   readonly released?: string;
+  /** What charts are told of the cluster instead of its own answer. */
+  readonly capabilities?: Capabilities | undefined;
   /** Until trusted, `cluster` is not called. */
   readonly trusted: boolean;
   /** Identities of the clusters that the user is connected to; absent where the editor has no way to connect. */

@@ -9,7 +9,7 @@ import type { LocatedFix } from "../model/session.ts";
 import type { Build } from "../units/builds.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
-export interface PlanFragment extends Partial<Pick<Plan, "objects" | "gaps" | "leftOut" | "warnings">> {
+export interface PlanFragment extends Partial<Pick<Plan, "objects" | "gaps" | "leftOut" | "warnings" | "notes">> {
   /** The texts that the fragment's locations refer to, by file. */
   readonly texts?: ReadonlyMap<string, string>;
 }
@@ -35,6 +35,7 @@ export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]
     gaps: fragments.flatMap(({ gaps = [] }) => gaps),
     leftOut: fragments.flatMap(({ leftOut = [] }) => leftOut),
     warnings: [...new Set(fragments.flatMap(({ warnings = [] }) => warnings))],
+    notes: fragments.flatMap(({ notes = [] }) => notes),
     texts: createSourceTexts(new Map(fragments.flatMap(({ texts = [] }) => [...texts])), objects),
   };
 }

@@ -25,7 +25,18 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
       return text === undefined ? [] : selectFixes(context.fixesAt(context.fileAt(file, text), range, build), code, file);
     },
   });
-  return { ...fragment, gaps: [...(fragment.gaps ?? []), ...listRenderGaps(build)] };
+  const notes = [...(build.rendering.notes ?? []), ...noteReusedValues(build, fragment)];
+  return { ...fragment, notes, gaps: [...(fragment.gaps ?? []), ...listRenderGaps(build)] };
+}
+
+/** `helm upgrade` without any values reuses those of the last release, which only its Secret holds. */
+function noteReusedValues({ unit, release }: Build, { objects = [] }: PlanFragment): readonly string[] {
+  if (unit.tool !== "helm" || release === undefined || release.resetsValues || release.values.length + release.flags.length > 0) return [];
+  if (!objects.some(({ live, applier }) => live?.state === "live" && applier?.decided && applier.manager === "helm")) return [];
+  const command = `helm get values ${release.name} -n ${release.namespace} -o yaml`;
+  return [
+    `checked with the chart's defaults, but an upgrade without values reuses the stored ones: give what "${command}" prints as values`,
+  ];
 }
 
 /** What a unit applies that is missing from its rendering: all of it, or the parts that could not be rendered. */
@@ -33,7 +44,7 @@ export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] 
   if (unit.source.kind === "unavailable") return [describeUnrendered(unit)];
   return [rendering.refusal ?? [], rendering.leftOut ?? []].flat().map((refusal) => ({
     reason: reasonOf(refusal),
-    nextStep: nextSteps[refusal.code],
+    nextStep: refusal.nextStep ?? nextSteps[refusal.code],
     ...(/\.\w+$|Kustomization$/.test(refusal.file) ? { file: refusal.file, range: refusal.range } : unit.declaredAt),
   }));
 }

@@ -2,9 +2,14 @@
 import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import path from "node:path";
+import { entryPathOf } from "../catalog/units.ts";
 import type { Cluster } from "../cluster/ports.ts";
+import { createGraph } from "../common/graph.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { createTargets } from "../documents/targets.ts";
+import { findCapabilities } from "../live/capabilities.ts";
+import { createClusters } from "../live/clusters.ts";
 import type { NamedText, OwnershipService } from "../model/plan.ts";
 import type { SessionOptions } from "../model/session.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
@@ -33,6 +38,12 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       cluster ??= loadCluster();
       return { ...(await cluster), dispose: () => undefined };
     });
+
+  const { settings, folders = [], trusted, contexts = {}, flags = false, now: clock, capabilities: given } = options;
+  const configured = { settings, folders, trusted, contexts: new Map(Object.entries(contexts)) };
+  const targets = createTargets(createGraph(), { configured: () => configured, flags, clock });
+  const clusters = createClusters({ ...options, files, ...(shareCluster && { cluster: shareCluster }) });
+  catalog.useCapabilities((unit) => findCapabilities({ files, targets, clusters, given }, unit));
 
   const planner: Planner = {
     ...workspace,
@@ -106,7 +117,6 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
 }
 
 /** The files by whose location `.field-ownership.yaml` configures a unit. */
-function entryFilesOf({ source, declaredAt }: ApplyUnit): readonly string[] {
-  if (source.kind === "kustomization") return [declaredAt.file, path.join(source.folder, "kustomization.yaml")];
-  return source.kind === "chart" ? [declaredAt.file, path.join(source.release.chart, "Chart.yaml")] : [declaredAt.file];
+function entryFilesOf(unit: ApplyUnit): readonly string[] {
+  return [unit.declaredAt.file, entryPathOf(unit)];
 }

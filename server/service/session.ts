@@ -15,6 +15,7 @@ import { createHistory } from "../documents/history.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { createOpenFiles } from "../documents/openFiles.ts";
 import { type Configured, createTargets, idIn, targetId } from "../documents/targets.ts";
+import { findCapabilities } from "../live/capabilities.ts";
 import { createClusters } from "../live/clusters.ts";
 import { createDefinitions } from "../live/crds.ts";
 import { createKinds } from "../live/kinds.ts";
@@ -69,6 +70,7 @@ export function createSession(options: SessionOptions): Session {
   const targets = createTargets(graph, { configured, flags, clock });
   const open = createOpenFiles(graph, disk, targets);
   const clusters = createClusters(options);
+  options.renderings?.useCapabilities?.((unit) => findCapabilities({ files: disk, targets, clusters, given: options.capabilities }, unit));
   const live = createLiveStore(graph, {
     files: disk,
     kinds,
@@ -168,7 +170,13 @@ export function createSession(options: SessionOptions): Session {
   function followTargets(): void {
     if (!open.haveMoved()) return;
     forgetOthers();
+    renderChartsAgain();
     scheduleAll(maxAge.view);
+  }
+
+  /** Charts render by the capabilities of their cluster. */
+  function renderChartsAgain(): void {
+    if (open.all().some(({ unit }) => unit?.source.kind === "chart")) buildSoon();
   }
 
   /** What no open file names is not kept. */
@@ -201,6 +209,7 @@ export function createSession(options: SessionOptions): Session {
     namespaces.keepOnly([]);
     releases.keepOnly(new Set());
     live.keepOnly(new Set());
+    renderChartsAgain();
     scheduleAll(maxAge.save);
   }
   const stopWatching = keepsFresh ? clusters.watch(() => open.all().map(({ target }) => target), startOver) : undefined;

@@ -1,5 +1,4 @@
 /** The view of the disk that the session of one unit gets. The service has read the disk once for all units, so nothing is read again. */
-import path from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
@@ -48,8 +47,7 @@ export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (re
 /** The CRDs that a unit renders, and those in a chart's crds folder. */
 const listCrds = memoize(({ rendering }: RenderedUnit): readonly Definition[] => {
   const rendered = rendering.objects.filter(({ value }) => stringAt(value, "kind") === "CustomResourceDefinition");
-  const packed = [...rendering.files].filter(([file]) => path.basename(path.dirname(file)) === "crds");
-  const texts = [...rendered.map(({ value }) => printJson(value)), ...packed.map(([, text]) => text)];
+  const texts = [...rendered.map(({ value }) => printJson(value)), ...(rendering.crds ?? [])];
   return texts.flatMap((text) => definitionsIn(text, undefined).definitions);
 });
 

@@ -44,12 +44,14 @@ export const helmReleaseDiscovery: Discovery = {
     const target = stringAt(spec.value, "targetNamespace") || undefined;
     const chart = await resolveChart(spec, deployer?.namespace, workspace);
     const values = await readReleaseValues(spec, deployer?.namespace, workspace);
+    const crds = stringAt(spec.value, "upgrade", "crds") ?? "Skip";
     const { release, rendering } = await workspace.renderChart({
       ...chart,
       values: [...chart.values, ...values],
       flags: [],
       name: shortenReleaseName(stringAt(spec.value, "releaseName") || (target === undefined ? name : `${target}-${name}`)),
       namespace: target ?? deployer?.namespace,
+      ...(crds !== "Skip" && { upgradesCrds: crds === "Create" ? "create" : "replace" }),
       skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
     });
     return { release, rendering: await postRender(rendering, object, release, workspace) };

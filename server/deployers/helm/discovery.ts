@@ -8,9 +8,14 @@ import { toRelease } from "./configuredRelease.ts";
 /** The unit of `helm upgrade --install`. */
 export function createReleaseUnit(release: ReleaseRequest, repositoryRoots: readonly string[]): ApplyUnit {
   const { name, namespace, chart, remote, rules } = release;
-  const { file, range } = remote?.declaredAt ?? startOf(path.join(chart, "Chart.yaml"));
+  const { file, range } = remote?.declaredAt ?? startOf(findChartFile(chart));
   const id = ["helm", relativeName(path.dirname(file), repositoryRoots), rules?.context, namespace, name].filter(Boolean).join(":");
   return { id, name, tool: "helm", source: { kind: "chart", release }, declaredAt: { file, range } };
+}
+
+/** The file that stands for a local chart: its Chart.yaml, or its archive. */
+export function findChartFile(chart: string): string {
+  return chart.endsWith(".tgz") ? chart : path.join(chart, "Chart.yaml");
 }
 
 export function findConfiguredUnits(file: string, files: Files): readonly ApplyUnit[] {

@@ -14,6 +14,8 @@ export interface Release {
   readonly values: readonly ValuesSource[];
   /** `--set` and similar flags, passed to Helm unchanged. They win over `values`. */
   readonly flags: readonly string[];
+  /** `--reset-values`: an upgrade without values does not reuse those of the last release. */
+  readonly resetsValues?: boolean;
   readonly name: string;
   readonly namespace: string;
   /** The default is `upgrade`. Argo CD and kustomize run `template`, where `.Release.IsInstall` holds and `lookup` finds nothing. */

@@ -55,8 +55,9 @@ describe("parseCommandLine", () => {
           folder: "shop",
           values: ["a.yaml", "b.yaml"],
           release: "store",
-          passed: ["--set=a=1,b=2", "--api-versions=example.org/v1"],
+          passed: ["--set=a=1,b=2"],
         },
+        capabilities: { apiVersions: ["example.org/v1"] },
       },
     ],
   ])("%s", (line, options) => {
