@@ -44,19 +44,20 @@ function chooseAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): Pl
     case "changes":
       return isRecreated(snapshot) ? "replace" : "update";
     case "unchanged":
-      return "unchanged";
+      return isRecreated(snapshot) ? "replace" : "unchanged";
     default:
       return "notChecked";
   }
 }
 
-function explainNotChecked({ live, applier, kind }: Snapshot, uncertain: readonly string[]): NotChecked {
+function explainNotChecked({ live, applier, kind, policy }: Snapshot, uncertain: readonly string[]): NotChecked {
   const reason = uncertain[0] ?? "the result cannot be predicted";
   if (live.state === "ownersUnknown") return { reason, nextStep: "Save the live object again with --show-managed-fields" };
   if (live.state === "off" || live.state === "untrusted") return { reason, nextStep: "Connect to its cluster, or save its live object" };
   if (live.state === "pending") return { reason: "its live object has not been read yet", nextStep: "Check it again" };
   if ("message" in live) return { reason: live.message, nextStep: "Check that kubectl can get this object" };
   if (!applier.decided) return { reason, nextStep: "Name the field manager that applies it" };
+  if (policy?.unmodelled?.[0] !== undefined) return { reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
   if (kind.schemaSource === "deduced") return { reason, nextStep: "Provide its CustomResourceDefinition" };
   return { reason, nextStep: "Run a server-side dry run" };
 }

@@ -9,6 +9,7 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { composeMessage, type Finding, type Statement } from "../../shared/ownership/finding.ts";
+import { findVersionCaveat } from "../../shared/ownership/outcome.ts";
 import { snapshotsByPossibleApplier } from "../../shared/ownership/possibleAppliers.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -45,11 +46,17 @@ function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
       const key = field === ".kind" ? code : `${place.ordinal} ${field}`;
       const earlier = findings.get(key);
       if (earlier?.severity === "error") return;
-      const finding = foundInText(wishes, rule, { ...found, ...place });
+      const finding = foundInText(wishes, rule, { ...found, ...place, ...qualifyByVersion(snapshot, rule, found) });
       if (finding !== undefined && (earlier === undefined || finding.severity === "error")) findings.set(key, finding);
     });
   }
   return findings;
+}
+
+/** A failure that depends on the deployer's version is a warning. */
+function qualifyByVersion(snapshot: Snapshot, rule: Rule, { severity, detail }: Found): Partial<Finding> {
+  const caveat = (severity ?? rule.severity) === "error" ? findVersionCaveat(snapshot) : undefined;
+  return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
 }
 
 /** What the user wants to hear of a text. */

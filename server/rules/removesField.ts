@@ -52,7 +52,7 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): Found {
   const isFreed = isBeingDeleted && group.some(({ path }) => isAtOrBelow(path, finalizers));
   const isReplaced = snapshot.applier.decided && snapshot.applier.with === "replace";
   const because = isReplaced
-    ? "Replace=true leaves only what the file has"
+    ? `${snapshot.policy?.replaceOption ?? "a replace"} leaves only what the file has`
     : `${plural(group.length, "it is", "they are")} no longer in the file`;
   return {
     path: group[0].path,

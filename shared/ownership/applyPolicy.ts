@@ -26,6 +26,12 @@ export interface ApplyPolicy {
   readonly correctsDrift?: boolean;
   /** All labels that the deployer sets on top of the manifest. Absent where the field manager's name has to tell. */
   readonly trackingLabels?: ReadonlyMap<string, string> | undefined;
+  /** The tracking annotations that the deployer sets on an object that does not have them yet. */
+  readonly newAnnotations?: ReadonlyMap<string, string> | undefined;
+  /** The option that selects the method `replace`. */
+  readonly replaceOption?: string;
+  /** Older versions of the deployer would apply this object as Helm 3 does, and nothing shows which version runs. The text names them. */
+  readonly clientSideVersions?: string | undefined;
   readonly release?: ReleaseIdentity | undefined;
   readonly advice?: PolicyAdvice;
   /** Consequences of the deployer's options that concern the whole object. */

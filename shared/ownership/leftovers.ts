@@ -47,7 +47,7 @@ function find(snapshot: Snapshot): readonly Leftover[] {
   const isFormer = (entry: ManagedFieldsEntry): boolean =>
     applier.with === "server-side"
       ? clientSide(entry) || isOwnButNotApply(snapshot, entry) || isMigrated(entry)
-      : writesWholeObjects(entry.manager);
+      : writesWholeObjects(entry.manager) || (applier.with === "client-side" && isApplyOf(applier.manager, entry));
   const former = entries.filter((entry) => entry.apiVersion === object.apiVersion && isFormer(entry));
   if (former.length === 0) return [];
   // The server turns the one into the other.

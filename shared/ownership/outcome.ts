@@ -20,6 +20,19 @@ import { failsForUnkept, unkeptFields } from "./unkeptFields.ts";
 export type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
 export const outcomeOf: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
+  const caveat = findVersionCaveat(snapshot);
+  return caveat === undefined ? computeOutcome(snapshot) : { verdict: "undecided", serverMessage: undefined, uncertain: [caveat] };
+});
+
+/** Says so where the apply fails only with some versions of the deployer. */
+export const findVersionCaveat: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
+  const { applier, policy } = snapshot;
+  if (!applier.decided || policy?.clientSideVersions === undefined || computeOutcome(snapshot).verdict !== "refused") return undefined;
+  const older = computeOutcome({ ...snapshot, applier: { ...applier, with: "helm3", force: null } });
+  return older.verdict === "refused" ? undefined : `only ${policy.clientSideVersions} accept it`;
+});
+
+const computeOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
   const possible = snapshotsByPossibleApplier(snapshot).map(outcomeOf);

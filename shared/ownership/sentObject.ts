@@ -44,11 +44,14 @@ function compute(snapshot: Snapshot): Value {
   const { applier, live, policy } = snapshot;
   let placed = inNamespace(snapshot);
   for (const [key, value] of policy?.trackingLabels ?? []) placed = withEntry(placed, ["metadata", "labels", key], value);
+  for (const [key, value] of policy?.newAnnotations ?? []) placed = withEntry(placed, ["metadata", "annotations", key], value);
   if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return placed;
   const own = ownRecord(snapshot);
-  if (own === undefined) return placed;
-  const marked = withMarks(placed, own, live.live.object, policy);
-  return isRewritten(snapshot) ? withDefaultsOf(snapshot, marked, own, live.live) : marked;
+  // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
+  const marked = live.live.managedFields
+    .filter(({ manager }) => manager === applier.manager)
+    .reduce((object, entry) => withMarks(object, entry, live.live.object, policy), placed);
+  return own !== undefined && isRewritten(snapshot) ? withDefaultsOf(snapshot, marked, own, live.live) : marked;
 }
 
 /** The namespace of the context that an object is, or would be, in; undefined where that is not known. */

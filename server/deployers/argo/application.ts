@@ -10,7 +10,7 @@ import { type ApplyRequest, type Deployer, type DeployerConfig, describeControll
 import { readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { checkResourceFilters } from "./settings.ts";
 import { findUnknownOptions, hasOption, readApplicationOptions, readObjectOptions, syncOptionsKey } from "./syncOptions.ts";
-import { findTracker, findTrackingLabels } from "./tracking.ts";
+import { findNewAnnotations, findTracker, findTrackingLabels } from "./tracking.ts";
 
 export const argoApplication: Deployer = {
   kind: "Application",
@@ -52,6 +52,8 @@ function createPolicy(request: ApplyRequest, method: ApplyWith): ApplyPolicy {
     recreation: findForcedRecreation(request, method) ?? findBindingRecreation(request, method),
     createdNamespace: createsNamespace ? stringAt(controller?.value, "spec", "destination", "namespace") : undefined,
     trackingLabels: findTrackingLabels(request),
+    newAnnotations: findNewAnnotations(request),
+    replaceOption: "Replace=true",
     advice: {
       ignoreField: "To keep the live value, add it to ignoreDifferences of the Application, with RespectIgnoreDifferences=true",
       recreate: isUpdatedInPlace(request) ? undefined : recreate,

@@ -3,8 +3,9 @@
  * method, the live object shows it. Counterpart in Go: `ResourceTracking`.
  */
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { type ApplyRequest, type DeployerConfig, isSameTracker, type Tracker } from "../deployer.ts";
+import { type ApplyRequest, type DeployerConfig, identifyObject, isSameTracker, type Tracker } from "../deployer.ts";
 
+const trackingAnnotation = "argocd.argoproj.io/tracking-id";
 const defaultLabel = "app.kubernetes.io/instance";
 /** The label that Argo CD's own Helm chart configures. */
 const chartLabel = "argocd.argoproj.io/instance";
@@ -19,7 +20,7 @@ export function findTracker(live: Value, config: DeployerConfig): Tracker | unde
 export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
   const { controller, settings, live, manifest } = request;
   if (controller === undefined || live === undefined) return undefined;
-  const method = stringAt(settings, "data", "application.resourceTrackingMethod");
+  const method = readMethod(settings);
   if (method === "annotation") return new Map();
   const own = findOwnLabel(live.object, request);
   if (method?.includes("label")) return new Map([own ?? [readLabelKey(settings), controller.name.slice(0, 63)]]);
@@ -31,9 +32,19 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
   return label && new Map([label]);
 }
 
+/** The tracking annotation for an existing object that Argo CD syncs for the first time. */
+export function findNewAnnotations(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
+  const { controller, settings, live } = request;
+  if (controller === undefined || live === undefined || wasSynced(request) || readMethod(settings) === "label") return undefined;
+  if (readTrackingId(live.object) !== undefined || live.managedFields.length === 0) return undefined;
+  const { group, kind, namespace, name } = identifyObject(request);
+  const recorded = namespace || (stringAt(controller.value, "spec", "destination", "namespace") ?? "");
+  return new Map([[trackingAnnotation, `${controller.name}:${group}/${kind}:${recorded}/${name}`]]);
+}
+
 /** Charts set the default label too, so it counts only where it names this Application. */
 function findOwnLabel(live: Value, { controller, settings }: DeployerConfig): readonly [string, string] | undefined {
-  if (stringAt(settings, "data", "application.resourceTrackingMethod") === "annotation") return undefined;
+  if (readMethod(settings) === "annotation") return undefined;
   for (const key of settings === undefined ? [chartLabel, defaultLabel] : [readLabelKey(settings)]) {
     const value = stringAt(live, "metadata", "labels", key);
     if (value !== undefined && controller !== undefined && isSameTracker(parseInstance(value), controller)) return [key, value];
@@ -44,12 +55,19 @@ function findOwnLabel(live: Value, { controller, settings }: DeployerConfig): re
 /** Argo CD tracks everything that it applied. Without any usual key, that is by the only label with its name that the manifest lacks. */
 function guessCustomLabel({ controller, live, manifest }: ApplyRequest): readonly [string, string] | undefined {
   const labels = valueAt(live?.object, "metadata", "labels");
-  if (controller === undefined || !isMap(labels) || !live?.managedFields.some(({ manager }) => manager.startsWith("argocd")))
-    return undefined;
+  if (controller === undefined || !isMap(labels) || !wasSynced({ live })) return undefined;
   const [key, ...others] = [...labels.keys()].filter(
     (name) => labels.get(name) === controller.name && valueAt(manifest, "metadata", "labels", name) === undefined,
   );
   return key === undefined || others.length > 0 ? undefined : [key, controller.name];
+}
+
+function wasSynced({ live }: Pick<ApplyRequest, "live">): boolean {
+  return live?.managedFields.some(({ manager }) => manager.startsWith("argocd")) === true;
+}
+
+function readMethod(settings: Value | undefined): string | undefined {
+  return stringAt(settings, "data", "application.resourceTrackingMethod");
 }
 
 function readLabelKey(settings: Value | undefined): string {
@@ -57,7 +75,7 @@ function readLabelKey(settings: Value | undefined): string {
 }
 
 function readTrackingId(live: Value): string | undefined {
-  return stringAt(live, "metadata", "annotations", "argocd.argoproj.io/tracking-id");
+  return stringAt(live, "metadata", "annotations", trackingAnnotation);
 }
 
 /** An Application outside Argo CD's own namespace is recorded as `namespace_name`. */

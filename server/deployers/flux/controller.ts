@@ -13,6 +13,20 @@ export function readOwnerLabels(group: string, live: Value | undefined): Tracker
   return name === undefined ? undefined : { name, namespace };
 }
 
+/** The owner labels for an existing object that the controller applies for the first time. */
+export function createOwnerLabels(
+  group: string,
+  manager: string,
+  { controller, live }: ApplyRequest,
+): ReadonlyMap<string, string> | undefined {
+  if (controller?.namespace === undefined || live === undefined || live.managedFields.some((entry) => entry.manager === manager))
+    return undefined;
+  return new Map([
+    [`${group}/name`, controller.name],
+    [`${group}/namespace`, controller.namespace],
+  ]);
+}
+
 export function readInventory(liveController: Value): readonly ObjectKey[] {
   return listAt(liveController, "status", "inventory", "entries").flatMap((entry) => {
     // The id is namespace_name_group_kind, where two underscores in a name stand for a colon.

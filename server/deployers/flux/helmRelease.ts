@@ -5,7 +5,7 @@ import { isApplyOf } from "../../../shared/ownership/owners.ts";
 import type { ApplyWith } from "../../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type Deployer, describeController } from "../deployer.ts";
 import { findLastHelmMethod, readResourcePolicy } from "../helm/command.ts";
-import { checkTargetCluster, findUnknownOptions, hasMetadata, readOwnerLabels } from "./controller.ts";
+import { checkTargetCluster, createOwnerLabels, findUnknownOptions, hasMetadata, readOwnerLabels } from "./controller.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 
 const group = "helm.toolkit.fluxcd.io";
@@ -37,12 +37,16 @@ function createPolicy(request: ApplyRequest, method: ApplyWith): ApplyPolicy {
   const unit = describeController(controller);
   const { selectors, isWholeObject, isComplete } = selectIgnoredFields(listAt(spec, "driftDetection", "ignore"), request);
   const correctsDrift = detectsDrift(request) && !isWholeObject && !hasMetadata(`${group}/driftDetection`, "disabled", manifest);
+  const ownerLabels = createOwnerLabels(group, manager, request);
   const because = `driftDetection.ignore of ${unit} does not keep it during an upgrade`;
   return {
     tool: "Flux",
     paused: isSuspended ? "suspended" : undefined,
     dropsUnknownFields: true,
     correctsDrift,
+    trackingLabels: ownerLabels && new Map(ownerLabels).set("app.kubernetes.io/managed-by", "Helm"),
+    replaceOption: "upgrade.force",
+    clientSideVersions: method === "server-side" && isMethodAssumed(request) ? "helm-controller 1.4 and earlier" : undefined,
     ignore: { preservedBy: "none", rules: [{ selectors, managers: [], because }] },
     adoption: wasAppliedServerSide(request) ? undefined : clientSideUpgrade,
     createdNamespace: valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined,
@@ -74,6 +78,11 @@ function identifyRelease({ controller, release }: ApplyRequest): ReleaseIdentity
     storageNamespace: stringAt(spec, "storageNamespace") ?? controller?.namespace ?? release.namespace,
     takesOwnership: ["install", "upgrade"].every((action) => valueAt(spec, action, "disableTakeOwnership") !== true),
   };
+}
+
+function isMethodAssumed({ controller, live }: ApplyRequest): boolean {
+  const isConfigured = ["install", "upgrade"].some((action) => valueAt(controller?.value, "spec", action, "serverSideApply") !== undefined);
+  return controller !== undefined && !isConfigured && findLastHelmMethod(live) === undefined;
 }
 
 function detectsDrift({ controller }: ApplyRequest): boolean {

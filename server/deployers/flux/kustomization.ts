@@ -5,7 +5,7 @@ import { listAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Adoption, ApplyPolicy, Recreation } from "../../../shared/ownership/applyPolicy.ts";
 import { flux } from "../../../shared/ownership/managers.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController } from "../deployer.ts";
-import { checkTargetCluster, findUnknownOptions, hasMetadata, readInventory, readOwnerLabels } from "./controller.ts";
+import { checkTargetCluster, createOwnerLabels, findUnknownOptions, hasMetadata, readInventory, readOwnerLabels } from "./controller.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 
 const group = "kustomize.toolkit.fluxcd.io";
@@ -39,6 +39,7 @@ function createPolicy(request: ApplyRequest): ApplyPolicy {
     tool: "Flux",
     paused: isSuspended ? "suspended" : undefined,
     normalizesObjects: true,
+    trackingLabels: createOwnerLabels(group, flux, request),
     ignore: { preservedBy: "json-patch", rules: [{ selectors, managers: [], because: `Flux leaves it alone (ignore of ${unit})` }] },
     adoption: merges ? undefined : kubectlCleanup,
     recreation: findRecreation(request),

@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { parseJqPath } from "../../../server/deployers/fieldSelectors.ts";
+import { selectIgnoredFields } from "../../../server/deployers/flux/ignoreRules.ts";
+import { parseJson } from "../../../shared/fieldpath/json.ts";
+import { objectOf } from "../../support/snapshots.ts";
+
+test.each([
+  ['.data."ca.crt"', ["data", "ca.crt"]],
+  ['. | .a.["b/c"][0]', ["a", "b/c", "0"]],
+  ['.a[]? | select(.name == "x" or .name == "y").b', ["a", { each: true }, { where: ["name"], values: ["x", "y"], isNegated: false }, "b"]],
+  ['select(.a."b.c" != "x") | .d', [{ where: ["a", "b.c"], values: ["x"], isNegated: true }, "d"]],
+  ['.a[] | select(.name == "x" or .id == "y")', undefined],
+  ['.a[] | select(.name | test("x"))', undefined],
+  [".a, .b", undefined],
+])("the jq expression %s", (expression, steps) => expect(parseJqPath(expression)).toEqual(steps));
+
+test.each([
+  ["tier=web", 1, true],
+  ["tier!=web", 0, true],
+  ["tier in (db, web),!canary", 1, true],
+  ["tier notin (db, web)", 0, true],
+  ["canary", 0, true],
+  ["tier>1", 1, false],
+])("Flux's label selector %s", (labelSelector, length, isComplete) => {
+  const manifest = objectOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {tier: web}}");
+  const rule = parseJson(JSON.stringify({ paths: ["/data"], target: { labelSelector } })).value ?? null;
+  const selected = selectIgnoredFields([rule], { manifest, live: undefined });
+  expect([selected.selectors.length, selected.isComplete]).toEqual([length, isComplete]);
+});
