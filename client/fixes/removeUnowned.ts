@@ -52,6 +52,8 @@ export function registerFixes(host: FeatureHost): vscode.Disposable {
 
   function end(): void {
     choice = undefined;
+    // Left open without this view, the panel would start a terminal.
+    if (view.visible) void vscode.commands.executeCommand("workbench.action.closePanel");
     void vscode.commands.executeCommand("setContext", contextKey, false);
   }
 

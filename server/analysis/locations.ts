@@ -41,6 +41,7 @@ export function locateFix(file: OpenFile, part: YamlDocument, offer: Offer, amon
     id: offer.id,
     title: offer.title,
     ...(offer.link !== undefined && { link: offer.link }),
+    ...(offer.remarks !== undefined && { remarks: offer.remarks }),
     preferred: offer.preferred,
     findings,
     edits: offer.edits.map(({ range, newText }) => ({ range: moved(range, part.start), newText })),

@@ -3,8 +3,10 @@
  * text that could be read, with all that was edited elsewhere since; of a document that never could be read, what is left without the
  * lines that are wrong. So the rest keeps its answers, and nothing counts as removed that is only being written.
  */
+
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
+import { editBetween } from "../../shared/manifest/applyEdits.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { recover } from "../../shared/manifest/recover.ts";
@@ -41,7 +43,7 @@ export function isReadWithGaps({ lastValidParse }: YamlDocument): boolean {
 
 /** `before`: the document as it was before the edit. `holds`: whether a document can be read and has objects. */
 export function lastValidParseAfter(before: YamlDocument, part: YamlDocument, holds: (part: YamlDocument) => boolean): LastValidParse {
-  const edit = editBetween(before.text, part.text);
+  const edit = findTypedSpan(before.text, part.text);
   const known = before.lastValidParse;
   if (known == null) return { part: before, typed: edit, readEnd: edit.endBefore };
   const growth = edit.end - edit.endBefore;
@@ -72,7 +74,7 @@ export function remainderOf({ text, start }: YamlDocument): LastValidParse | und
 
 /** The line that the last edit left off at. */
 export function typedLine(before: YamlDocument, { text }: YamlDocument): Range {
-  let { start, end, endBefore } = editBetween(before.text, text);
+  let { start, end, endBefore } = findTypedSpan(before.text, text);
   // A new line may have been written in front of the next one's indentation as well as behind it.
   for (; endBefore === start && start > 0 && start < end && text[start - 1] === text[end - 1]; endBefore = --start) end--;
   end = start + text.slice(start, end).trimEnd().length;
@@ -132,11 +134,7 @@ interface Edit extends Range {
 }
 
 /** What differs between two texts, as one piece. */
-function editBetween(before: string, after: string): Edit {
-  const max = Math.min(before.length, after.length);
-  let start = 0;
-  while (start < max && before.charCodeAt(start) === after.charCodeAt(start)) start++;
-  let tail = 0;
-  while (tail < max - start && before.charCodeAt(before.length - 1 - tail) === after.charCodeAt(after.length - 1 - tail)) tail++;
-  return { start, end: after.length - tail, endBefore: before.length - tail };
+function findTypedSpan(before: string, after: string): Edit {
+  const { range, newText } = editBetween(before, after);
+  return { start: range.start, end: range.start + newText.length, endBefore: range.end };
 }

@@ -31,7 +31,7 @@ export const dropField: Fix = {
     ];
     const title = withField(path, (name) => `Remove ${name} from the file`, remarks);
     const preferred = isFilled || (start !== undefined && !isReset);
-    return { title, link: "Remove from file", preferred, onlyWhenAsked: start !== undefined, removes: [{ path }] };
+    return { title, remarks, link: "Remove from file", preferred, onlyWhenAsked: start !== undefined, removes: [{ path }] };
   },
 };
 

@@ -30,6 +30,8 @@ export interface SavedFile {
 export interface Proposal {
   /** At most 60 characters (titles.ts), and what it touches: the file, or a command to copy. */
   readonly title: string;
+  /** The consequences that the title names in brackets, as far as they fit. */
+  readonly remarks?: readonly string[];
   /** The same in a hover, where it stands below the field; none where a menu is the better place. */
   readonly link?: string;
   /** The way to go, where nothing else is known. At most one for a finding is preferred. */

@@ -2,6 +2,7 @@
  * Our findings, fixes and lenses in the protocol's shapes, and what an editor asks for in ours. Here alone offsets become lines and UTF-16
  * columns, and back.
  */
+import { pathToFileURL } from "node:url";
 import {
   type CodeAction,
   type CodeActionContext,
@@ -151,10 +152,16 @@ export function editsOf(document: TextDocument, { edits }: Pick<LocatedFix, "edi
   return edits.map(({ range, newText }) => ({ range: toProtocolRange(document, range), newText }));
 }
 
-export function toEdit(document: TextDocument, fix: Pick<LocatedFix, "edits" | "version">, versioned: boolean): Pick<CodeAction, "edit"> {
-  const edits = editsOf(document, fix);
-  const textDocument = { uri: document.uri, version: fix.version };
-  return { edit: versioned ? { documentChanges: [{ textDocument, edits }] } : { changes: { [document.uri]: edits } } };
+export function toEdit(
+  document: TextDocument,
+  fix: Pick<LocatedFix, "edits" | "version" | "otherFile">,
+  versioned: boolean,
+): Pick<CodeAction, "edit"> {
+  const { otherFile } = fix;
+  const edited = otherFile ? TextDocument.create(otherFile.uri ?? pathToFileURL(otherFile.path).href, "yaml", 0, otherFile.text) : document;
+  const edits = editsOf(edited, fix);
+  const textDocument = { uri: edited.uri, version: otherFile ? null : fix.version };
+  return { edit: versioned ? { documentChanges: [{ textDocument, edits }] } : { changes: { [edited.uri]: edits } } };
 }
 
 /** The command is our client's. */

@@ -155,6 +155,10 @@ export interface LocatedFix {
   readonly preferred: boolean;
   /** Findings that it resolves. */
   readonly findings: readonly LocatedFinding[];
+  /** The consequences that the title names in brackets, as far as they fit. */
+  readonly remarks?: readonly string[];
+  /** The file that `edits` change, unless it is the one that was asked about. `uri` is set if it is open. */
+  readonly otherFile?: { readonly path: string; readonly uri: string | undefined; readonly text: string };
   readonly edits: readonly TextEdit[];
   /** A command for the user's own terminal, instead of edits. */
   readonly copies?: string;

@@ -49,5 +49,5 @@ export function locationOf({ path, uri }: Pick<OpenFile, "path" | "uri">): strin
 export function selectFixes(fixes: readonly LocatedFix[], code: string, file: string): readonly PlannedFix[] {
   return fixes
     .filter(({ findings }) => findings.length === 0 || findings.some((finding) => finding.code === code))
-    .map(({ findings: _findings, version: _version, ...fix }) => ({ file, ...fix }));
+    .map(({ findings: _findings, version: _version, otherFile, ...fix }) => ({ ...fix, file: otherFile?.path ?? file }));
 }

@@ -1,23 +1,22 @@
 /** The quick fixes offered in an open file. */
 import type { Range } from "../../shared/manifest/model.ts";
-import { asOne, fixesOf, holdsConflict, safeFixesOf, safeFixIn } from "../analysis/fileFixes.ts";
+import { asOne, fixesOf, holdsConflict, safeFixesOf } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import type { LocatedFinding, LocatedFix, Session } from "../model/session.ts";
+import type { LocatedFix, Session } from "../model/session.ts";
 import type { Build } from "../units/builds.ts";
-import { fixAllFrom, fixesFrom } from "../units/sourceFixes.ts";
+import { fixAllFrom, fixesFrom } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
 
 export type FixQueries = Pick<Session, "fixesAt" | "fixAllOf">;
 
 export function createFixQueries(context: QueryContext): FixQueries {
-  const { analysis, builds, sources, ofFile } = context;
-  const { documentCache } = sources;
+  const { analysis, builds, ofFile } = context;
 
   return {
     fixesAt: (uri, range) =>
       ofFile(uri, [], async (file) => {
         const build = builds.of(file);
-        const below = builds.setIn(file).flatMap((one) => builtFixes(context, one, file, range, false));
+        const below = [...builds.candidatesOf(file), ...builds.setIn(file)].flatMap((one) => builtFixes(context, one, file, range, false));
         if (build !== undefined) return [...builtFixes(context, build, file, range, await isUnitSaved(context, file)), ...below];
         const source = (await isUnitSaved(context, file)) && file.path !== undefined ? (["-f", file.path] as const) : undefined;
         return [...fixesOf(analysis, file, range, source), ...below];
@@ -31,8 +30,7 @@ export function createFixQueries(context: QueryContext): FixQueries {
           const build = builds.of(file);
           if (build === undefined) return asOne(safeFixesOf(analysis, file, asked));
           if (builds.isHeld(build.file)) return undefined;
-          const safeIn = (document: number, found: readonly LocatedFinding[]) => safeFixIn(analysis, build.file, document, found, asked);
-          return asOne(fixAllFrom(analysis, documentCache, build, file, safeIn));
+          return asOne(fixAllFrom(analysis, build, file, asked));
         },
         true,
       ),
@@ -50,7 +48,7 @@ export async function isUnitSaved({ analysis, builds, files }: QueryContext, fil
 
 /** `canName`: a command can name the kustomization, since all of it is saved. */
 export function builtFixes(
-  { analysis, builds, sources: { documentCache } }: QueryContext,
+  { analysis, builds }: QueryContext,
   build: Build,
   file: OpenFile,
   range: Range,
@@ -59,5 +57,5 @@ export function builtFixes(
   if (builds.isHeld(build.file)) return [];
   const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
   const saved = canName && build.by === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
-  return fixesFrom(analysis, documentCache, build, file, range, (place) => fixesOf(analysis, build.file, place, saved));
+  return fixesFrom(analysis, build, file, range, (place) => fixesOf(analysis, build.file, place, saved));
 }

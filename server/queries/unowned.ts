@@ -15,8 +15,9 @@ import type { Session } from "../model/session.ts";
 import type { LocatedUnownedField, UnownedOptions, UnownedRemoval } from "../model/unowned.ts";
 import { sourceAt } from "../render/model.ts";
 import type { Build } from "../units/builds.ts";
+import { removeFromSource } from "../units/fixes/removals.ts";
+import { listOtherUsers } from "../units/fixes/sourceFixes.ts";
 import { partsFrom } from "../units/sourceLocations.ts";
-import { removeFromSource } from "../units/sourceRemovals.ts";
 import { noObjectHere, type QueryContext } from "./context.ts";
 
 export type UnownedQueries = Pick<Session, "unownedFieldsOf">;
@@ -114,7 +115,7 @@ function createRenderedSource(build: Build, file: OpenFile, { part }: LocatedObj
       copies.length > 1
         ? { edits: [], refused: paths.map((path) => ({ path, reason: "several objects are made from this text" })) }
         : removeFromSource(build, file, object, paths, kind.type),
-    sharedWith: build.alsoIn,
+    sharedWith: listOtherUsers(build, file),
   };
 }
 

@@ -3,6 +3,7 @@
  * Invariants: the result is read again, and offered only if it says these values; text that an anchor shares is never touched; a hidden value of a
  * Secret is never written.
  */
+
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, printJsonString } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
@@ -10,6 +11,7 @@ import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import type { CollectionNode, Entry, ListNode, YamlNode } from "../yaml/node.ts";
+import { applyEdits } from "./applyEdits.ts";
 import { endWithComments } from "./dropFields.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import { locate, nodeAt, scalarAt } from "./locate.ts";
@@ -82,7 +84,7 @@ function collectionAt(object: ManifestObject, path: FieldPath, type: SchemaType)
 }
 
 /** A new last entry. */
-function insertion(source: Source, parent: CollectionNode, path: FieldPath, value: Value): TextEdit | undefined {
+export function insertion(source: YamlText, parent: CollectionNode, path: FieldPath, value: Value): TextEdit | undefined {
   const { text } = source;
   const last = path.at(-1);
   const [first] = parent.entries;
@@ -104,20 +106,23 @@ function insertion(source: Source, parent: CollectionNode, path: FieldPath, valu
   return { range: { start: at, end: at }, newText: `${newlineOf(text)}${printLines(source, entry, indent)}` };
 }
 
-function printInBrackets(text: string, name: string | undefined, value: Value): string {
+export function printInBrackets(text: string, name: string | undefined, value: Value): string {
   if (!isJsonText(text)) return name === undefined ? printFlow(value) : printFlowEntry(name, value);
   return `${name === undefined ? "" : `${printJsonString(name, false)}: `}${printJson(value)}`;
 }
 
-type Source = ManifestObject["source"];
+export interface YamlText {
+  readonly text: string;
+  readonly root: YamlNode;
+}
 
 /** On lines of their own, as far in as this, laid out and ended as the text around them; the last one is not ended. */
-function printLines({ text, root }: Source, value: Value, indent: number): string {
+export function printLines({ text, root }: YamlText, value: Value, indent: number): string {
   const lines = printYaml(value, layoutOf(text, root)).replace(/\n$/, "").split("\n");
   return lines.map((line) => (line === "" ? line : " ".repeat(indent) + line)).join(newlineOf(text));
 }
 
-function newlineOf(text: string): string {
+export function newlineOf(text: string): string {
   return text.includes("\r\n") ? "\r\n" : "\n";
 }
 
@@ -141,9 +146,7 @@ function layoutOf(text: string, root: YamlNode): YamlLayout {
 
 /** Whether the text after the edits says these values. */
 export function says(object: ManifestObject, writings: readonly Writing[], edits: readonly TextEdit[], type: SchemaType): boolean {
-  let text = object.source.text;
-  const fromEnd = [...edits].sort((a, b) => b.range.start - a.range.start || b.range.end - a.range.end);
-  for (const { range, newText } of fromEnd) text = text.slice(0, range.start) + newText + text.slice(range.end);
+  const text = applyEdits(object.source.text, edits);
   const after = parseDocument(text).objects.find(
     ({ kind, name, namespace }) => kind === object.kind && name === object.name && namespace === object.namespace,
   );
@@ -158,7 +161,7 @@ export function says(object: ManifestObject, writings: readonly Writing[], edits
  * The edit that makes a written list hold other items; undefined where it cannot be done item by item. An item that stays keeps its text, with the
  * comments above, behind and below it, wherever it goes.
  */
-function rewriteList(source: Source, list: ListNode, items: ValueList): TextEdit | undefined {
+export function rewriteList(source: YamlText, list: ListNode, items: ValueList): TextEdit | undefined {
   if (list.anchor !== undefined || list.tag !== undefined || list.entries.length === 0 || items.length === 0) return undefined;
   return list.flow ? inBrackets(source.text, list, items) : onLines(source, list, items);
 }
@@ -176,7 +179,7 @@ function inBrackets(text: string, list: ListNode, items: ValueList): TextEdit | 
 }
 
 /** Each item has its lines to itself. */
-function onLines(source: Source, list: ListNode, items: ValueList): TextEdit | undefined {
+function onLines(source: YamlText, list: ListNode, items: ValueList): TextEdit | undefined {
   const { text } = source;
   const start = startOfLine(text, list.entries[0]?.start ?? 0);
   const indent = (list.entries[0]?.start ?? 0) - start;

@@ -77,7 +77,7 @@ test("our own client shows several changes before it makes them, but not while i
 
 test("a save leaves the autoscaler's replicas in the file, and does the rest", async () => {
   const editor = await start();
-  const typed = two.replace("app: web}", "app: 12}");
+  const typed = two.replace("spec:\n", 'spec:\n  minReadySeconds: "12"\n');
   await editor.change(uri, typed);
   // What is being typed is judged after a pause.
   await editor.until(
@@ -85,7 +85,7 @@ test("a save leaves the autoscaler's replicas in the file, and does the rest", a
     (found) => found.some(({ code }) => code === "wrong-type"),
   );
   const [saved] = await actions(editor, [fixAll], CodeActionTriggerKind.Automatic);
-  expect(editor.edited(uri, saved as CodeAction)).toBe(two.replace("app: web}", 'app: "12"}'));
+  expect(editor.edited(uri, saved as CodeAction)).toBe(typed.replace('"12"', "12"));
   // An editor that does not say why it asks may be saving.
   const context = { diagnostics: [], only: [fixAll] };
   expect(await editor.connection.sendRequest(CodeActionRequest.type, { textDocument: { uri }, range: whole, context })).toEqual([saved]);

@@ -1,14 +1,14 @@
 /** Removes fields of a rendered object by editing one of the files that it is made from. */
-import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { type DroppedFields, dropFields } from "../../shared/manifest/dropFields.ts";
-import type { TextEdit } from "../../shared/manifest/model.ts";
-import type { SchemaType } from "../../shared/schema/model.ts";
-import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
-import { moved } from "../analysis/locations.ts";
-import type { OpenFile } from "../documents/openFile.ts";
-import { type RenderedObject, type Source, sourceAt } from "../render/model.ts";
-import type { Build } from "./builds.ts";
-import { objectsIn, writtenIn } from "./sourceLocations.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { type DroppedFields, dropFields } from "../../../shared/manifest/dropFields.ts";
+import type { TextEdit } from "../../../shared/manifest/model.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import { partsOf, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { moved } from "../../analysis/locations.ts";
+import type { OpenFile } from "../../documents/openFile.ts";
+import { type RenderedObject, type Source, sourceAt } from "../../render/model.ts";
+import type { Build } from "../builds.ts";
+import { writtenIn } from "../sourceLocations.ts";
 
 /** In the object's own file the lines go. In a patch the value becomes null, since the base's value would come back otherwise. */
 export function removeFromSource(
@@ -18,6 +18,7 @@ export function removeFromSource(
   paths: readonly FieldPath[],
   type: SchemaType,
 ): DroppedFields {
+  if (paths.length === 0) return { edits: [], refused: [] };
   const { written, part } = writtenIn(file, object) ?? {};
   if (written !== undefined && part !== undefined && object.sources.get("")?.file === file.path) {
     const shared = new Set(paths.filter((path) => !isOnlyWrittenIn(file, object, path, type)));
@@ -28,10 +29,13 @@ export function removeFromSource(
       refused: [...refused, ...[...shared].map((path) => ({ path, reason: "another file sets a part of it" }))],
     };
   }
-  const isForOneObject = objectsIn(build, file, part).length === 1;
+  const isForOneObject = ({ value: { start } }: Source): boolean =>
+    build.rendering.objects.every(
+      (other) => other === object || ![...other.sources.values()].some((one) => one.file === file.path && one.value.start === start),
+    );
   const nulls = paths.map((path) => {
     const source = sourceAt(object, path, type);
-    return { path, edits: isForOneObject && source?.isMerged && source.file === file.path ? writeNull(source) : undefined };
+    return { path, edits: source?.isMerged && source.file === file.path && isForOneObject(source) ? writeNull(source) : undefined };
   });
   return {
     edits: nulls.flatMap(({ edits = [] }) => edits),
@@ -40,7 +44,7 @@ export function removeFromSource(
 }
 
 /** In a strategic merge patch null removes a field, whichever file sets it. A patch inside a quoted string has no known positions. */
-export function writeNull({ key, value, around }: Source): readonly TextEdit[] | undefined {
+function writeNull({ key, value, around }: Source): readonly TextEdit[] | undefined {
   return around && key && [{ range: { start: key.end, end: value.end }, newText: ": null" }];
 }
 

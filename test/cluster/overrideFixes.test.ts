@@ -1,0 +1,208 @@
+/** Fixes that go into an overlay's patch or a release's values: the real kubectl or Helm fails before them and succeeds after them. */
+import { readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
+import { parseAllDocuments, stringify } from "yaml";
+import { createCluster } from "../../server/cluster/cluster.ts";
+import { readSettings } from "../../server/lsp/editorSettings.ts";
+import { openSession } from "../../server/service/factory.ts";
+import { applyEdits } from "../../shared/manifest/applyEdits.ts";
+import { folderWith } from "../support/folder.ts";
+import { createLoopbackResolver, createSourceEnvironment, startChartRepository } from "../support/remoteSources.ts";
+import { programsIn } from "./repositories/programs.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cluster = sharedServer();
+const namespace = "overrides";
+const programs = (root: string) => programsIn(root, cluster, inject("deployers"));
+const kubectl = (line: string): Promise<string> => programs(cluster.folder).must("kubectl", [...line.split(" "), "-n", namespace]);
+const readSpec = async (name: string): Promise<unknown> => JSON.parse(await kubectl(`get deployment/${name} -o json`)).spec;
+
+beforeAll(() => kubectl(`create namespace ${namespace}`).then(() => undefined));
+
+/** Opens a file and makes the first fix of each of its errors, until none has one. Returns the titles. */
+async function fixErrors(root: string, name: string, apply = {}): Promise<readonly string[]> {
+  const env = { ...createSourceEnvironment(path.join(inject("deployers"), "helm4")), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
+  const file = path.join(root, name);
+  const titles: string[] = [];
+  while (titles.length < 6) {
+    const session = openSession({
+      settings: readSettings({ apply, cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace } }),
+      disk: { roots: [root], liveGlobs: [] },
+      catalog: { env, sources: createLoopbackResolver(env) },
+      cluster: async () => createCluster(),
+      ...{ trusted: true, now: Date.now, debounceMs: 0, diskMs: 60_000 },
+    });
+    onTestFinished(() => session.dispose());
+    session.open({ uri: file, path: file, text: readFileSync(file, "utf8"), version: 1 });
+    session.setVisible([file]);
+    await session.diagnosticsOf(file);
+    await session.settled(file);
+    const findings = (await session.diagnosticsOf(file)).filter(({ managers, severity }) => managers.length > 0 && severity !== "hint");
+    const fix = (await Promise.all(findings.map(({ range }) => session.fixesAt(file, range)))).flat().find(({ edits }) => edits.length > 0);
+    if (fix === undefined) break;
+    const edited = fix.otherFile?.path ?? file;
+    expect(edited.startsWith(root)).toBe(true);
+    writeFileSync(edited, applyEdits(readFileSync(edited, "utf8"), fix.edits));
+    titles.push(fix.title);
+  }
+  return titles.sort();
+}
+
+const deployment = (name: string, replicas: string, tag: string, tolerations: string): string => `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: ${name}
+spec:
+  replicas: ${replicas}
+  selector:
+    matchLabels: {app: web}
+  template:
+    metadata:
+      labels: {app: web}
+    spec:
+      tolerations: ${tolerations}
+      containers:
+        - name: proxy
+          image: example.test/proxy:1
+        - name: app
+          image: "example.test/app:${tag}"
+`;
+
+async function changeInCluster(name: string, scaler: string): Promise<unknown> {
+  await kubectl(`patch deployment/${name} --subresource=scale --type=merge -p {"spec":{"replicas":5}} --field-manager=${scaler}`);
+  await kubectl(`set image deployment/${name} app=example.test/app:1.10`);
+  const toleration = { op: "add", path: "/spec/template/spec/tolerations/-", value: { key: "spot" } };
+  await kubectl(`patch deployment/${name} --type=json -p ${JSON.stringify([toleration])}`);
+  return readSpec(name);
+}
+
+test.each([
+  { name: "bare", patches: "", inPatchFile: false },
+  { name: "patched", patches: "patches:\n- path: web.yaml\n", inPatchFile: true },
+])(
+  "a conflict in a shared base is fixed in the overlay $name alone",
+  async ({ name, patches, inPatchFile }) => {
+    const base = deployment("web", "2", "1.9", "[{key: pool}]");
+    const { root } = folderWith({
+      "base/kustomization.yaml": "resources: [web.yaml]\n",
+      "base/web.yaml": base,
+      "dev/kustomization.yaml": `resources: [../base]\nnamespace: ${namespace}\nnamePrefix: dev-\n`,
+      "prod/kustomization.yaml": `resources: [../base]\n${patches}namespace: ${namespace}\nnamePrefix: ${name}-\n`,
+      "prod/web.yaml": "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\nspec:\n  minReadySeconds: 3\n",
+    });
+    const apply = (overlay: string): Promise<string> => kubectl(`apply --server-side -k ${root}/${overlay}`);
+    await Promise.all(["dev", "prod"].map(apply));
+    const before = await changeInCluster(`${name}-web`, "kube-controller-manager");
+    await expect(apply("prod")).rejects.toThrow("3 conflicts");
+
+    expect(await fixErrors(root, "base/web.yaml")).toEqual([
+      "Remove replicas in prod only",
+      "Use the live containers[app].image in prod only",
+      "Use the live tolerations in prod only",
+    ]);
+    await apply("prod");
+    expect(await readSpec(`${name}-web`)).toEqual(before);
+    expect(readFileSync(`${root}/base/web.yaml`, "utf8")).toBe(base);
+    expect(readFileSync(`${root}/prod/web.yaml`, "utf8").includes("replicas: null")).toBe(inPatchFile);
+  },
+  120_000,
+);
+
+describe("a chart's default is overridden in the user's values", () => {
+  const chart = {
+    "Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\nappVersion: '1.9'\n",
+    "values.yaml": 'replicaCount: 2\nimage:\n  tag: ""\ntolerations:\n  - key: pool\n',
+    "templates/web.yaml": deployment(
+      "{{ .Release.Name }}",
+      "{{ .Values.replicaCount }}",
+      "{{ .Values.image.tag | default .Chart.AppVersion }}",
+      "{{- toYaml .Values.tolerations | nindent 8 }}",
+    ),
+  };
+  const local = Object.fromEntries(Object.entries(chart).map(([name, text]) => [`web/${name}`, text]));
+  const titlesIn = (file: string, prefix = ""): readonly string[] =>
+    [`${prefix}image.tag: "1.10"`, `${prefix}replicaCount: 5`, `the live ${prefix}tolerations`]
+      .map((what) => `Set ${what} in ${file}`)
+      .sort();
+
+  /** `fix` returns Helm's further arguments. */
+  async function upgradeAfter(root: string, release: string, folder: string, fix: () => Promise<readonly string[]>): Promise<void> {
+    const upgrade = (args: readonly string[]) => programs(root).must("helm4", ["upgrade", "-i", release, folder, "-n", namespace, ...args]);
+    await upgrade([]);
+    const before = await changeInCluster(release, "ops");
+    await expect(upgrade([])).rejects.toThrow("3 conflicts");
+    await upgrade(await fix());
+    expect(await readSpec(release)).toEqual(before);
+  }
+
+  test("a values file", async () => {
+    const config = `paths:\n- {path: web/**, release: by-file, values: prod.yaml, namespace: ${namespace}}\n`;
+    const { root } = folderWith({ ...local, "prod.yaml": "# Production\n", ".field-ownership.yaml": config });
+    await upgradeAfter(root, "by-file", "web", async () => {
+      expect(await fixErrors(root, "web/values.yaml")).toEqual(titlesIn("prod.yaml"));
+      return ["--values=prod.yaml"];
+    });
+  }, 120_000);
+
+  test("the parent of a packed subchart", async () => {
+    const { root } = folderWith({
+      "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n- {name: web, version: 1.0.0}\n",
+      "shop/values.yaml": "web: {}\n",
+      ".field-ownership.yaml": `paths:\n- {path: shop/**, release: packed, namespace: ${namespace}}\n`,
+    });
+    await programs(root).must("helm4", ["package", folderWith(chart).root, "-d", "shop/charts"]);
+    await upgradeAfter(root, "packed", "shop", async () => {
+      expect(await fixErrors(root, "shop/Chart.yaml")).toEqual(titlesIn("values.yaml", "web."));
+      return [];
+    });
+  }, 120_000);
+
+  const helmRelease = (url: string): string => `apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: by-flux, namespace: ${namespace}}
+spec:
+  chart:
+    spec:
+      chart: web
+      version: 1.0.0
+      sourceRef: {kind: HelmRepository, name: charts}
+---
+apiVersion: source.toolkit.fluxcd.io/v1
+kind: HelmRepository
+metadata: {name: charts, namespace: ${namespace}}
+spec: {url: "${url}"}
+`;
+  const application = (name: string, helm: string) => (url: string) =>
+    `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: ${name}, namespace: argocd}
+spec:
+  source:
+    repoURL: ${url}
+    chart: web
+    targetRevision: 1.0.0
+${helm}  destination: {namespace: ${namespace}, server: "https://kubernetes.default.svc"}
+`;
+
+  test.each([
+    ["by-flux", helmRelease, ["spec", "values"]],
+    ["by-argo", application("by-argo", ""), ["spec", "source", "helm", "valuesObject"]],
+    ["by-argo-text", application("by-argo-text", "    helm:\n      values: |\n        other: 1\n"), ["spec", "source", "helm", "values"]],
+  ])(
+    "a fetched chart, %s",
+    async (release, declare, keys) => {
+      const repository = await startChartRepository();
+      onTestFinished(() => repository.close());
+      repository.publish("web", "1.0.0", chart);
+      const { root, write } = folderWith({ "app.yaml": declare(repository.url) });
+      await upgradeAfter(root, release, folderWith(chart).root, async () => {
+        // Helm stands in for the controller.
+        expect(await fixErrors(root, "app.yaml", { manager: "helm", with: "server-side", force: "off" })).toEqual(titlesIn("app.yaml"));
+        const values = parseAllDocuments(readFileSync(`${root}/app.yaml`, "utf8"))[0]?.getIn(keys);
+        return ["--values", write("given.yaml", typeof values === "string" ? values : stringify(values))];
+      });
+    },
+    120_000,
+  );
+});

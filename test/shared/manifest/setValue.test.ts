@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { type Keys, setValue } from "../../../shared/manifest/setValue.ts";
+
+test.each<[name: string, before: string, keys: Keys, after: string | undefined]>([
+  ["a scalar, with its comment", "a: 1 # why\nb: 2\n", ["a"], "a: 5 # why\nb: 2\n"],
+  ["new maps", "a:\n    b: 1\n", ["a", "c", "d"], "a:\n    b: 1\n    c:\n        d: 5\n"],
+  ["an empty map", "a: {} # none\nb: 2\n", ["a", "c"], "a: # none\n  c: 5\nb: 2\n"],
+  ["a key without a value", "a:\nb: 2\n", ["a", "c"], "a:\n  c: 5\nb: 2\n"],
+  ["an empty file", "", ["a"], "a: 5\n"],
+  ["a file of comments", "# none", ["a"], "# none\na: 5\n"],
+  ["JSON", '{"a": 1}', ["b", "c"], '{"a": 1, "b": {"c":5}}'],
+  ["a new item after a block scalar", "a:\n- p: |\n    x\nb: 1\n", ["a", 1, "q"], "a:\n- p: |\n    x\n- q: 5\nb: 1\n"],
+  ["YAML in a string", "a: |\n  # why\n  b: 1\nc: 2\n", ["a", "d"], "a: |\n  # why\n  b: 1\n  d: 5\nc: 2\n"],
+  ["CRLF", "a: 1\r\n", ["b", "c"], "a: 1\r\nb:\r\n  c: 5\r\n"],
+  ["only the document at the offset", "a: 1\n---\na: 1\n", ["a"], "a: 5\n---\na: 1\n"],
+  ["not inside an anchor that is used elsewhere", "a: &x {b: 1}\nc: *x\n", ["a", "b"], undefined],
+  ["not in a broken text", "a: [\n", ["a"], undefined],
+])("%s", (_, before, keys, after) => expect(setValue(before, 0, keys, 5)).toBe(after));
