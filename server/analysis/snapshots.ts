@@ -16,6 +16,7 @@ import { resolvePolicy, resolveRemovals } from "../deployers/policy.ts";
 import { type DocumentCache, isCompared, kindId, namespaceId } from "../documents/documentCache.ts";
 import type { History } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
+import { idOf } from "../documents/targets.ts";
 import type { Definitions } from "../live/crds.ts";
 import { isReadOnlyView } from "../live/dumps.ts";
 import type { Kinds } from "../live/kinds.ts";
@@ -120,8 +121,14 @@ export function factsOf(
     config: readDeployerConfig(live, file, file.deployers[deployer]),
     ...(replaces.length > 0 && { replaces }),
     ...(trouble !== undefined && { namespaceTrouble: trouble }),
-    ...(state === "noSuchKind" && isDefined() && { definesKind: true }),
+    ...(state === "noSuchKind" && isDefined() && !skipsCrd(sources, object) && { definesKind: true }),
   };
+}
+
+/** Whether the object's CRD is one that only the first install applies, while the release already has live objects. */
+function skipsCrd({ live, documentCache }: SnapshotSources, { file, summary }: LocatedObject): boolean {
+  if (file.renderFacts?.[idOf(summary.key)]?.crdOnUpgrade !== "skip") return false;
+  return file.parts.some((part) => documentCache.summary(part).objects.some(({ key }) => "live" in live.answer(file.target, key)));
 }
 
 export function isSameFacts(a: Facts | undefined, b: Facts | undefined): boolean {
@@ -146,6 +153,7 @@ export function snapshotOf(sources: SnapshotSources, { file, part, item, summary
   const { levels, ignores, names, target, rendered } = file;
   const { applier, duplicate, known, now, definesKind } = facts;
   const answer = "state" in known && known.state === "off" ? known : live.answer(target, summary.key);
+  const renderFacts = file.renderFacts?.[idOf(summary.key)];
   const compared = comparedWith(answer, applier);
   const released = releases.valueOf({ target, key: summary.key }, written.value, { applier, live: compared });
   return {
@@ -162,6 +170,7 @@ export function snapshotOf(sources: SnapshotSources, { file, part, item, summary
     ...(definesKind && { definesKind }),
     ...resolveDeployment(facts, written.value, compared),
     ...(rendered !== undefined && { rendered }),
+    ...(renderFacts !== undefined && { renderFacts }),
     ...(duplicate !== undefined && { duplicates: duplicatesAt(documentCache, file, duplicate) }),
     ...(namespaceFlag !== undefined && { namespaceFlag }),
     ...(released !== undefined && { released }),

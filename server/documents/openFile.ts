@@ -7,6 +7,7 @@ import { documentStarts, documentText } from "../../shared/manifest/documents.ts
 import type { Directives, ManifestDocument, ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { directivesOf } from "../../shared/manifest/parseDocument.ts";
 import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
+import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
 import type { Ignore, Levels, Names, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { Derived, Graph, Input } from "../common/graph.ts";
@@ -97,6 +98,8 @@ export interface Surroundings {
   readonly deployers: readonly DeployerObject[];
   /** Of what was built. */
   readonly rendered?: Snapshot["rendered"];
+  /** By the id of the object. */
+  readonly renderFacts?: Readonly<Record<string, RenderFacts>> | undefined;
   readonly unit?: ApplyUnit | undefined;
 }
 
@@ -174,6 +177,10 @@ export class OpenFile implements Surroundings {
   }
   get unit(): ApplyUnit | undefined {
     return this.surroundings.get().unit;
+  }
+
+  get renderFacts(): Surroundings["renderFacts"] {
+    return this.surroundings.get().renderFacts;
   }
 
   get rendered(): Snapshot["rendered"] {

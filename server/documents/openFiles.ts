@@ -4,6 +4,7 @@ import { areSame, type Graph, isSameText } from "../common/graph.ts";
 import { keyOf, settingsKeyOf } from "../deployers/deployedBy.ts";
 import type { FileRole, Files } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
+import type { FileRules } from "../files/projectConfig.ts";
 import type { SourceFile } from "../model/session.ts";
 import { OpenFile, type Surroundings } from "./openFile.ts";
 import { type Targeted, type Targets, targetId } from "./targets.ts";
@@ -27,8 +28,10 @@ export interface OpenFiles {
   objects(): readonly Targeted[];
 }
 
-export interface AppliedAs extends Pick<Surroundings, "rendered" | "unit"> {
+export interface AppliedAs extends Pick<Surroundings, "rendered" | "renderFacts" | "unit"> {
   readonly by: DeployerObject | undefined;
+  /** Replaces what `.field-ownership.yaml` says of the path. */
+  readonly rules: FileRules | undefined;
   /** Of objects that name none: the Flux or Argo CD object says it. */
   readonly namespace: string | undefined;
 }
@@ -41,9 +44,9 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
   const around = graph.elsewhere();
   const meant = new WeakMap<OpenFile, string>();
 
-  function surroundingsOf(path: string | undefined): Surroundings {
+  function surroundingsOf(path: string | undefined, given?: FileRules): Surroundings {
     around.read();
-    const rules = path === undefined ? undefined : disk.rulesOf(path);
+    const rules = given ?? (path === undefined ? undefined : disk.rulesOf(path));
     return {
       role: path === undefined ? { kind: "manifest" } : disk.roleOf(path),
       target: targets.of(path, rules),
@@ -79,11 +82,11 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
     all: () => [...open.values()],
     add(source, role, applied) {
       const surroundings = graph.derived(() => {
-        const found = surroundingsOf(source.path);
+        const found = surroundingsOf(source.path, applied?.()?.rules);
         if (role === undefined) return shared(found);
-        const { by, namespace, rendered, unit } = { ...applied?.() };
+        const { by, namespace, rendered, renderFacts, unit } = { ...applied?.() };
         const target = namespace === undefined ? found.target : { ...found.target, namespace };
-        return shared({ ...found, role, target, rendered, unit, deployers: by === undefined ? [] : [by] });
+        return shared({ ...found, role, target, rendered, renderFacts, unit, deployers: by === undefined ? [] : [by] });
       }, areAlike);
       const file = new OpenFile(graph, source, surroundings);
       open.set(source.uri, file);

@@ -3,6 +3,7 @@ import { comparePathElements, type FieldPath } from "../../shared/fieldpath/path
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
+import type { Rejection, UnknownInput } from "../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf } from "../../shared/typed/atPath.ts";
 
@@ -23,7 +24,7 @@ export interface Rendering {
   /** Why some objects are missing, without which the others are the same: each at its place. */
   readonly leftOut?: readonly Refusal[];
   /** Why the tool rejects the whole unit before it applies anything, such as values that violate the chart's schema. */
-  readonly errors?: readonly Pick<Refusal, "message" | "file" | "range">[];
+  readonly errors?: readonly (Rejection & Pick<Refusal, "file" | "range">)[];
   /** Assumptions that the user should know of, such as the version that a range resolved to. */
   readonly notes?: readonly string[];
   /** The texts in a chart's `crds/` folders, which Helm installs once and never upgrades. */
@@ -39,16 +40,6 @@ export interface RenderedObject {
   readonly sources: ReadonlyMap<string, Source>;
   /** The parts that the real apply may render differently. */
   readonly unknownInputs?: readonly UnknownInput[];
-}
-
-/** An input of a template that is only available at apply time. */
-export interface UnknownInput {
-  /** Completes "depends on …". */
-  readonly name: string;
-  /** The JSON pointers of the fields that depend on it, with everything below them. */
-  readonly fields: readonly string[];
-  /** Those of the maps and lists to which it may add keys or items. */
-  readonly incomplete: readonly string[];
 }
 
 export interface Source {

@@ -14,6 +14,7 @@ import { ignoredField } from "./ignoredField.ts";
 import { immutableField } from "./immutableField.ts";
 import { injectedPlaceholder } from "./injectedPlaceholder.ts";
 import { invalidField } from "./invalidField.ts";
+import { invalidValues } from "./invalidValues.ts";
 import { keepsField } from "./keepsField.ts";
 import { annotationTooLarge, secretInAnnotation, unreadableLastApplied } from "./lastAppliedAnnotation.ts";
 import { leftBehind } from "./leftBehind.ts";
@@ -50,6 +51,7 @@ import { yamlValue } from "./yamlValue.ts";
  * Every rule there is; where several speak of one field, the first. So what makes the apply fail comes first, then what it changes, then advice.
  */
 export const rules: readonly Rule[] = [
+  invalidValues,
   unknownKind,
   namespaceMismatch,
   namespaceMissing,

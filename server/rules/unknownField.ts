@@ -3,6 +3,7 @@ import { clientName } from "../../shared/ownership/clientSideApply.ts";
 import { dropsUnknown, findValidationErrors, judgedBy, meantField, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortPath } from "../../shared/ownership/words.ts";
+import { adviseChartCrds } from "./advice/chartCrds.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -27,7 +28,7 @@ export const unknownField: Rule = {
         path,
         verdict: isDropped ? "note" : "fails",
         detail: `${isDropped ? `${clientName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describe(snapshot, path)}${judgedBy(snapshot)}`,
-        advice: meant === undefined ? "Check its indentation, or remove it" : `Did you mean ${meant}?`,
+        advice: meant === undefined ? (adviseChartCrds(snapshot) ?? "Check its indentation, or remove it") : `Did you mean ${meant}?`,
         ...schemaCertainty(snapshot),
         ...(isDropped && { severity: "warning" }),
       });

@@ -1,5 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isOfNoKind } from "../../shared/ownership/outcome.ts";
+import { adviseChartCrds } from "./advice/chartCrds.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -18,7 +19,7 @@ export const unknownKind: Rule = {
       path: fieldPath("kind"),
       verdict: "fails",
       detail: `context ${live.source.context} has no kind ${object.kind} at ${object.apiVersion}`,
-      advice: "Install its CRD first, or correct apiVersion and kind",
+      advice: adviseChartCrds(snapshot) ?? "Install its CRD first, or correct apiVersion and kind",
     });
   },
 };

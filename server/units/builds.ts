@@ -21,6 +21,7 @@ import type { SessionOptions } from "../model/session.ts";
 import { isSetIn, type RenderedObject, type Rendering } from "../render/model.ts";
 import { withText } from "../render/typing.ts";
 import { chosenByCluster } from "./chooseOverlay.ts";
+import { collectRenderFacts } from "./renderFacts.ts";
 
 export interface Builds {
   /** Opens a unit that the caller rendered. Its build has only the wanted objects; `appliedBy` answers with all. */
@@ -123,6 +124,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     (before, after) =>
       before.namespace === after.namespace &&
       before.rendered === after.rendered &&
+      isSameText([before.renderFacts, before.rules], [after.renderFacts, after.rules]) &&
       before.unit?.id === after.unit?.id &&
       isSameDeployer(before.by, after.by),
   );
@@ -131,7 +133,14 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     const text = textOf(rendering);
     const before = open.get(uri);
     const rendered = by === undefined || rendering.isUnsure ? "alone" : "as deployed";
-    applied.set(uri, { by, unit, namespace: by && release?.namespace, rendered });
+    applied.set(uri, {
+      by,
+      unit,
+      namespace: by && release?.namespace,
+      rules: release?.rules,
+      renderFacts: collectRenderFacts(rendering, release),
+      rendered,
+    });
     const file = before ?? open.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applied.get(uri));
     if (file.text !== text) file.change(text, file.version + 1);
     else if (before !== undefined) return file;
@@ -216,12 +225,12 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
       };
       for (const file of visible) {
         const { path = "" } = file;
-        const apart = (one: RenderedUnit): Build => built(one, `${partial}${idOf(one)}#${path}`);
+        const apart = (one: RenderedUnit): Build => built(one, `${partial}${one.unit.id}#${path}`);
         const part = found?.get(path);
         const now: Known | undefined =
           part && "problem" in part
             ? { ...part, candidates: (part.candidates ?? []).map((one) => apart(onlyOf(one, path))) }
-            : part && { build: built(part, `${prefix}${idOf(part)}`) };
+            : part && { build: built(part, `${prefix}${part.unit.id}`) };
         if (now === undefined) known.delete(path);
         else if (!holds(buildsIn(knownOf(file)), buildsIn(now))) known.set(path, now);
         const below = (setBelow?.get(path) ?? []).map(apart);
@@ -287,10 +296,6 @@ function isSameDeployer(before: DeployerObject | undefined, after: DeployerObjec
 
 function textsOf(files: readonly OpenFile[]): ReadonlyMap<string, string> {
   return new Map(files.map(({ path = "", text }) => [path, text]));
-}
-
-function idOf({ path, by }: RenderedUnit): string {
-  return by === undefined ? path : `${path}#${by.file}#${by.namespace ?? ""}/${by.name}`;
 }
 
 /** With no other objects than those that are written in a file, all or in part. */
@@ -369,6 +374,8 @@ function areSameBuilds(before: readonly Build[], after: readonly Build[]): boole
 function isSameBuild(before: Build, after: Build): boolean {
   const [one, other] = [before.rendering.files, after.rendering.files];
   if (before.rendering.isTyped !== after.rendering.isTyped) return false;
+  // The same files render differently for another cluster or chart version.
+  if (textOf(before.rendering) !== textOf(after.rendering) || !isSameText(before.rendering.leftOut, after.rendering.leftOut)) return false;
   // Who else uses a file may be found out later.
   const around = ({ name, alsoIn, folders, chosen }: Build): unknown => [name, alsoIn, folders, chosen];
   if (!isSameText(around(before), around(after))) return false;

@@ -1,3 +1,4 @@
+import { pathToFileURL } from "node:url";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { lineIndex } from "../../shared/manifest/lineIndex.ts";
@@ -16,6 +17,7 @@ import { type OpenFile, partAt, type YamlDocument } from "../documents/openFile.
 import type { PlannedFinding } from "../model/plan.ts";
 import type { LocatedFinding, LocatedLens, LocatedNote, SkippedDocument } from "../model/session.ts";
 import { isSetIn, type RenderedObject, type Source, sourceAt } from "../render/model.ts";
+import { invalidValues } from "../rules/invalidValues.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 import type { Build } from "./builds.ts";
 
@@ -33,17 +35,18 @@ interface Pair {
 export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly Pair[] {
   return build.file.parts.flatMap((part, index) => {
     const object = build.rendering.objects[index];
-    if (object === undefined || !(isSetIn(object, file.path ?? "") || locateOrigin(build, index).file === file.path)) return [];
+    const hasRejections = index === 0 && build.rendering.errors !== undefined;
+    if (object === undefined || !(hasRejections || isSetIn(object, file.path ?? "") || locateOrigin(build, index).file === file.path))
+      return [];
     return findingsIn(analysis.ofPart(build.file, part), part, index).flatMap((finding) => {
       if (finding.code === namespaceMissing.code && isElsewhere(analysis, build)) return [];
       const { file: path, related, ...located } = locateFinding(analysis, build, finding);
       const type = analysis.snapshots(build.file, part)[finding.item]?.kind.type;
       const range = path === file.path ? located.range : type && takenOutOf(file, object, finding.path, type);
       if (range === undefined) return [];
-      const notes = related.flatMap(({ file: other, ...note }): readonly LocatedNote[] => {
-        const uri = build.uriOf(other);
-        return uri === undefined ? [] : [{ ...note, uri }];
-      });
+      const notes = related.map(
+        ({ file: other, ...note }): LocatedNote => ({ ...note, uri: build.uriOf(other) ?? pathToFileURL(other).href }),
+      );
       return [{ built: finding, here: { ...finding, ...located, range: firstLineOf(file.text, range), related: notes } }];
     });
   });
@@ -51,6 +54,9 @@ export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): rea
 
 /** Moves a finding from the rendered text to the user's files. Without a source it stands where the unit is declared. */
 export function locateFinding(analysis: Analysis, build: Build, finding: LocatedFinding): PlannedFinding {
+  const rejection = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
+  if (rejection !== undefined)
+    return { ...restate(finding, { unitName: build.name }), file: rejection.file, range: rejection.range, related: [] };
   const [part, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
   const type = part && analysis.snapshots(build.file, part)[finding.item]?.kind.type;
   const source = object && type && nearestSource(object, finding.causePath ?? finding.path, type);

@@ -12,6 +12,9 @@ const openings = {
   /** The detail starts with the condition: "without --server-side: …". */
   failsIf: (apply: string) => `${apply} will fail `,
   mayFail: (apply: string) => `${apply} may fail, forced or not: `,
+  /** As `fails` and `changes`, for a field that depends on an unknown input. */
+  possiblyFails: (apply: string) => `${apply} may fail: `,
+  possiblyChanges: (apply: string) => `${apply} may `,
   failsLater: "A later apply will fail: ",
   /** The detail starts with a verb: "delete data.level: …". So do those of `keeps` and `changesRepeatedly`. */
   changes: (apply: string) => `${apply} will `,

@@ -7,6 +7,7 @@ import type { ManifestDocument, ManifestObject } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { ApplyPolicy, RemovedObject } from "./applyPolicy.ts";
 import type { Severity } from "./finding.ts";
+import type { RenderFacts } from "./renderFacts.ts";
 
 /** Everything a feature, rule or fix may know about one object of a document: frozen for one text version and one live version. */
 export interface Snapshot {
@@ -23,6 +24,7 @@ export interface Snapshot {
   readonly replaces?: readonly RemovedObject[];
   /** It is what a kustomization or a chart makes: with all that Flux or Argo CD add to it, or of its own files alone. */
   readonly rendered?: "as deployed" | "alone";
+  readonly renderFacts?: RenderFacts;
   /** The object in earlier texts of the file, as far as they are known; read only where a field is missing now. */
   readonly earlier?: () => readonly Value[];
   /** The object as Helm 3 released it last, where that is known. */

@@ -10,6 +10,7 @@
  *     spec:
  *       replicas: 5    # @kube-controller-manager=Update/scale
  *     //- watched                        versions of the live object that were seen before it, with --- between them
+ *     //- rejected                       why Helm rejects the values of the manifest's release
  *     //- deployer                       the Flux Kustomization or Argo CD Application that applies the manifest
  *     //- replaced                       a live object that this applied, and whose place the manifest takes
  *     //- before                         what a document before this one says of the object
@@ -80,6 +81,7 @@ export function readFixture(source: string): Fixture {
     const as = applierOf(manifest.options, object.value, live, kind);
     const before = sections.get("before");
     const deployer = sections.get("deployer");
+    const rejected = sections.get("rejected");
     const replaced = sections.get("replaced");
     const levels = levelsOf(manifest.options.get("levels"));
     const config = deployer === undefined ? {} : configOf(deployer.text);
@@ -87,6 +89,7 @@ export function readFixture(source: string): Fixture {
       ...snapshot(document, object, live, as, kind, config),
       ...namespaceOf(sections),
       levels,
+      ...(rejected && { renderFacts: { rejections: [{ keys: [], message: rejected.text.trim() }] } }),
       ...(replaced && { replaces: resolveRemovals(config, [objectOf(replaced.text)]) }),
     };
     return before === undefined ? given : { ...given, duplicates: { before: objectOf(filledIn(before.text)), after: 0 } };

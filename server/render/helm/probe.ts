@@ -4,8 +4,9 @@
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import type { UnknownInput } from "../../../shared/ownership/renderFacts.ts";
 import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
-import { pointer, type RenderedObject, type UnknownInput } from "../model.ts";
+import { pointer, type RenderedObject } from "../model.ts";
 import { findTemplate } from "./chart.ts";
 import { textOf } from "./chartFiles.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";

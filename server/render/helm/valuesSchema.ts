@@ -65,6 +65,7 @@ export function parseViolations(stderr: string, { chart, layers }: HelmInputs): 
     const { file, range } = location === undefined ? chart.declaredAt : { file: location.file, range: location.key ?? location.value };
     const subject = keys.length === 0 ? "the values" : keys.join(".");
     return {
+      keys,
       message: `values.schema.json rejects ${subject} (${extra === undefined ? describeProblem(problem) : "no such value"})`,
       file,
       range,

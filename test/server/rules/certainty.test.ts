@@ -22,8 +22,8 @@ const folder = path.resolve(import.meta.dirname, "../../data/rules");
 /** Rules about how the text is sent: they need to know who applies it, and the second whether it was sent so before. */
 const ofWay = ["annotation-too-large"];
 const ofFirstSending = ["secret-in-annotation"];
-/** Rules about other live objects than the manifest's own. */
-const ofOthers = ["removes-object"];
+/** Rules about the rest of the unit. */
+const ofOthers = ["invalid-values", "removes-object"];
 /** Rules about the text and its schema. They need no live object. */
 const ofText = [
   ...ofWay,

@@ -1,0 +1,8 @@
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+
+/** For a custom resource that the cluster rejects because its CRD is older than the chart's. */
+export function adviseChartCrds({ renderFacts, kind, live }: Snapshot): string | undefined {
+  const policy = renderFacts?.crdOnUpgrade;
+  if (policy === undefined || policy === "replace" || (kind.schemaSource !== "server" && live.state !== "noSuchKind")) return undefined;
+  return "Helm does not upgrade the chart's crds/, so apply them first: `helm show crds CHART | kubectl apply --server-side --force-conflicts -f -`";
+}

@@ -1,0 +1,30 @@
+/** What the rules need to know about how each object of a unit was rendered. */
+import { stringAt } from "../../shared/fieldpath/value.ts";
+import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import { idOf } from "../documents/targets.ts";
+
+/** Only objects that have any are listed. The first object carries the errors of the whole unit. */
+export function collectRenderFacts(
+  { objects, errors, crds = [] }: RenderedUnit["rendering"],
+  release: RenderedUnit["release"],
+): Readonly<Record<string, RenderFacts>> {
+  // A search of the text: the CRDs of large charts take seconds to parse.
+  const declared = new Set(crds.flatMap((text) => [...text.matchAll(/^ +(?:kind|group): ["']?([\w.-]+)/gm)].map(([, name]) => name)));
+  const entries = objects.flatMap(({ value, unknownInputs }, index) => {
+    const facts: RenderFacts = {
+      ...(unknownInputs && { unknownInputs }),
+      ...(index === 0 && errors && { rejections: errors.map(({ keys, message }) => ({ keys, message })) }),
+      ...(declared.has(stringAt(value, "kind")) &&
+        declared.has(stringAt(value, "apiVersion")?.split("/")[0]) && { crdOnUpgrade: release?.upgradesCrds ?? "skip" }),
+    };
+    const [apiVersion = "", kind = "", name = "", namespace] = [
+      ["apiVersion"],
+      ["kind"],
+      ["metadata", "name"],
+      ["metadata", "namespace"],
+    ].map((keys) => stringAt(value, ...keys));
+    return Object.keys(facts).length === 0 ? [] : [[idOf({ apiVersion, kind, namespace, name }), facts] as const];
+  });
+  return Object.fromEntries(entries);
+}

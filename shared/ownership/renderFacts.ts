@@ -1,0 +1,24 @@
+/** What rules need to know about how an object was rendered. */
+export interface RenderFacts {
+  readonly unknownInputs?: readonly UnknownInput[];
+  /** Why the tool rejects the whole unit. Only one of its objects has them. */
+  readonly rejections?: readonly Rejection[];
+  /** Where the object's CRD is in its chart's `crds/` folder, what an upgrade does with that. */
+  readonly crdOnUpgrade?: "skip" | "create" | "replace";
+}
+
+/** An input of a template that is only available at apply time. */
+export interface UnknownInput {
+  /** Completes "depends on …". */
+  readonly name: string;
+  /** The JSON pointers of the fields that depend on it, with everything below them. */
+  readonly fields: readonly string[];
+  /** Those of the maps and lists to which it may add keys or items. */
+  readonly incomplete: readonly string[];
+}
+
+export interface Rejection {
+  /** Of the chart value. */
+  readonly keys: readonly string[];
+  readonly message: string;
+}
