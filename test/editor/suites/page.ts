@@ -3,7 +3,7 @@ import { performance } from "node:perf_hooks";
 import { env } from "node:process";
 
 /** How long something is waited for, in ms. It is long because it only matters where a test fails. */
-export let patience = 60_000;
+export let patience: number = Number(env.EDITOR_TEST_PATIENCE_MS ?? 60_000);
 
 /**
  * Takes steps until all of them succeed in one go. For what the editor may drop, after which no waiting helps: it hides a hover that is asked
