@@ -13,9 +13,9 @@ const root = path.resolve(import.meta.dirname, "..");
 const folder = path.join(root, "docs/pictures");
 
 /** The steps of the walkthrough. */
-const steps = ["sample", "why", "solve"];
+const steps = ["sample", "why", "preview", "owners"];
 /** What the README shows one after the other, and for how long. */
-const story = { sample: 2000, why: 4500, solve: 3500, solved: 2500 };
+const story = { sample: 2000, why: 4500, solve: 3000, preview: 4500, owners: 3500 };
 /** The left editor and what of a hover is wider, in a window of 1,280 by 800 at two pixels each. */
 const area: Area = { x: 0, y: 120, width: 1480, height: 1120 };
 

@@ -16,9 +16,8 @@ beforeAll(() => {
   const printed = (script: string, ...args: readonly string[]): string =>
     execFileSync(process.execPath, [script, ...args], { cwd: root, encoding: "utf8" });
   printed("esbuild.mjs");
-  printed("scripts/packagedReadme.ts");
   bundles = JSON.parse(readFileSync(path.join(root, "dist/bundles.json"), "utf8"));
-  packaged = printed("node_modules/@vscode/vsce/vsce", "ls", "--no-dependencies", "--readme-path", "dist/README.md")
+  packaged = printed("node_modules/@vscode/vsce/vsce", "ls", "--no-dependencies", "--readme-path", "docs/extension.md")
     .trim()
     .split(/\r?\n/)
     .sort();
@@ -28,7 +27,6 @@ test("the .vsix holds these files and no others", () => {
   expect(packaged).toEqual([
     "CHANGELOG.md",
     "LICENSE",
-    "dist/README.md",
     "dist/ThirdPartyNotices.txt",
     "dist/client.cjs",
     "dist/server.cjs",
@@ -52,8 +50,9 @@ test("the .vsix has at most 1.8 MB", () => {
 });
 
 test("its README has no picture and no link that leads nowhere", () => {
-  const text = readFileSync(path.join(root, "dist/README.md"), "utf8");
+  const text = readFileSync(path.join(root, "docs/extension.md"), "utf8");
   expect(text).toContain("## Connect to my cluster in 30 seconds");
+  expect(text).not.toContain("npm ");
   expect(text.match(/<img|\]\((?!https:)[^)]*\)/g)).toBeNull();
 });
 

@@ -33,6 +33,7 @@ export function registerChoices(host: FeatureHost, previews: Previews): vscode.D
     if ("problem" in result) void notify(`${result.problem}.`);
     else if ("copies" in result) await vscode.commands.executeCommand(copyCommand, { text: result.copies });
     else edited.set(preview.id, [...(edited.get(preview.id) ?? []), ...result.edited]);
+    if ("warning" in result) vscode.window.setStatusBarMessage(`$(warning) ${plainText(result.warning)}`, 15_000);
     await previews.refresh();
   }
 
@@ -89,10 +90,10 @@ export function registerChoices(host: FeatureHost, previews: Previews): vscode.D
   );
 }
 
-/** The lenses stand between the conflict's comment and its field. */
 function toLenses(conflict: Conflict): readonly vscode.CodeLens[] {
   const { line, choices } = conflict.problem;
-  const range = new vscode.Range(line + 1, 0, line + 1, 0);
+  if (choices.length === 0) return [];
+  const range = new vscode.Range(line, 0, line, 0);
   const commands: vscode.Command[] = choices.flatMap(({ title, label }) =>
     label === undefined ? [] : { title: plainText(label), tooltip: title, command: chooseCommand, arguments: [conflict, title] },
   );

@@ -59,6 +59,7 @@ export function createDiffView(): DiffView {
           title,
           pairs.map(([before, after]) => [after, before, after]),
         );
+      await vscode.commands.executeCommand("workbench.action.keepEditor");
     },
     dispose: () => subscriptions.dispose(),
   };

@@ -36,7 +36,7 @@ export function composeDiff(states: StatePair, { summary, captions, comments = [
   for (const [number, line] of (printed?.after.text ?? "").split("\n").entries()) {
     for (const { text, index } of located.filter((comment) => comment.line === number)) {
       commentLines[index] = after.length;
-      after.push(`${" ".repeat(line.length - line.trimStart().length)}# ${oneLine(text)}`);
+      after.push(`# ${oneLine(text)}`);
     }
     after.push(line);
   }

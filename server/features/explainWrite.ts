@@ -22,7 +22,8 @@ import { ofTheWrite } from "../../shared/ownership/verification.ts";
 import { capitalised, counted, listed, nameInNamespace, plural, shortPath, shortValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { compare } from "../../shared/typed/compare.ts";
-import { liveDocument, wordsForHidden } from "./liveObject.ts";
+import { composeDiff } from "./diffDocuments.ts";
+import { wordsForHidden } from "./liveObject.ts";
 
 /** What a write would do. */
 export interface WriteExplanation {
@@ -84,19 +85,25 @@ export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExpl
   };
 }
 
-/** The live object and what the write makes of it, to be compared line by line; undefined where nobody would read that, it is so long. */
+const maxComments = 200;
+
+/** The live object before and after the write, for the diff view. Undefined if either does not exist. */
 export function writeDocuments(
   snapshot: Snapshot,
   { summary, fields, next, after }: WriteExplanation,
 ): { readonly before: string; readonly after: string } | undefined {
   const { live } = snapshot;
   if (!("live" in live) || after === undefined) return undefined;
-  const head = [summary, ...fieldLines(snapshot, fields).map((line) => `- ${line}`), ...next];
-  const [was, is] = [
-    liveDocument({ ...snapshot, live, head: [`${nameInNamespace(snapshot)} as it is`] }, []),
-    liveDocument({ ...snapshot, live: { ...live, live: after }, head }, []),
-  ];
-  return was && is && { before: was.text, after: is.text };
+  const commented = fields.filter((field) => !isKept(field)).slice(0, maxComments);
+  const documents = composeDiff(
+    { before: live.live, after, type: snapshot.kind.type },
+    {
+      summary: [summary, ...next, ...fieldLines(snapshot, fields.filter(isKept))],
+      captions: ["Live", "After the write"],
+      comments: commented.map((field) => ({ path: field.path, text: fieldLines(snapshot, [field]).join("") })),
+    },
+  );
+  return { before: documents.before, after: documents.after };
 }
 
 const verbs = { replace: "Replace", apply: "Apply", merge: "Patch", strategic: "Patch", json: "Patch" } as const;

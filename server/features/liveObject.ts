@@ -34,8 +34,6 @@ export interface LiveDocument {
 export interface KnownLiveObject extends Pick<Snapshot, "kind" | "names"> {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "name" | "namespace">;
   readonly live: Extract<LiveAnswer, { readonly live: LiveObject }>;
-  /** What stands above it instead of where it was read and who wrote to it: of states that are compared. */
-  readonly head?: readonly string[];
 }
 
 /** `asked`: the field to show first. Undefined of an object so large that nobody would read it, and that would keep others waiting. */
@@ -95,11 +93,6 @@ function sizeOf(value: Value, max: number): number {
   return size;
 }
 
-/** The object alone, to be compared; undefined where it is too large to be read. */
-export function readableObject(object: Value): string | undefined {
-  return isTooLargeToPrint(object) ? undefined : printYaml(withWords(inReadingOrder(object)), layout);
-}
-
 export function isTooLargeToPrint(object: Value): boolean {
   const max = maxLookups / 10;
   return sizeOf(object, max) > max;
@@ -118,13 +111,12 @@ const nothing: ValueMap = new Map();
 const rarelyRead: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
 
 /** What it is, where it was read, and who wrote to it: what stands in managedFields, for people. */
-function headOf({ object, live, names, head: said }: KnownLiveObject): string[] {
+function headOf({ object, live, names }: KnownLiveObject): string[] {
   const { managedFields, problems } = live.live;
   const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
   const stale = live.state === "live" ? live.stale : undefined;
   const age = stale === undefined ? "" : `. It may have changed since ${timeText(live.readAt)}: ${stale.message}`;
   const place = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${sourceName(live.source)}`;
-  if (said !== undefined) return [...said, aboutNotes];
   const head = [`${object.kind} ${name}, ${place}${age}`];
   if (live.state === "ownersUnknown") return [...head, "It was saved without who set what: save it again with --show-managed-fields"];
   if (problems.length > 0) head.push(`Not all records of who set what can be read: ${listed(problems)}`);

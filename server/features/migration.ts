@@ -1,15 +1,13 @@
 /** What the move of an object to server-side apply does to it, in sentences and as documents to compare. */
-import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
-import { isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { changeText } from "../../shared/ownership/changeText.ts";
 import { removalTexts } from "../../shared/ownership/droppedFields.ts";
 import { plainName } from "../../shared/ownership/managers.ts";
 import { conflictsWithItselfOnly, type Migration, migrationOf } from "../../shared/ownership/migration.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted, listed, oneLine, plural, shortPath, sourceName } from "../../shared/ownership/words.ts";
-import { readableObject } from "./liveObject.ts";
+import { counted, listed, plural, shortPath, sourceName } from "../../shared/ownership/words.ts";
+import { composeDiff } from "./diffDocuments.ts";
 
 /** "will fail: …", "will cut replicas from 5 to 1, the default"; what comes first stands first. Never empty. */
 export function migrationTexts(snapshot: Snapshot, move: Migration): readonly string[] {
@@ -37,29 +35,20 @@ export function migrationTexts(snapshot: Snapshot, move: Migration): readonly st
   return texts.length > 0 ? texts : ["will change nothing but the records of who set what"];
 }
 
-/** Both states of the live object, without records and status; the later one begins with what the move does. */
+/** The live object before and after the migration, for the diff view. */
 export function moveDocuments(snapshot: Snapshot): { readonly before: string; readonly after: string } | { readonly problem: string } {
   const { live } = snapshot;
   const move = migrationOf(snapshot);
   if (move === undefined || live.state !== "live") return { problem: "nothing to move, it was not applied client-side" };
   if ("problem" in move) return move;
-  const [before, after] = [live.live.object, move.after.object].map((object) => readableObject(contentOf(object)));
-  if (before === undefined || after === undefined) return { problem: "too large to be shown" };
-  const says = migrationTexts(snapshot, move).map((text) => `# The first server-side apply ${oneLine(text)}\n`);
-  return { before: `# Now (${oneLine(sourceName(live.source))})\n${before}`, after: says.join("") + after };
-}
-
-/** Without what only tells of writes, kubectl's annotation included. */
-function contentOf(object: Value): Value {
-  const metadata = valueAt(object, "metadata");
-  if (!isMap(object) || !isMap(metadata)) return object;
-  const annotations = valueAt(metadata, "annotations");
-  const kept = new Map([...metadata].filter(([key]) => key !== "annotations"));
-  if (isMap(annotations)) {
-    const others = [...annotations].filter(([key]) => key !== lastAppliedAnnotation);
-    if (others.length > 0) kept.set("annotations", new Map(others));
-  }
-  return new Map([...object].filter(([key]) => key !== "status")).set("metadata", kept);
+  const { before, after } = composeDiff(
+    { before: live.live, after: move.after, type: snapshot.kind.type },
+    {
+      summary: migrationTexts(snapshot, move).map((text) => `The first server-side apply ${text}`),
+      captions: [`Live (${sourceName(live.source)})`, "After the migration"],
+    },
+  );
+  return { before, after };
 }
 
 /** Nobody reads more of them in a terminal. */

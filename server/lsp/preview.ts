@@ -43,7 +43,10 @@ export function createPreviewHandlers(session: Session, store: PlanStore, { conn
       const edits = fix.edits.map(({ range, newText }) => ({ range: toProtocolRange(document, range), newText }));
       const documentChanges = [{ textDocument: { uri: document.uri, version: open?.version ?? null }, edits }];
       const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit: { documentChanges } });
-      return applied ? { edited: [document.uri] } : { problem: failureReason ?? noLongerOffered };
+      if (!applied) return { problem: failureReason ?? noLongerOffered };
+      // Only a preferred removal is known to leave the field to a manager that every cluster has.
+      const losesField = fix.id === "drop-field" && !fix.preferred;
+      return { edited: [document.uri], ...(losesField && { warning: "A new cluster will not get this field" }) };
     },
   };
 }

@@ -1,14 +1,16 @@
 /** Preview Apply: turns plans into one diff per object, with the choices for each conflict. */
 import type { NoLiveObject } from "../../shared/messages.ts";
 import { composeShortHeadline } from "../../shared/ownership/finding.ts";
-import { counted, oneLine } from "../../shared/ownership/words.ts";
+import { plainName } from "../../shared/ownership/managers.ts";
+import { counted, listed, oneLine } from "../../shared/ownership/words.ts";
 import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../shared/protocol/preview.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import { composeDiff } from "../features/diffDocuments.ts";
 import { describeVerdict, objectStatus } from "../features/objectStatus.ts";
 import type { StatePair } from "../features/stateDiff.ts";
-import type { Plan, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
+import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import { countActions, describeActions } from "../plan/summary.ts";
+import { applyConflict } from "../rules/applyConflict.ts";
 import { identifyFinding, identifyObject, makeIdsUnique, toFileLocation } from "./identity.ts";
 
 /** Each diff costs the editor two documents. The view previews any other object singly. */
@@ -92,7 +94,7 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
       ...(verified === undefined ? [] : [...verified.summary.split("\n"), ...(verified.object === undefined ? verified.details : [])]),
     ],
     captions: [`${planned.live?.state === "absent" ? "Does not exist yet" : "Live"}${status?.place ? ` (${status.place})` : ""}`, caption],
-    comments: findings.map((one) => ({ path: one.path, text: `${one.severity === "error" ? "✖" : "⚠"} ${composeShortHeadline(one)}` })),
+    comments: findings.map((one) => ({ path: one.path, text: describeFinding(one, planned) })),
   });
   const problems = findings.map(
     (finding, index): PreviewProblem => ({
@@ -100,10 +102,17 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
       line: commentLines[index] ?? 0,
       message: oneLine(finding.message),
       source: toFileLocation(plan, finding),
-      choices: toChoices(finding.fixes ?? []),
+      choices: toChoices(finding.fixes ?? [], unitName !== undefined),
     }),
   );
   return { id, title: titleOf(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
+}
+
+/** The diff already shows a conflict's field and both values. */
+function describeFinding(finding: PlannedFinding, { states }: PlannedObject): string {
+  if (finding.code !== applyConflict.code || finding.managers.length === 0 || states?.after === undefined)
+    return `${finding.severity === "error" ? "✖ Error:" : "⚠"} ${composeShortHeadline(finding)}`;
+  return `✖ Conflict with ${listed([...new Set(finding.managers.map((manager) => plainName(manager, states.names)))])}`;
 }
 
 /** The outcomes that only a plan knows. All others are worded as in the lens. */
@@ -136,17 +145,21 @@ function chooseRightSide({ action, verdict, verified, states: known }: PlannedOb
   };
 }
 
-const choiceLabels: Readonly<Record<string, string>> = {
-  "use-live-value": "Use the live value",
-  "drop-field": "Leave the field out",
-  force: "Force (copy command)",
-};
+const editLabels: Readonly<Record<string, string>> = { "use-live-value": "Use the live value", "drop-field": "Leave it out" };
+/** Characters that fit above a field in half of a 1,280-pixel window. */
+const maxRowLength = 56;
 
-/** The first fix and the first of each standard choice get a label; a row of all titles would not fit above the field. */
-function toChoices(fixes: readonly PlannedFix[]): PreviewProblem["choices"] {
-  return fixes.map(({ id, title }, index) => {
-    const standard = fixes.findIndex((fix) => fix.id === id) === index ? choiceLabels[id] : undefined;
-    const label = standard ?? (index === 0 ? oneLine(title) : undefined);
-    return { title: oneLine(title), ...(label !== undefined && { label }) };
+/** In a rendered unit an edit keeps its full title, which names the file and the other overlays that it affects. */
+function toChoices(fixes: readonly PlannedFix[], isRendered: boolean): PreviewProblem["choices"] {
+  const labels: string[] = [];
+  return fixes.map(({ id, title: fullTitle, copies }) => {
+    const title = oneLine(fullTitle);
+    const editLabel = isRendered ? title : editLabels[id];
+    const standard = copies?.includes("--force-conflicts") ? "Force (copy command)" : editLabel;
+    const label = standard ?? title;
+    const fits = standard !== undefined && !labels.includes(label) && [...labels, label].join(" | ").length <= maxRowLength;
+    if (labels.length > 0 && !fits) return { title };
+    labels.push(label);
+    return { title, label };
   });
 }

@@ -65,4 +65,7 @@ export interface ChooseParams {
   readonly title: string;
 }
 
-export type ChooseResult = { readonly edited: readonly string[] } | { readonly copies: string } | { readonly problem: string };
+export type ChooseResult =
+  | { readonly edited: readonly string[]; readonly warning?: string }
+  | { readonly copies: string }
+  | { readonly problem: string };

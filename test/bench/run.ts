@@ -18,10 +18,11 @@ import {
 import { serverFlags, serverVariables } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
 import { clusterRows, schemaRows } from "./cluster.ts";
-import { printTable, type Row, readFlags, sampled, writeJson } from "./figures.ts";
+import { percentile, printTable, type Row, readFlags, sampled, writeJson } from "./figures.ts";
 import { deployment } from "./inputs.ts";
 import { planRows } from "./plans.ts";
 import { builtPrograms, renderRows } from "./render.ts";
+import { refreshViews, requestPreview } from "./views.ts";
 
 const warmUp = 100;
 const samples = 400;
@@ -36,6 +37,7 @@ const groups: Readonly<Record<string, () => Promise<readonly Row[] | undefined>>
   schemas: schemaRows,
   editor: async () => [...(await starts()), ...(await smallFile()), ...(await longFile()), ...(await overlay()), activation()],
   files: async () => [...manyFiles(), ...(await renderRows())],
+  views: previewAndViews,
   cluster: clusterRows,
   plans: async () => (builtPrograms() === undefined ? undefined : planRows(large)),
 };
@@ -128,6 +130,36 @@ async function longFile(): Promise<readonly Row[]> {
   return [
     sampled("diagnostics after a keystroke in the last of 2,500 documents, 50,000 lines", times, "ms", { p95: 20 }),
     sampled(`memory of the server after ${longEdits} such keystrokes`, [memory], "MiB", { p50: 250 }),
+  ];
+}
+
+/** The preview's first answer includes loading its code. The views are refreshed as in a pause between keystrokes. */
+async function previewAndViews(): Promise<readonly Row[]> {
+  const opening: number[] = [];
+  for (let run = 0; run < 9; run++) {
+    const { client } = await startServer();
+    await (await openDocument(client, manifest)).untilFindings();
+    opening.push(await timed(() => requestPreview(client, pathToFileURL(manifest).href)));
+    await client.stop();
+  }
+  const file = join(workspace, "shop", "long.yaml");
+  const text = `${longText()}---\n${readFileSync(manifest, "utf8")}`;
+  const { client } = await startServer();
+  const document = await openDocument(client, file, text);
+  await document.untilFindings();
+  const [without, withViews, refreshes]: [number[], number[], number[]] = [[], [], []];
+  const keystroke = (): Promise<number> => timed(() => document.diagnosticsAfterKeystroke());
+  for (let key = 0; key < 2 * longEdits; key++) without.push(await keystroke());
+  for (let key = 0; key < longEdits; key++) {
+    refreshes.push(await timed(() => refreshViews(client, pathToFileURL(file).href, 50_000)));
+    withViews.push(await keystroke());
+  }
+  await client.stop();
+  const ratio = percentile(withViews, 0.5) / percentile(without.slice(longEdits), 0.5);
+  return [
+    sampled("first preview once the live object is known", opening, "ms", { p50: 150 }),
+    sampled("keystroke in 50,000 lines with owners, preview and view on, beside all off", [ratio], "times", { p50: 1.5 }),
+    sampled("refreshing all three there once typing pauses", refreshes, "ms", { p50: 300 }),
   ];
 }
 

@@ -27,6 +27,8 @@ export function codeServer(harness: string): Editor {
         [
           ...[serverMain, ...folders(data, extensions), "--disable-telemetry"],
           ...["--host", "127.0.0.1", "--port", "0", "--without-connection-token"],
+          // Otherwise the login shell replaces the PATH that a launch has set.
+          "--force-disable-user-env",
           ...(trusted ? ["--disable-workspace-trust"] : []),
         ],
         // No gallery: nothing is looked up outside. A process group of its own, so that its extension host ends with it.

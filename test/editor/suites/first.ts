@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import { extensionId, openHover, squiggles } from "./editor.ts";
 import { brokenPictures, click, insist, picture, shows, webViewText } from "./page.ts";
+import { showsDecoration, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const conflicts = ["11: replicas", "23: tolerations", "30: image", "33: value"];
@@ -37,6 +38,18 @@ const tests = suite({
     assert.ok(document);
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     await picture("sample");
+  },
+
+  "the walkthrough's buttons show the owners and the preview of the sample": async () => {
+    await vscode.commands.executeCommand("fieldOwnership.openSample");
+    await click(".gettingStartedContainer .step-title", "See who owns each line");
+    await click(".gettingStartedContainer .monaco-button", "Toggle Field Owners");
+    await showsDecoration(/▎the autoscaler/);
+    await vscode.commands.executeCommand("fieldOwnership.toggleOwners");
+    await click(".gettingStartedContainer .step-title", "Preview the apply");
+    await click(".gettingStartedContainer .monaco-button", "Preview Apply");
+    await showsInPreview("Apply will fail");
+    await picture("walkthrough-preview");
   },
 
   "the walkthrough's last button connects the manifest beside it": async () => {

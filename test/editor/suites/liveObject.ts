@@ -85,7 +85,7 @@ export const run: () => Promise<void> = suite({
     });
     const after = await vscode.workspace.openTextDocument(shown.modified);
     assert.match(after.getText(), /^# Patch of the scale will change 1 field in Deployment shop\/storefront\n/);
-    assert.match(after.getText(), /^ {2}replicas: 2 +# the autoscaler$/m);
+    assert.match(after.getText(), /set by "my-autoscaler".*\n {2}replicas: 2$/m);
     await pictures("write");
     await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
   },

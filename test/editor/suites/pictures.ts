@@ -2,6 +2,7 @@
 import * as vscode from "vscode";
 import { applyFix, findings, hover, open, putCaret, showHover } from "./editor.ts";
 import { hides, insist, picture, press, shows } from "./page.ts";
+import { lens, showsDecoration, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const themes = { light: "Default Light Modern", dark: "Default Dark Modern", contrast: "Default High Contrast" };
@@ -36,6 +37,21 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   });
   await press("Escape");
   await hides(".action-widget .monaco-list-row", "Remove");
+
+  await vscode.commands.executeCommand("workbench.action.editorLayoutSingle");
+  await vscode.commands.executeCommand("fieldOwnership.toggleOwners");
+  putCaret(document, "selector:");
+  await vscode.commands.executeCommand("revealLine", { lineNumber: 12, at: "top" });
+  await showsDecoration(/▎the autoscaler/);
+  await picture(`owners-${name}`);
+  await vscode.commands.executeCommand("fieldOwnership.toggleOwners");
+  await vscode.commands.executeCommand("workbench.action.newGroupRight");
+  await vscode.commands.executeCommand("workbench.action.focusFirstEditorGroup");
+  await vscode.commands.executeCommand("fieldOwnership.previewApply");
+  await showsInPreview("Apply will fail");
+  await shows(lens, "Use the live value");
+  await picture(`preview-${name}`);
+  await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
 
   await applyFix(document, "replicas:", "Remove replicas");
   await eventually("one conflict less", () => findings(document).length === conflicts - 1);

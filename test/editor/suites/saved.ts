@@ -119,16 +119,18 @@ export const run: () => Promise<void> = suite({
   "of several overlays one is chosen in the menu": async () => {
     await writeFile("delivery/staging/kustomization.yaml", "resources: [../base]\nnamespace: staging\n");
     const document = await open("delivery/base/storefront.yaml");
-    await eventually("the question", async () => assert.equal(await statusBar(), "choose an overlay"));
-    assert.deepEqual(squiggles(document), []);
+    await eventually("both verdicts", async () =>
+      assert.equal(await statusBar(), "delivery/prod: 4 apply conflicts · delivery/staging: not checked"),
+    );
     await insist(async () => {
-      await click(statusItem, "choose an overlay");
+      await click(statusItem, "delivery/staging");
       await click(row, "Part of");
       await shows(row, "delivery/staging");
       await picture("overlays");
       await click(row, "delivery/prod");
       await click(row, "All files in delivery/base");
     });
+    await eventually("one verdict", async () => assert.equal(await statusBar(), "delivery/prod: 4 apply conflicts · live/deployment.yaml"));
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
     await vscode.workspace.fs.delete(workspaceFile("delivery"), { recursive: true });

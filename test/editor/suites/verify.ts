@@ -17,10 +17,10 @@ import {
   writeFile,
 } from "./editor.ts";
 import { click, hides, insist, picture, press, serverLeaves, serverReturns, shows, statusBar, textOf, textsOf, type } from "./page.ts";
+import { lens, openPreview, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
-const lens = ".codelens-decoration a";
 const dialog = ".monaco-dialog-box";
 
 /** The titles of the lenses above the objects of the open file, from top to bottom. */
@@ -58,13 +58,6 @@ async function agreeToCheck(): Promise<void> {
   });
   await click(`${dialog} .monaco-button`, "Send");
 }
-
-/** Clicks on the lens for a check or its answer, the last of an object, until the answer is there. */
-const showAnswer = (expected: string): Promise<void> =>
-  insist(async () => {
-    await click(`${lens}:last-of-type`, "");
-    await shows(".monaco-hover", expected);
-  });
 
 export const run: () => Promise<void> = suite({
   "what an apply would do stands above each object, of several documents and of a List, once the user connected": async () => {
@@ -104,16 +97,6 @@ export const run: () => Promise<void> = suite({
       await press("Enter");
       await eventually("the cursor is there", () => assert.equal(vscode.window.activeTextEditor?.selection.active.line, 6));
     });
-  },
-
-  "a click on what an apply would do opens the menu too": async () => {
-    await open("web.yaml");
-    await insist(async () => {
-      await click(lens, conflict);
-      await shows(row, "Applied by");
-    });
-    await press("Escape");
-    await hides(row, "Applied by");
   },
 
   "who applies is chosen by keyboard and written into .field-ownership.yaml, which keeps its comments": async () => {
@@ -213,13 +196,17 @@ export const run: () => Promise<void> = suite({
   "who agrees is answered in place and not asked again; a click shows the answer again, and an edit asks anew": async () => {
     const document = await open("web.yaml");
     await agreeToCheck();
+    await showsInPreview("As expected, the cluster would refuse");
+    await open("web.yaml");
     await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [conflict, "Confirmed by the cluster"]));
-    await showAnswer("As expected, the cluster would refuse it");
+    await openPreview("Confirmed by the cluster", "As expected, the cluster would refuse");
     await pictures("checked");
     assert.equal(await dryRuns(), 1);
+    await open("web.yaml");
     await edit(document, "replicas: 3", "replicas: 4");
     await eventually("the lens asks anew", async () => assert.deepEqual(await lenses(), [conflict, check]));
-    await click(lens, check);
+    await openPreview(check, "As expected");
+    await open("web.yaml");
     await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [conflict, "Confirmed by the cluster"]));
     assert.equal(await dryRuns(), 2);
   },
@@ -238,7 +225,8 @@ export const run: () => Promise<void> = suite({
       (await textOfFile("web.yaml")).replace("name: web\n", "name: new\n").replace("apiVersion", "# field-manager: ci\napiVersion"),
     );
     await open("new.yaml");
-    await showAnswer("by default");
+    await openPreview(check, "as the dry run");
+    await showsInPreview("progressDeadlineSeconds: 600");
     await pictures("checked-new");
     assert.equal((await cluster.kubectl(["get", "deployment/new"])).code, 1);
   },
@@ -282,9 +270,11 @@ export const run: () => Promise<void> = suite({
     assert.match(await agreeToConnect("reader"), /This workspace chose the context/);
     const before = await dryRuns();
     await agreeToCheck();
-    await showAnswer('needs the right to patch deployments "web" in namespace default: nothing was sent');
+    await shows(".notification-toast", 'needs the right to patch deployments "web" in namespace default: nothing was sent');
     await pictures("not-checked");
     assert.equal(await dryRuns(), before);
+    await vscode.commands.executeCommand("notifications.clearAll");
+    await open("web.yaml");
     await useContext("");
     await eventually("the state", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
   },

@@ -36,11 +36,9 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/storefront.yaml");
     const original = document.getText();
     await openPreview("Apply will fail (4 apply conflicts)");
-    await shows(lens, "Leave the field out");
+    await shows(lens, "Leave it out");
     await pictures("preview");
-    await click(lens, "Force (copy command)");
-    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /--force-conflicts/));
-    await click(lens, "Leave the field out");
+    await click(lens, "Leave it out");
     for (const count of [3, 2, 1]) {
       await showsInPreview(`(${count} apply conflict`);
       await eventually("the remaining choices", async () =>
@@ -55,6 +53,15 @@ export const run: () => Promise<void> = suite({
     for (let step = 0; step < 4; step++) await executeCommand("undo");
     await eventually("the original text", () => assert.equal(document.getText(), original));
   }),
+
+  "force copies what the apply needs, and changes no file": async () => {
+    const document = await open("shop/network-policy.yaml");
+    await openPreview("Apply will fail");
+    await click(lens, "Force (copy command)");
+    await eventually("the clipboard", async () => assert.match(await vscode.env.clipboard.readText(), /--force-conflicts/));
+    await picture("preview-force");
+    assert.equal(document.isDirty, false);
+  },
 
   "the preview works by keyboard, and follows typing": reverting(async () => {
     const document = await open("shop/storefront.yaml");
@@ -86,6 +93,7 @@ export const run: () => Promise<void> = suite({
   "the view leads to a field's source line by keyboard, and to the live object if the file lacks it": async () => {
     await open("shop/storefront.yaml");
     await executeCommand("fieldOwnership.units.focus");
+    await click(".pane-header.expanded", "workspace");
     await click(`${node}:has-text("Deployment storefront") .monaco-tl-twistie`, "");
     await click(node, "the autoscaler");
     await shows(node, "replicas");
@@ -112,7 +120,7 @@ export const run: () => Promise<void> = suite({
     await pictures("overlay-verdicts");
     await openPreview("Apply of prod will fail");
     await cluster.kubectl(["scale", "deployment/api", "-n", "prod", "--replicas=6"]);
-    await showsInPreview("live 6");
+    await shows(".editor.original .view-line", "replicas: 6");
     await press("F8");
     await shows(row, "Go to the source line");
     await picture("overlay-preview");

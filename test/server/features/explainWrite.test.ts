@@ -206,7 +206,7 @@ test("as documents to compare", () => {
   const { snapshot, explanation } = explained(configMap, "merge", "data: {level: debug}");
   const documents = writeDocuments(snapshot, explanation);
   const dataOf = (text = ""): string => text.slice(text.indexOf("\ndata:"));
-  expect(dataOf(documents?.before)).toMatch(/^\ndata: +# kubectl apply\n {2}level: info\n$/);
-  expect(dataOf(documents?.after)).toMatch(/^\ndata: +# "operator"\n {2}level: debug\n$/);
-  expect(documents?.after).toMatch(/^# Patch will change 1 field in ConfigMap shop\/web\n# - data\.level: /);
+  expect(dataOf(documents?.before)).toBe("\ndata:\n  level: info\n");
+  expect(dataOf(documents?.after)).toMatch(/^\ndata:\n# data\.level: .* set by "operator" \(before: kubectl apply\)\n {2}level: debug\n$/);
+  expect(documents?.after).toMatch(/^# Patch will change 1 field in ConfigMap shop\/web\n/);
 });

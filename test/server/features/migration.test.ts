@@ -28,11 +28,12 @@ data:
   a: "1"   ${set}
   gone: x  ${set}
 `),
-  ).toBe(`+# The first server-side apply needs --force-conflicts: data.a conflicts only with your own earlier applies
-+# The first server-side apply will delete data.gone (live "x")
-+# The first server-side apply will change 1 field to what the file says
+  ).toBe(`+# After the migration
 +  a: "2"
--# Now (context prod, namespace shop)
+ # The first server-side apply needs --force-conflicts: data.a conflicts only with your own earlier applies
+ # The first server-side apply will delete data.gone (live "x")
+ # The first server-side apply will change 1 field to what the file says
+-# Live (context prod, namespace shop)
  apiVersion: v1
  kind: ConfigMap
  metadata:

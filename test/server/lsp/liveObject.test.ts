@@ -68,8 +68,8 @@ test("what a write would make of it, or why it fails", async () => {
     });
   const scaled = await ask({ how: "merge", subresource: "scale", text: "spec: {replicas: 2}" });
   if ("problem" in scaled) throw new Error(scaled.problem);
-  expect(scaled.before).toMatch(/^ {2}replicas: 5 +# the autoscaler$/m);
-  expect(scaled.after).toMatch(/^ {2}replicas: 2 +# "operator"$/m);
+  expect(scaled.before).toMatch(/^ {2}replicas: 5$/m);
+  expect(scaled.after).toMatch(/set by "operator" \(before: the autoscaler\)\n {2}replicas: 2$/m);
   expect(await ask({ how: "merge", subresource: "", text: "metadata: {resourceVersion: '1'}" })).toMatchObject({
     problem: /^Patch will fail for Deployment shop\/web: Operation cannot be fulfilled/,
   });

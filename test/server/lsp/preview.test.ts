@@ -35,7 +35,7 @@ async function choose({ editor, request }: TestWorkspace, { target, diffs: [diff
   const edits: WorkspaceEdit[] = [];
   editor.connection.onRequest(ApplyWorkspaceEditRequest.type, ({ edit }) => ({ applied: edits.push(edit) > 0 }));
   const problem = diff?.problems?.[0];
-  const title = problem?.choices.find((choice) => choice.label === label)?.title;
+  const title = problem?.choices.find((choice) => (choice.label ?? choice.title).startsWith(label))?.title;
   if (diff === undefined || problem === undefined || title === undefined) throw new Error(`no choice ${label}`);
   return { result: await request(chooseRequest, { target, diff: diff.id, problem: problem.id, title }), edits };
 }
@@ -53,7 +53,7 @@ test("the verdict lens opens a diff of only what the apply changes, and the diff
     "-# Live (live/web.json)",
     "-  replicas: 5",
     "+# Only if forced. Otherwise nothing changes",
-    "+  # ✖ the autoscaler sets replicas (live 5, file 3)",
+    "+# ✖ Conflict with the autoscaler",
     "+  replicas: 3",
   ]);
   expect(shown.diffs[0]?.after.split("\n")[(shown.diffs[0]?.problems?.[0]?.line ?? 0) + 1]).toBe("  replicas: 3");
