@@ -77,7 +77,7 @@ async function connect(server: Server | undefined, connections: Connections, lin
   const target = await (uri && server?.targetOf(uri));
   if (target === undefined) void askForManifest();
   else if ("problem" in target) void notify(`Cannot connect: ${target.problem}.`);
-  else if (target.connected) void notify(`Connected to context ${target.context} (${target.server}) already.`);
+  else if (target.connected) void notify(`Already connected to context ${target.context} (${target.server}).`);
   else if (await agreesTo(target.question, target.detail, "Connect")) await connections.add(target);
 }
 
@@ -86,7 +86,7 @@ async function disconnect(connections: Connections): Promise<void> {
   const items = connections
     .list()
     .map((connection) => ({ label: plainText(connection.context), description: plainText(connection.server), connection }));
-  if (items.length === 0) return void notify("You are connected to no cluster.");
+  if (items.length === 0) return void notify("You are not connected to any cluster.");
   const picked = await vscode.window.showQuickPick(items, { placeHolder: "Stop reading live objects from" });
   if (picked) await connections.remove(picked.connection);
 }
@@ -127,5 +127,5 @@ async function applyFix(server: Server | undefined, params: ApplyFixParams): Pro
 /** A fix that is a command line goes into the clipboard; nothing is run. */
 async function copyText({ text }: CopyParams): Promise<void> {
   await vscode.env.clipboard.writeText(text);
-  vscode.window.setStatusBarMessage("Copied: read it, then run it in your terminal", 10_000);
+  vscode.window.setStatusBarMessage("Copied. Review it, then run it in your terminal", 10_000);
 }

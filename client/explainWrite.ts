@@ -40,7 +40,7 @@ const ways: readonly Way[] = [
     ask: askForFile,
   },
   {
-    label: "Another number of replicas…",
+    label: "Scale to a number of replicas…",
     description: "as autoscalers do",
     how: "merge",
     subresource: "scale",
@@ -64,7 +64,7 @@ export async function explainWrite(server: Server | undefined, place: VerifyPara
 
 async function askForFile(): Promise<string | undefined> {
   const found = await vscode.window.showOpenDialog({
-    title: "The file that holds what is written",
+    title: "Choose the patch file",
     filters: { "YAML and JSON": ["yaml", "yml", "json"] },
   });
   const [file] = found ?? [];

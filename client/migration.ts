@@ -55,7 +55,7 @@ export function createMigrations(comparison: Comparison): Moves {
         },
       );
     const showCommands = async (): Promise<void> => {
-      const answer = await ask("Writing down how to undo it", true);
+      const answer = await ask("Writing the undo script", true);
       if (answer === undefined) return;
       if ("problem" in answer) void notify(`${answer.problem}.`);
       else if (answer.script !== undefined) await comparison.showScript(answer.script, "move-to-server-side-apply.sh");
@@ -68,7 +68,7 @@ export function createMigrations(comparison: Comparison): Moves {
       if (found.next !== undefined) await vscode.workspace.openTextDocument(first);
       return void offerNextStep(found, { uri: first.toString(), position: { line: 0, character: 0 } });
     }
-    const title = plainText(`${name}: now, and after ${move}`);
+    const title = plainText(`${name}: before and after ${move}`);
     last = found.hasCommands ? { title, showCommands } : undefined;
     if (found.states.length > 0) await comparison.showAll(found.states, title);
     follow();
@@ -106,7 +106,7 @@ function scopesAround(file: vscode.Uri): readonly (vscode.QuickPickItem & { read
     { label: plainText(path.basename(file.fsPath)), description: "all objects of this file", of: file },
     ...(isTop
       ? []
-      : [{ label: plainText(vscode.workspace.asRelativePath(folder, false)), description: "this folder, and those below", of: folder }]),
+      : [{ label: plainText(vscode.workspace.asRelativePath(folder, false)), description: "this folder and its subfolders", of: folder }]),
     ...(workspace === undefined ? [] : [{ label: plainText(workspace.name), description: "the whole workspace", of: workspace.uri }]),
   ];
 }

@@ -19,7 +19,7 @@ export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
     ask: async () => client?.isRunning() === true && (await client.sendRequest<boolean>(aliveRequest)),
     hangs(uri) {
       if (uri !== undefined) leftAlone.add(uri);
-      const file = uri === undefined ? "" : ` ${vscode.workspace.asRelativePath(vscode.Uri.parse(uri))} is left alone until you edit it.`;
+      const file = uri === undefined ? "" : ` ${vscode.workspace.asRelativePath(vscode.Uri.parse(uri))} is skipped until you edit it.`;
       log.warn(`Checking took more than 10 seconds and was stopped.${file}`);
       endProcess(client?.serverProcess);
     },

@@ -38,21 +38,21 @@ export const settings: { readonly [Name in keyof Settings]: Setting<Settings[Nam
     default: "auto",
     scope: "resource",
     description:
-      "Who applies your manifests: the name of the field manager, such as `kubectl` or `team-cd`. `auto`: found out for each object. A comment `# field-manager: NAME` in the file wins over this setting, and so does `.field-ownership.yaml`.",
+      "Who applies your manifests: the name of the field manager, such as `kubectl` or `team-cd`. `auto`: detected for each object. A comment `# field-manager: NAME` in the file wins over this setting, and so does `.field-ownership.yaml`.",
   },
   "apply.with": {
     default: "auto",
     values: ["auto", "server-side", "client-side", "helm3"],
     scope: "resource",
     description:
-      "How your manifests are applied. `client-side` is plain `kubectl apply`, `helm3` an upgrade by Helm 3. `auto`: found out for each object. A comment `# apply-with: client-side` in the file wins over this setting, and so does `.field-ownership.yaml`.",
+      "How your manifests are applied. `client-side` is plain `kubectl apply`, `helm3` an upgrade by Helm 3. `auto`: detected for each object. A comment `# apply-with: client-side` in the file wins over this setting, and so does `.field-ownership.yaml`.",
   },
   "apply.force": {
     default: "auto",
     values: ["auto", "on", "off"],
     scope: "resource",
     description:
-      "Whether your applies take fields that others set, as `--force-conflicts` does. `auto`: as the tool does by itself. Flux and Argo CD force, kubectl and Helm don't.",
+      "Whether your applies take fields that others set, as `--force-conflicts` does. `auto`: the tool's default. Flux and Argo CD force, kubectl and Helm don't.",
   },
   "live.files": {
     default: [],
@@ -85,14 +85,14 @@ export const settings: { readonly [Name in keyof Settings]: Setting<Settings[Nam
     restricted: true,
     scope: "resource",
     description:
-      "The namespace of objects that name none. Empty: that of the context. `.field-ownership.yaml` can name another for some paths.",
+      "The namespace for objects that have none. Empty: the context's namespace. `.field-ownership.yaml` can name another for some paths.",
   },
   "verify.onSave": {
     default: false,
     restricted: true,
     scope: "application",
     description:
-      "After each save, ask the cluster whether it would accept the file. That is a dry run: it changes nothing, but needs the right to `patch` the objects. The answer stands above each object.",
+      "After each save, ask the cluster whether it would accept the file. That is a dry run: it changes nothing, but needs the right to `patch` the objects. The result appears above each object.",
   },
   "rules.severities": {
     default: {},

@@ -128,7 +128,7 @@ export function fieldLines({ names }: Pick<Snapshot, "names">, fields: readonly 
   return [
     ...fields.filter((field) => !isKept(field)).map((field) => `${shortPath(field.path)}: ${changeText(field)}${settersText(field)}`),
     ...[...kept].map(
-      ([setters, group]) => `${pathsText(group)}: same value${setters.startsWith(",") ? "" : ", no longer on record"}${setters}`,
+      ([setters, group]) => `${pathsText(group)}: same value${setters.startsWith(",") ? "" : ", no longer owned"}${setters}`,
     ),
   ];
 }
@@ -191,8 +191,10 @@ function whatFollows(
 ): readonly string[] {
   const changed = fields.filter((field) => !isKept(field));
   return [
-    ...(before.managedFields.length > 0 && after.managedFields.length === 0 ? ["Nothing is recorded any more of who set what"] : []),
-    ...(isHeld(before.object) && !isHeld(after.object) ? ["The object goes: it was being deleted, and this was its last finalizer"] : []),
+    ...(before.managedFields.length > 0 && after.managedFields.length === 0 ? ["All managedFields entries are removed"] : []),
+    ...(isHeld(before.object) && !isHeld(after.object)
+      ? ["The object is removed: it was being deleted, and this was its last finalizer"]
+      : []),
     ...nextApplies(snapshot, write, before, after, changed),
     ...comebacks(snapshot, before, changed),
   ];

@@ -70,7 +70,7 @@ export function hover(snapshot: Snapshot, offset: number, findings: readonly Fin
 function linesFor(snapshot: Snapshot, found: PathAtOffset, findings: readonly Finding[], moment: Moment): readonly string[] {
   if (identifiesObject(found.path)) return objectLines(snapshot, findings, moment);
   if (!isLost(snapshot.object, found, snapshot.kind.type)) return fieldLines(snapshot, found.path, findings, moment);
-  return findings.length > 0 ? [] : ["Not sent: the same key stands again below"];
+  return findings.length > 0 ? [] : ["Not sent: the same key appears again below"];
 }
 
 /** The hover of a saved live object: its own record. */
@@ -120,7 +120,7 @@ function rangeAt(object: ManifestObject, type: SchemaType, at: PathAtOffset, tex
 function objectLines(snapshot: Snapshot, findings: readonly Finding[], { now, readAt }: Moment): string[] {
   const { live, namespaceTrouble } = snapshot;
   const { sentence, state, reason, appliedBy } = objectStatus(snapshot);
-  const as = appliedBy === undefined ? [] : [`applies ${appliedBy}`];
+  const as = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
   const verdict = findings.length > 0 || sentence === undefined ? [] : [sentence];
   if (state === "notChecked" && reason !== undefined) verdict.push(reason);
   if (live.state === "absent" && namespaceTrouble === undefined) {
@@ -145,7 +145,7 @@ function notChecked(snapshot: Snapshot): string[] {
   const sendsMore = applier.decided && applier.with === "server-side" && applier.partial === true;
   return [
     ...(kind.schemaSource === "deduced" ? [`lists not checked: no schema found for ${object.kind}`] : []),
-    ...(sendsMore ? [`what is missing here is not checked: "${applier.manager}" sends more than this file`] : []),
+    ...(sendsMore ? [`removals are not checked: "${applier.manager}" sends more than this file`] : []),
   ];
 }
 
@@ -257,7 +257,7 @@ function nothingToCompare({ live, namespaceTrouble }: Snapshot): string {
 /** What was read before, and cannot be read now, is never shown as fresh. */
 function staleLine({ live, now }: Snapshot): string[] {
   if (live.state !== "live" || live.stale === undefined) return [];
-  return [escaped(`As it was ${age(live.readAt, now)}: ${live.stale.message}`)];
+  return [escaped(`Possibly outdated, last read ${age(live.readAt, now)}: ${live.stale.message}`)];
 }
 
 /** Only what applies to what the hover shows. */

@@ -118,14 +118,14 @@ function headOf({ object, live, names }: KnownLiveObject): string[] {
   const age = stale === undefined ? "" : `. It may have changed since ${timeText(live.readAt)}: ${stale.message}`;
   const place = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${sourceName(live.source)}`;
   const head = [`${object.kind} ${name}, ${place}${age}`];
-  if (live.state === "ownersUnknown") return [...head, "It was saved without who set what: save it again with --show-managed-fields"];
-  if (problems.length > 0) head.push(`Not all records of who set what can be read: ${listed(problems)}`);
-  if (managedFields.length === 0) return [...head, "Nothing is recorded of who set what"];
+  if (live.state === "ownersUnknown") return [...head, "It was saved without managedFields: save it again with --show-managed-fields"];
+  if (problems.length > 0) head.push(`Some managedFields entries can't be read: ${listed(problems)}`);
+  if (managedFields.length === 0) return [...head, "It has no managedFields"];
   const records = managedFields.map((entry) => recordText(entry, names));
   return [...head, aboutNotes, ...records];
 }
 
-const aboutNotes = "Comments tell who set the line, and all that is indented below it";
+const aboutNotes = "Each comment names the manager of its line and of everything indented below it";
 
 /** "- the autoscaler: kube-controller-manager (Update, scale), last write 2026-11-28 17:40 UTC" */
 function recordText(entry: ManagedFieldsEntry, names: Names): string {

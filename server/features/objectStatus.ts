@@ -26,7 +26,7 @@ export interface ObjectStatus {
   readonly count: number;
   /** The context or the saved file that it is compared with. */
   readonly place: string | undefined;
-  /** "server-side as team-cd", "by Argo CD, when somebody syncs" */
+  /** "server-side as team-cd", "by Argo CD, on a manual sync" */
   readonly appliedBy: string | undefined;
   /** It can move to server-side apply. */
   readonly canMove: boolean;
@@ -78,7 +78,7 @@ export function describeVerdict({ sentence, effect }: ObjectStatus, unitName: st
 /** Why nothing is applied yet, where Flux or Argo CD apply the object. */
 function waitText({ policy }: Snapshot): readonly string[] {
   if (policy?.paused === undefined) return [];
-  return [policy.paused === "suspended" ? "but suspended" : "when somebody syncs"];
+  return [policy.paused === "suspended" ? "but suspended" : "on a manual sync"];
 }
 
 /** Helm 3 removes what it sent last, even if others set it since. */

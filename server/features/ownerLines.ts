@@ -21,11 +21,11 @@ export function setByLines(recorded: Recorded, path: FieldPath, isTold = false):
   if (live.managedFields.length === 0) return [unrecorded(live)];
   const { own, others, whole } = settersOf(recorded, path);
   const counts = whole === "" ? countsText(recorded, path) : undefined;
-  const ofWhole = managersOfWhole(recorded, path).map((name) => `${name} is on record for the list, but for none of its items`);
+  const ofWhole = managersOfWhole(recorded, path).map((name) => `${name} owns the list, but none of its items`);
   if (counts !== undefined) return [counts, ...ofWhole];
   if (ofWhole.length > 0 && isList(valueAtPath(live.object, path, kind.type))) return ofWhole;
   const [first, ...rest] = others;
-  if (first === undefined) return own[0] === undefined ? ["Nobody is on record for it", ...ofWhole] : [ownText(own[0], recorded, whole)];
+  if (first === undefined) return own[0] === undefined ? ["No field manager owns it", ...ofWhole] : [ownText(own[0], recorded, whole)];
   const also = [...(own.length > 0 ? ["this file"] : []), ...rest.map(({ entry }) => nameOf(recorded, entry))];
   const record = recordText(first, recorded, whole);
   return [
@@ -115,8 +115,8 @@ export function countsText(recorded: Recorded, path: FieldPath): string | undefi
 /** Of a live object of whose records none can be used. */
 export function unrecorded({ problems }: LiveObject): string {
   return problems.length === 0
-    ? "Nothing is recorded yet of who set what"
-    : `The cluster cannot read its records of who set what: ${escaped(listed(problems))}`;
+    ? "The live object has no managedFields yet"
+    : `The live object's managedFields are invalid: ${escaped(listed(problems))}`;
 }
 
 /**

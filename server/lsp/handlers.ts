@@ -72,7 +72,7 @@ import { toCodeAction, toComparedStates, toMenu, toProtocolRange, toRuleEdits, t
 import { handleViews } from "./views.ts";
 
 /** The answer to a question that the editor took back, or that we could not answer. */
-const noAnswer = "No longer asked for";
+const noAnswer = "The request was cancelled or failed";
 
 export function handle(
   connection: Connection,
@@ -145,7 +145,7 @@ export function handle(
         status: {
           icon: "information",
           text: "not checked: this file took too long",
-          tooltip: "Checking this file took more than 10 seconds. It is left alone until you edit it.",
+          tooltip: "Checking this file took more than 10 seconds. It is skipped until you edit it.",
         },
       };
       return tell(() => connection.sendNotification(statusNotification, params));
@@ -251,7 +251,7 @@ export function handle(
   );
   connection.onRequest<string | null, void>(applyFixRequest, ({ uri, position, title }: ApplyFixParams, token: CancellationToken) =>
     answer<string | null>(token, noAnswer, async (session) => {
-      const gone = "The text or the live object changed meanwhile: this fix is no longer offered";
+      const gone = "The text or the live object has changed, so this fix is no longer offered";
       const offset = offsetOf({ uri, position });
       const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find((offered) => offered.title === title);
       const document = documents.get(uri);

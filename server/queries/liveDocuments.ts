@@ -31,7 +31,7 @@ export async function liveDocumentOf(
   const title = titleOf(placed);
   const answer = (known: KnownLiveObject): LiveObjectAnswer => {
     const shown = liveDocument(known, path ?? []);
-    return shown === undefined ? { problem: `${title} is too large to be shown: read it with kubectl get` } : { id, title, ...shown };
+    return shown === undefined ? { problem: `${title} is too large to show: read it with kubectl get` } : { id, title, ...shown };
   };
 
   if (object !== undefined && showsOwnManagedFields(sources.live, file, summary)) {

@@ -105,7 +105,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     if (subject === undefined || room === undefined) return failed(notOfCluster);
     const plan = verifyPlan(subject, room.describe(subject.target));
     if ("problem" in plan) return failed(plan.problem);
-    if (!isWanted(plan)) return failed("what would be sent where changed meanwhile");
+    if (!isWanted(plan)) return failed("the object or its cluster changed after you confirmed");
     const result = await verifyOnServer(subject, room, stop.signal);
     if ("problem" in result) return { ...failed(result.problem), ...(result.isUnreachable && { unreachable: true }) };
     const { outcome, answer } = result.verification;
@@ -194,7 +194,7 @@ function checkLens(found: Known | undefined): Pick<LocatedLens, "title" | "opens
   return { title: report.accepted ? "The cluster would accept it" : "The cluster would refuse it", opens: "answer" };
 }
 
-const notOfCluster = "It is not compared with an object of a cluster";
+const notOfCluster = "This object is not compared with a cluster";
 
 /** Everything that a verification is about. */
 interface VerifySubject {
@@ -247,8 +247,8 @@ function obstacle({ applier, live, object, document }: Snapshot): string | undef
   } else if (live.state !== "absent") return "message" in live ? live.message : "The live object was not read yet";
   if (!applier.decided) return whoIsNotKnown(applier);
   if (applier.with !== "server-side")
-    return `${applier.manager} applies it client-side: a dry run of a server-side apply would answer another question`;
-  return holdsPlaceholder(object) ? "The text holds values that are filled in before it is applied" : undefined;
+    return `${applier.manager} applies it client-side: a dry run of a server-side apply would not predict its result`;
+  return holdsPlaceholder(object) ? "It has placeholders that are filled in before it is applied" : undefined;
 }
 
 /** What the server quotes of a Secret it must not quote to others. */

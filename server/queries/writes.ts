@@ -37,7 +37,7 @@ export async function explainGivenWrite(
   if ("problem" in snapshot) return snapshot;
   const { value, kind } = snapshot.object;
   const read = text === undefined ? { body: value } : bodyIn(text);
-  if ("problem" in read) return { problem: `What is written can't be read: ${read.problem}` };
+  if ("problem" in read) return { problem: `The request body can't be read: ${read.problem}` };
   const body = text === undefined ? value : withoutSecrets(read.body, kind);
   return { snapshot, explanation: explainWrite(snapshot, { ...write, body }) };
 }

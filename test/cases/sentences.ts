@@ -108,14 +108,9 @@ export const sentences: readonly Sentence[] = [
     "//- findings\nnone",
     'servers[name="one"].port\n99, owned by manager-two (Apply)',
   ],
-  ["C19a", "the hover says that the record covers no items", "`manager-one` is on record for the list, but for none of its items"],
+  ["C19a", "the hover says that the record covers no items", "`manager-one` owns the list, but none of its items"],
   ["C19b", "a hint that the other item stays", "hint keeps-field", '.spec.servers[name="two"]', "54, owned by nobody"],
-  [
-    "C19c",
-    "offline by the definition in the workspace",
-    "//- findings\nnone",
-    "`manager-one` is on record for the list, but for none of its items",
-  ],
+  ["C19c", "offline by the definition in the workspace", "//- findings\nnone", "`manager-one` owns the list, but none of its items"],
   [
     "C21a",
     "a warning: what the server had filled in is left, owned by nobody, and will be refused",
@@ -177,7 +172,7 @@ export const sentences: readonly Sentence[] = [
   ],
   ["C26a", "the prediction is that of before-first-apply", 'conflict with "before-first-apply" using example.dev/v1: .spec.interval'],
   ["C26b", "the same of an empty list of records", 'conflict with "before-first-apply"'],
-  ["C26c", "a record without fields blanks nothing", "Nobody is on record for it", "//- status\n1 field would change · test"],
+  ["C26c", "a record without fields blanks nothing", "No field manager owns it", "//- status\n1 field would change · test"],
   ["C26d", "nor does one of an unknown type", "error unreadable-owners", "The cluster cannot read its records", "!Nothing is recorded"],
   ["C26e", "nor one without a time", "`widget-operator` (Update)\n"],
   [
@@ -192,13 +187,13 @@ export const sentences: readonly Sentence[] = [
     "13 [image]: registry.example.test/two:1\nerror apply-conflict",
     "image: registry.example.test/two:2",
   ],
-  ["C30a", "the rest of the file has its hovers", "//- hover name: |two\nNobody is on record", "the same key stands again below"],
+  ["C30a", "the rest of the file has its hovers", "//- hover name: |two\nNobody is on record", "the same key appears again below"],
   ["C30b", "JSON too", "warning yaml-duplicate-key", '"other" sets containers[two].image'],
   [
     "C32a",
     "the hover on an alias, a merge and an anchored block is about the place of use",
     '//- hover |<<: *base\nSet by "other"',
-    "//- hover |&common\nNobody is on record for it\nThe same text is used for `selector.matchLabels` and `labels`",
+    "//- hover |&common\nNo field manager owns it\nThe same text is used for `selector.matchLabels` and `labels`",
   ],
   [
     "C32a",

@@ -73,7 +73,7 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/storefront.yaml");
     putCaret(document, "replicas:");
     void vscode.commands.executeCommand("fieldOwnership.explainWrite");
-    await click(row, "Another number of replicas");
+    await click(row, "Scale to a number of replicas");
     await shows(".quick-input-title", "How many replicas?");
     await type("2");
     await press("Enter");

@@ -31,9 +31,9 @@ export const run: () => Promise<void> = suite({
     await open("deploy/web.yaml");
     await eventually("the answer", async () => assert.match(await statusBar(), /admin$/));
     void vscode.commands.executeCommand("fieldOwnership.previewMove");
-    await shows(row, "this folder, and those below");
+    await shows(row, "this folder and its subfolders");
     await pictures("move-choice");
-    await click(row, "this folder, and those below");
+    await click(row, "this folder and its subfolders");
     await shows(".notification-toast", "The move to server-side apply will remove fields from 1 of 3 objects");
     await pictures("move-folder");
     // The notification is soon gone, the button above the diff is not.

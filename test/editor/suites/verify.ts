@@ -287,7 +287,7 @@ export const run: () => Promise<void> = suite({
       await vscode.commands.executeCommand("fieldOwnership.refresh");
       await eventually("the state", async () => assert.equal(await statusBar(), "admin unreachable"));
       await eventually("no squiggle", () => assert.deepEqual(squiggles(document), []));
-      assert.match(await hover(document, "replicas:", "As it was "), /Live 5, file 3/);
+      assert.match(await hover(document, "replicas:", "Possibly outdated, last read "), /Live 5, file 3/);
       await showTooltip("unreachable", "last read");
       await pictures("unreachable");
       await insist(async () => {

@@ -137,11 +137,11 @@ test.each<[string, string, string, readonly string[]]>([
     "metadata: {managedFields: [{}]}",
     [
       "Patch will change no value, only who sets it, in Deployment shop/web",
-      "labels.team: same value, no longer on record (before: Flux)",
-      'minReadySeconds, selector and labels.app: same value, no longer on record (before: "ci")',
-      "replicas: same value, no longer on record (before: the autoscaler)",
-      'containers[web].image and containers[web].name: same value, no longer on record (before: "ci" and "platform")',
-      "Nothing is recorded any more of who set what",
+      "labels.team: same value, no longer owned (before: Flux)",
+      'minReadySeconds, selector and labels.app: same value, no longer owned (before: "ci")',
+      "replicas: same value, no longer owned (before: the autoscaler)",
+      'containers[web].image and containers[web].name: same value, no longer owned (before: "ci" and "platform")',
+      "All managedFields entries are removed",
     ],
   ],
   [
@@ -183,7 +183,7 @@ test.each<[string, string, readonly string[]]>([
     [
       "Patch will change 1 field in ConfigMap shop/web",
       'finalizers: ["example.dev/hold"] goes (before: "operator")',
-      "The object goes: it was being deleted, and this was its last finalizer",
+      "The object is removed: it was being deleted, and this was its last finalizer",
     ],
   ],
 ])("%s", (_, body, lines) => expect(said(configMap, "merge", body)).toEqual(lines));

@@ -73,7 +73,7 @@ test("what a write would make of it, or why it fails", async () => {
   expect(await ask({ how: "merge", subresource: "", text: "metadata: {resourceVersion: '1'}" })).toMatchObject({
     problem: /^Patch will fail for Deployment shop\/web: Operation cannot be fulfilled/,
   });
-  expect(await ask({ how: "merge", subresource: "", text: "{" })).toMatchObject({ problem: /^What is written can't be read: / });
+  expect(await ask({ how: "merge", subresource: "", text: "{" })).toMatchObject({ problem: /^The request body can't be read: / });
   // The object as the manifest has it.
   expect(await ask({ how: "apply", subresource: "" })).toMatchObject({
     problem: /^Apply will fail for Deployment shop\/web: Apply failed with 1 conflict/,

@@ -123,7 +123,7 @@ test("what the user did not agree to is not sent", async () => {
   for (const given of [{ agreed }, {}]) {
     const answer = await editor.connection.sendRequest(verifyRequest, { uri, position: { line: 0, character: 0 }, ...given });
     expect(answer).toMatchObject({
-      summary: "Not checked with the cluster: what would be sent where changed meanwhile",
+      summary: "Not checked with the cluster: the object or its cluster changed after you confirmed",
       severity: "warning",
     });
   }

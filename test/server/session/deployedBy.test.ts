@@ -121,7 +121,7 @@ test("what applies one of them may say it for that one", async () => {
 
 test.each([
   ["Flux is suspended", "kustomize-controller", kustomization("suspend: true"), "Applied by Flux, but suspended"],
-  ["nobody syncs by itself", "argocd-controller", application("ServerSideApply=true"), "Applied by Argo CD, when somebody syncs"],
+  ["nobody syncs by itself", "argocd-controller", application("ServerSideApply=true"), "Applied by Argo CD, on a manual sync"],
   [
     "Argo CD syncs by itself",
     "argocd-controller",

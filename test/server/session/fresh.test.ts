@@ -101,7 +101,7 @@ test("what cannot be read again is shown with its age, claims nothing, and touch
   expect(status?.text).toBe("1 apply conflict · test");
   expect(status?.tooltip).toContain("1 object: last read 3 minutes ago: 10.0.0.1 cannot be reached");
   const hover = await one.session.hoverAt("web.yaml", named("api").length + 4 + manifest.indexOf("replicas: 3"));
-  expect(hover?.markdown).toContain("As it was 3 minutes ago: 10.0.0.1 cannot be reached");
+  expect(hover?.markdown).toContain("Possibly outdated, last read 3 minutes ago: 10.0.0.1 cannot be reached");
   expect(hover?.markdown).not.toContain("Apply will");
   expect(hover?.markdown).toContain("kube-controller-manager");
   expect((await one.session.objectsOf("web.yaml")).map(({ verdict }) => verdict)).toEqual(["conflict", "undecided"]);

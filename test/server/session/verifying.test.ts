@@ -6,6 +6,7 @@ import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { playedCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";
 import { objectOf } from "../../support/snapshots.ts";
+import { collectViews } from "../../support/views.ts";
 
 const live = `
 apiVersion: v1
@@ -112,6 +113,28 @@ test.each([
   expect(await session.verifyPlanAt("a.yaml", 0)).toEqual({ problem: expect.stringContaining(reason) });
   expect(await verified(session)).toMatchObject({ outcome: "failed", summary: expect.stringContaining(reason) });
   expect(sent).toEqual([]);
+  session.dispose();
+});
+
+test("the hover keeps each manager of a refusal above its own fields", async () => {
+  const message = 'Apply failed with 2 conflicts: conflicts with "one":\n- .data.a\nconflicts with "two":\n- .data.b';
+  const session = await opened(
+    manifest,
+    cluster(live, { state: "answered", outcome: { kind: "refused", code: 409, message, causes: [] } }).cluster,
+  );
+  await verified(session);
+  const hover = await session.hoverAt("a.yaml", manifest.indexOf("kind"));
+  expect(hover?.markdown).toContain('conflicts with "one":  \n• .data.a  \nconflicts with "two":  \n• .data.b');
+  session.dispose();
+});
+
+test("the preview shows the object that a dry run returned, with its Secret values masked", async () => {
+  const secret = "# field-manager: ci\napiVersion: v1\nkind: Secret\nmetadata: {name: s}\n";
+  const session = await opened(secret, cluster(undefined, accepted(`${secret}data: {injected: ${btoa("canary")}}\n`)).cluster);
+  await verified(session);
+  const shown = JSON.stringify(await collectViews(session, "a.yaml"));
+  expect(shown).toContain("injected: (hidden, 6 bytes)");
+  expect(shown).not.toMatch(new RegExp(`canary|${btoa("canary")}`));
   session.dispose();
 });
 
