@@ -15,17 +15,22 @@ export function isManifest(document: vscode.TextDocument): boolean {
   return isServed(document) && (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()));
 }
 
-/** The values of a chart look like any YAML. They count where a `.field-ownership.yaml` above them names a release. */
-export async function mayBeValues({ uri, languageId }: vscode.TextDocument): Promise<boolean> {
-  if (languageId !== "yaml") return false;
-  for (const folder of foldersAround(uri)) {
-    const text = await vscode.workspace.fs.readFile(vscode.Uri.joinPath(folder, ".field-ownership.yaml")).then(
-      (content) => new TextDecoder().decode(content),
-      () => undefined,
-    );
-    if (text !== undefined) return /\brelease:/.test(text);
+/** A chart's values look like any YAML. They count by their name, or where a `.field-ownership.yaml` above them names a release. */
+export async function mayBeValues(document: vscode.TextDocument): Promise<boolean> {
+  if (!isServed(document) || document.languageId === "json") return false;
+  if (/(?:\/Chart|values[\w.-]{0,100})\.ya?ml$/.test(document.uri.path)) return true;
+  for (const folder of foldersAround(document.uri)) {
+    const text = await readTextIfExists(vscode.Uri.joinPath(folder, ".field-ownership.yaml"));
+    if (text !== undefined) return /\b(?:release|chart):/.test(text);
   }
   return false;
+}
+
+export function readTextIfExists(file: vscode.Uri): Thenable<string | undefined> {
+  return vscode.workspace.fs.readFile(file).then(
+    (content) => new TextDecoder().decode(content),
+    () => undefined,
+  );
 }
 
 /** The folder of a file and those above it, up to the workspace folder. */

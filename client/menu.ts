@@ -20,8 +20,10 @@ import {
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import type { Connections } from "./connections.ts";
-import { foldersAround } from "./documents.ts";
 import { askForManifest, notify, plainText } from "./plainText.ts";
+import { writeRule } from "./projectConfig.ts";
+import { heading, pick, type Row } from "./quickPick.ts";
+import { prepareReleaseSetup } from "./releases.ts";
 import type { Server } from "./server.ts";
 
 export interface MenuOptions {
@@ -31,14 +33,12 @@ export interface MenuOptions {
   readonly place: VerifyParams;
 }
 
-interface Row extends vscode.QuickPickItem {
-  readonly run?: () => unknown;
-}
-
 /** Opens at the row that the status asks about. */
 export async function showMenu(options: MenuOptions): Promise<void> {
   const menu = await options.server.menuOf(options.place);
   if (menu === null) return void askForManifest();
+  const releaseSetup = await prepareReleaseSetup(options.server, options.place, menu.ruleFile, menu.opensAt === "release");
+  if (menu.opensAt === "release" && (await releaseSetup?.adoptOnlyRelease())) return;
   const { appliedBy, comparedWith } = menu;
   const errors = menu.errors.map(({ message, uri, position }): Row => {
     const description = plainText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
@@ -66,18 +66,17 @@ export async function showMenu(options: MenuOptions): Promise<void> {
     description: plainText(nameOf(menu.overlays.find(({ isNow }) => isNow)?.path) ?? "several overlays: choose one"),
     run: () => chooseOverlay(options, menu, menu.overlays ?? []),
   };
-  const chart = await chartAround(vscode.Uri.parse(options.place.uri));
-  const chartRow: Row | undefined = chart && {
+  const chartRow: Row | undefined = releaseSetup && {
     label: "Release",
     description: menu.partOf === undefined ? "not set: name it to have this chart checked" : "set: the chart is checked with its values",
-    run: () => chooseRelease(options, menu, chart),
+    run: releaseSetup.choose,
   };
   const release: Row | undefined = menu.release && {
     label: "Helm's last release",
     description: plainText(`${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`),
     run: () => readRelease(options, menu.release?.name ?? ""),
   };
-  const concerned = { appliedBy: who, comparedWith: connect ?? cluster, overlay };
+  const concerned = { appliedBy: who, comparedWith: connect ?? cluster, overlay, release: chartRow };
   const rows = [
     ...(errors.length === 0 ? [] : [heading(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errors]),
     heading("This file"),
@@ -153,72 +152,6 @@ async function chooseOverlay(options: MenuOptions, { ruleFile }: Menu, overlays:
   await pick("As part of which overlay is this file checked?", rows);
 }
 
-/** The outermost Helm chart that a file lies in. */
-async function chartAround(file: vscode.Uri): Promise<vscode.Uri | undefined> {
-  const hasChart = (folder: vscode.Uri): Thenable<boolean> =>
-    vscode.workspace.fs.stat(vscode.Uri.joinPath(folder, "Chart.yaml")).then(
-      () => true,
-      () => false,
-    );
-  const folders = foldersAround(file);
-  const areCharts = await Promise.all(folders.map(hasChart));
-  return folders.findLast((_, index) => areCharts[index]);
-}
-
-const maxFiles = 200;
-
-/** Which release a chart is: one that the cluster has, or any other. */
-async function chooseRelease(options: MenuOptions, menu: Menu, chart: vscode.Uri): Promise<void> {
-  const isOfChart = new RegExp(`^${path.basename(chart.fsPath).replace(/[^\\w-]/g, ".")}-\\d`);
-  const found = await options.server.helmReleases({ uri: options.place.uri });
-  const named = found.filter((release) => isOfChart.test(release.chart ?? ""));
-  const rows = (named.length > 0 ? named : found).map(
-    (release): Row => ({
-      label: plainText(release.name),
-      description: plainText([`namespace ${release.namespace}`, release.chart ?? []].flat().join(" · ")),
-      run: () => chooseValues(options, menu, chart, { release: release.name, namespace: release.namespace }),
-    }),
-  );
-  if (rows.length === 0) return nameRelease(options, menu, chart);
-  await pick("Which Helm release is this chart?", [...rows, { label: "Another name…", run: () => nameRelease(options, menu, chart) }]);
-}
-
-async function nameRelease(options: MenuOptions, menu: Menu, chart: vscode.Uri): Promise<void> {
-  const release = await vscode.window.showInputBox({
-    title: "Which Helm release is this chart?",
-    prompt: "Its name, as helm list shows it",
-    value: path.basename(chart.fsPath),
-    validateInput: (name) => (/^[a-z0-9][a-z0-9.-]{0,52}$/.test(name) ? undefined : "Write small letters, digits, dots and dashes"),
-  });
-  if (release !== undefined) await chooseValues(options, menu, chart, { release });
-}
-
-/** A chart is checked as the release that was named, with its values. */
-async function chooseValues(
-  { server }: MenuOptions,
-  { ruleFile }: Menu,
-  chart: vscode.Uri,
-  release: { readonly release: string; readonly namespace?: string },
-): Promise<void> {
-  const folder = vscode.workspace.getWorkspaceFolder(chart);
-  if (folder === undefined) return;
-  const rules = ruleFile === undefined ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml") : vscode.Uri.file(ruleFile);
-  const fromRules = (file: vscode.Uri): string => path.relative(path.dirname(rules.fsPath), file.fsPath).replaceAll("\\", "/");
-  const keepIt = (values?: vscode.Uri) => () =>
-    writeRule(server, rules, `${fromRules(chart) || "."}/**`, { ...release, ...(values && { values: fromRules(values) }) });
-  const others = await vscode.workspace.findFiles(
-    new vscode.RelativePattern(folder, "**/*{values,prod,staging,dev}*.{yaml,yml}"),
-    "**/{node_modules,templates,charts/*/charts}/**",
-    maxFiles,
-  );
-  const own = vscode.Uri.joinPath(chart, "values.yaml").path;
-  const rows = others
-    .filter((file) => file.path !== own)
-    .sort((a, b) => (a.path < b.path ? -1 : 1))
-    .map((file): Row => ({ label: plainText(vscode.workspace.asRelativePath(file, false)), run: keepIt(file) }));
-  await pick("With which values is it installed?", [{ label: "Only the chart's own", run: keepIt() }, ...rows]);
-}
-
 function nameOf(place: string | undefined): string | undefined {
   return place === undefined ? undefined : vscode.workspace.asRelativePath(place, false);
 }
@@ -274,34 +207,6 @@ async function keepInSettings(uri: vscode.Uri, chosen: FileChoice, target: vscod
   if ("namespace" in chosen) return void (await settings.update("cluster.namespace", chosen.namespace, target));
   await settings.update("apply.manager", chosen.manager, target);
   await settings.update("apply.with", chosen.applyWith, target);
-}
-
-/** The edit is shown beside the manifest, and saved, since it counts once it is on disk. */
-async function writeRule(server: Server, rules: vscode.Uri, pattern: string, chosen: FileChoice): Promise<void> {
-  // The editor knows a file for a while after it was deleted: its old text must not come back.
-  const known = await vscode.workspace.fs
-    .stat(rules)
-    .then(() => vscode.workspace.openTextDocument(rules))
-    .then(
-      (document) => document,
-      () => undefined,
-    );
-  const edits = await server.ruleEdits({ text: known?.getText() ?? "", path: pattern, chosen });
-  const beside = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
-  if (edits === null) {
-    void notify(".field-ownership.yaml can't be read: mend it first.");
-    await vscode.window.showTextDocument(rules, beside);
-    return;
-  }
-  const edit = new vscode.WorkspaceEdit();
-  if (known === undefined) edit.createFile(rules, { ignoreIfExists: true });
-  for (const { start, end, newText } of edits) edit.replace(rules, new vscode.Range(toPosition(start), toPosition(end)), newText);
-  if (!(await vscode.workspace.applyEdit(edit))) return;
-  const document = await vscode.workspace.openTextDocument(rules);
-  const [first] = edits;
-  const selection = first && new vscode.Range(toPosition(first.start), toPosition(first.start));
-  await vscode.window.showTextDocument(document, { ...beside, ...(selection && { selection }) });
-  await document.save();
 }
 
 async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, partOf }: Menu): Promise<void> {
@@ -362,25 +267,4 @@ async function jumpTo({ uri }: VerifyParams, position: TextPosition): Promise<vo
 
 function toPosition({ line, character }: TextPosition): vscode.Position {
   return new vscode.Position(line, character);
-}
-
-function heading(label: string): Row {
-  return { label, kind: vscode.QuickPickItemKind.Separator };
-}
-
-/** Runs the row that is chosen. */
-async function pick(title: string, rows: readonly Row[], active?: Row): Promise<void> {
-  const list = vscode.window.createQuickPick<Row>();
-  list.title = title;
-  list.items = rows;
-  list.matchOnDescription = true;
-  if (active !== undefined) list.activeItems = [active];
-  const chosen = await new Promise<Row | undefined>((resolve) => {
-    // Enter does nothing where no row matches what was typed.
-    list.onDidAccept(() => list.selectedItems[0] && resolve(list.selectedItems[0]));
-    list.onDidHide(() => resolve(undefined));
-    list.show();
-  });
-  list.dispose();
-  await chosen?.run?.();
 }

@@ -34,7 +34,7 @@ export type StatusIcon = "fails" | "changes" | "unchanged" | "question" | "notCo
 export const menuRequest = "fieldOwnership/menu";
 export interface Menu {
   /** The row that the status asks about. */
-  readonly opensAt?: "appliedBy" | "comparedWith" | "overlay";
+  readonly opensAt?: "appliedBy" | "comparedWith" | "overlay" | "release";
   /** What makes the apply fail, in any file of the unit. */
   readonly errors: readonly { readonly message: string; readonly uri: string; readonly position: TextPosition }[];
   /** How many there are; the list may be cut short. */
@@ -115,7 +115,7 @@ export type FileChoice =
   | Pick<ApplierChoice, "manager" | "applyWith">
   | { readonly namespace: string }
   | { readonly overlay: string }
-  | { readonly release: string; readonly namespace?: string; readonly values?: string };
+  | { readonly release: string; readonly namespace?: string; readonly values?: string; readonly chart?: string; readonly version?: string };
 
 /** Client to server: how a choice for some paths is written into the text of a `.field-ownership.yaml`; null where it cannot be read. */
 export const ruleEditsRequest = "fieldOwnership/ruleEdits";

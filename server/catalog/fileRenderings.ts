@@ -7,7 +7,7 @@ import { groupBy } from "../common/groupBy.ts";
 import { cached, indexBy } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
-import { isSetIn, type RenderedObject } from "../render/model.ts";
+import type { RenderedObject } from "../render/model.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
 import type { UnitCatalog } from "./model.ts";
 import { type PartOf, type RenderedUnit, type Renderings, reasonOf } from "./renderings.ts";
@@ -81,7 +81,9 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
       units.push(...(await catalog.findChildUnits(rendered)).filter(isEdited));
     }
     const setsFields = ({ declaration, source }: ApplyUnit): boolean => declaration?.changes === "fields" || source.kind === "remote";
-    return uniqueById(units.filter(setsFields));
+    // The file is shown as a part of its last configured release, and configures the others too.
+    const releases = finder.findReleasesUsing(file).filter(({ declaration }) => declaration === undefined);
+    return uniqueById([...units.filter(setsFields), ...releases.slice(-maxCandidates, -1)]);
   }
 
   return {
@@ -108,9 +110,7 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
       for (const [file, text] of texts) {
         for (const unit of await findConfiguredUnits(file, text, texts)) {
           const { rendering, ...rendered } = await render(unit, texts);
-          const objects = rendering.objects.filter((object) =>
-            rendered.release === undefined ? setsContent(object, file) : isSetIn(object, file),
-          );
+          const objects = rendering.objects.filter((object) => rendered.release !== undefined || setsContent(object, file));
           if (objects.length > 0) cached(found, file, () => []).push({ ...rendered, rendering: { ...rendering, objects } });
         }
       }

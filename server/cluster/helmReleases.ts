@@ -14,24 +14,28 @@ import type { HelmRelease, ReleaseAnswer, SeenRelease, StoredRelease } from "./p
 
 const maxListed = 500;
 
-/** The releases that Deployments are marked with: of all namespaces, or where that is denied, of this one. */
+/** The releases that workloads belong to, once for each chart label: of all namespaces, or where that is denied, of this one. */
 export async function helmReleases(
   connection: Pick<Connection, "get">,
   namespace: string,
   signal: AbortSignal,
 ): Promise<readonly SeenRelease[]> {
-  const wanted = `deployments?labelSelector=${encodeURIComponent("app.kubernetes.io/managed-by=Helm")}&limit=${maxListed}`;
-  const everywhere = await connection.get(`/apis/apps/v1/${wanted}`, signal);
-  const isDenied = everywhere.state === "denied";
-  const got = isDenied ? await connection.get(`/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/${wanted}`, signal) : everywhere;
+  async function list(resource: string): Promise<readonly Value[]> {
+    const query = `${resource}?labelSelector=${encodeURIComponent("app.kubernetes.io/managed-by=Helm")}&limit=${maxListed}`;
+    let response = await connection.get(`/apis/apps/v1/${query}`, signal);
+    if (response.state === "denied")
+      response = await connection.get(`/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/${query}`, signal);
+    return response.state === "ok" ? listAt(response.body, "items") : [];
+  }
+  const workloads = await Promise.all(["deployments", "statefulsets", "daemonsets"].map(list));
   const found = new Map<string, SeenRelease>();
-  for (const object of got.state === "ok" ? listAt(got.body, "items") : []) {
+  for (const object of workloads.flat()) {
     const [name, inNamespace] = ["name", "namespace"].map((what) =>
       stringAt(object, "metadata", "annotations", `meta.helm.sh/release-${what}`),
     );
     if (name === undefined || inNamespace === undefined) continue;
     const chart = stringAt(object, "metadata", "labels", "helm.sh/chart");
-    found.set(`${inNamespace}/${name}`, { name, namespace: inNamespace, chart });
+    found.set(`${inNamespace}/${name} ${chart}`, { name, namespace: inNamespace, chart });
   }
   return [...found].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, release]) => release);
 }

@@ -12,6 +12,8 @@ export function listLenses(
   file: OpenFile,
 ): readonly LocatedLens[] {
   function listObjectLenses(build: Build): readonly LocatedLens[] {
+    // A values file sets fields of many objects, and has one lens for the whole release instead.
+    if (build.release !== undefined && file.role.kind !== "template") return [];
     const lenses = verifications.lensesOf(build.file, partsFrom(build, file), build.name);
     return lensesFrom(sources.documentCache, build, file, lenses).map((lens) => ({ ...lens, unit: build.unit.id }));
   }
@@ -25,6 +27,6 @@ export function listLenses(
   }
   const lenses = listObjectLenses(build);
   const verdict = lenses.length === 0 || file.role.kind === "kustomization" ? statuses.summarize(file) : undefined;
-  if (verdict === undefined) return lenses;
+  if (verdict === undefined || build.release !== undefined) return lenses;
   return [{ range: { start: 0, end: 0 }, title: `Preview ${build.name}: ${verdict}`, opens: "preview", unit: build.unit.id }, ...lenses];
 }

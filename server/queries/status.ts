@@ -10,6 +10,7 @@ import { toFileLocation } from "../views/identity.ts";
 import type { QueryContext } from "./context.ts";
 import { listLenses } from "./lenses.ts";
 import { planOpenFile } from "./plans.ts";
+import { listReleaseLenses, needsRelease } from "./releaseStatus.ts";
 import { createStatusItems } from "./statusItem.ts";
 import { createUnitStatuses } from "./unitStatus.ts";
 
@@ -40,9 +41,15 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
         const errors = listErrors(planOpenFile(context, file));
         const object = builds.candidatesOf(file).length > 0 ? undefined : placeAt(file, offset)?.object;
         const menu = await statusItems.menu(build?.file ?? file, object);
-        return { ...menu, ...listOverlayChoices(file), ...errors, ...(build && { partOf: build.path }) };
+        return {
+          ...menu,
+          ...listOverlayChoices(file),
+          ...errors,
+          ...(needsRelease(context, file) && { opensAt: "release" as const }),
+          ...(build && { partOf: build.path }),
+        };
       }),
-    lensesOf: (uri) => ofFile(uri, [], (file) => listLenses(context, statuses, file)),
+    lensesOf: (uri) => ofFile(uri, [], (file) => [...listReleaseLenses(context, file), ...listLenses(context, statuses, file)]),
   };
 }
 

@@ -252,18 +252,13 @@ function passedOver({ documentCache, live, builds }: StatusItemsOptions, file: O
     if (skipped === undefined || !part.text.includes("apiVersion")) continue;
     const isBroken = file.role.kind === "misconfigured";
     const isOfChart = file.role.kind === "template";
-    if (isOfChart && problem === undefined) return releaseWanted;
     const text = isBroken ? ".field-ownership.yaml is broken" : kind === "objects" || isOfChart ? "not checked" : shortWords[kind];
     return { icon: isBroken ? "fails" : "information", text, tooltip: oneLine(notChecked(skipped.reason)) };
   }
-  return undefined;
+  // A values file has no object that could carry the reason.
+  const isUnexplained = problem !== undefined && file.role.kind !== "kustomization";
+  return isUnexplained ? { icon: "information", text: "not checked", tooltip: oneLine(notChecked(problem)) } : undefined;
 }
-
-const releaseWanted: Status = {
-  icon: "information",
-  text: "chart: name its release",
-  tooltip: "Not checked yet: click and name the Helm release, then you see what an upgrade would do",
-};
 
 /** The few words of the status bar. */
 const shortWords = {

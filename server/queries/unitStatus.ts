@@ -6,6 +6,7 @@ import { countActions, listReasonsNotChecked } from "../plan/summary.ts";
 import type { Build } from "../units/builds.ts";
 import type { QueryContext } from "./context.ts";
 import { planOpenFile } from "./plans.ts";
+import { needsRelease, releaseWanted } from "./releaseStatus.ts";
 import type { FileStatus, StatusItems } from "./statusItem.ts";
 
 export interface UnitStatuses {
@@ -57,10 +58,12 @@ export function createUnitStatuses(context: QueryContext, items: StatusItems): U
     listOverlays,
     summarize: (file) => describe(file)?.verdict,
     of(file) {
+      if (needsRelease(context, file)) return releaseWanted;
       const described = describe(file);
       if (described === undefined) return undefined;
       const { verdict: _, ...status } = described;
-      return status;
+      const [note] = builds.of(file)?.release === undefined ? [] : planOpenFile(context, file).flatMap(({ notes = [] }) => notes);
+      return note === undefined ? status : { ...status, tooltip: `${status.tooltip}\nNote: ${oneLine(note)}` };
     },
   };
 }

@@ -85,13 +85,15 @@ test("the releases that Deployments are marked with; where not all may be listed
   const asked: string[] = [];
   const get = async (url: string): Promise<ApiAnswer> => {
     asked.push(decodeURIComponent(url));
-    if (asked.length === 1) return { state: "denied", message: "no" };
+    if (!url.includes("/namespaces/")) return { state: "denied", message: "no" };
     return secrets(deployment("web", "shop-1.0.0"), deployment("web", "shop-1.0.0"), deployment("cache"), deployment(undefined));
   };
   expect(await helmReleases({ get }, "shop", new AbortController().signal)).toEqual([
     { name: "cache", namespace: "shop", chart: undefined },
     { name: "web", namespace: "shop", chart: "shop-1.0.0" },
   ]);
-  const wanted = "deployments?labelSelector=app.kubernetes.io/managed-by=Helm&limit=500";
-  expect(asked).toEqual([`/apis/apps/v1/${wanted}`, `/apis/apps/v1/namespaces/shop/${wanted}`]);
+  const wanted = ["deployments", "statefulsets", "daemonsets"].map(
+    (one) => `${one}?labelSelector=app.kubernetes.io/managed-by=Helm&limit=500`,
+  );
+  expect(asked).toEqual(["", "namespaces/shop/"].flatMap((scope) => wanted.map((one) => `/apis/apps/v1/${scope}${one}`)));
 });

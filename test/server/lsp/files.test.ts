@@ -161,7 +161,7 @@ test.each<[string, string, string, string | undefined]>([
     manifest.replace("name: web\n  namespace", "name: {{ .Release.Name }}\n  namespace"),
     "chart: name its release",
   ],
-  ["a values file", "chart/values.yaml", "replicas: 3\n", undefined],
+  ["a values file", "chart/values.yaml", "replicas: 3\n", "chart: name its release"],
   ["a kustomization", "base/kustomization.yaml", "resources: [web.yaml]\n", undefined],
   [
     "an encrypted file",

@@ -1,0 +1,34 @@
+/** Saves a choice in `.field-ownership.yaml`. */
+import * as vscode from "vscode";
+import type { FileChoice } from "../shared/messages.ts";
+import { toRange } from "./documents.ts";
+import { notify } from "./plainText.ts";
+import type { Server } from "./server.ts";
+
+/** The edit is shown beside the manifest, and saved, since it counts once it is on disk. */
+export async function writeRule(server: Server, rules: vscode.Uri, pattern: string, chosen: FileChoice): Promise<void> {
+  // The editor knows a file for a while after it was deleted: its old text must not come back.
+  const known = await vscode.workspace.fs
+    .stat(rules)
+    .then(() => vscode.workspace.openTextDocument(rules))
+    .then(
+      (document) => document,
+      () => undefined,
+    );
+  const edits = await server.ruleEdits({ text: known?.getText() ?? "", path: pattern, chosen });
+  const beside = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
+  if (edits === null) {
+    void notify(".field-ownership.yaml can't be read: mend it first.");
+    await vscode.window.showTextDocument(rules, beside);
+    return;
+  }
+  const edit = new vscode.WorkspaceEdit();
+  if (known === undefined) edit.createFile(rules, { ignoreIfExists: true });
+  for (const { start, end, newText } of edits) edit.replace(rules, toRange({ start, end }), newText);
+  if (!(await vscode.workspace.applyEdit(edit))) return;
+  const document = await vscode.workspace.openTextDocument(rules);
+  const [first] = edits;
+  const selection = first && toRange({ start: first.start, end: first.start });
+  await vscode.window.showTextDocument(document, { ...beside, ...(selection && { selection }) });
+  await document.save();
+}

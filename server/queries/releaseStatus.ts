@@ -1,0 +1,56 @@
+/** The status and the lenses that are particular to Helm releases. */
+import path from "node:path";
+import type { Status } from "../../shared/messages.ts";
+import { counted, oneLine } from "../../shared/ownership/words.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import type { Plan } from "../model/plan.ts";
+import type { LocatedLens } from "../model/session.ts";
+import { countActions, listFindings } from "../plan/summary.ts";
+import type { QueryContext } from "./context.ts";
+import { planOpenFile } from "./plans.ts";
+
+/** Whether this is a chart's file, or looks like a values file, and no release is known for it. */
+export function needsRelease({ builds, sources }: QueryContext, file: OpenFile): boolean {
+  if (builds.isBuilt(file)) return false;
+  if (["chart", "values", "template"].includes(file.role.kind)) return true;
+  const isNamedSo = /values[\w.-]{0,100}\.ya?ml$/.test(path.basename(file.path ?? ""));
+  return isNamedSo && file.role.kind === "manifest" && file.parts.every((part) => sources.documentCache.summary(part).kind === "other");
+}
+
+export const releaseWanted: Status = {
+  icon: "information",
+  text: "chart: name its release",
+  tooltip: "Not checked yet: click to choose the Helm release, which is saved in .field-ownership.yaml",
+};
+
+/** One lens for each release that the file is an input of. */
+export function listReleaseLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
+  const { builds } = context;
+  const releases = [builds.of(file) ?? builds.candidatesOf(file), builds.setIn(file)].flat().filter(({ release }) => release !== undefined);
+  if (releases.length === 0) return [];
+  const plans = planOpenFile(context, file);
+  return releases.flatMap(({ unit, name, release }) => {
+    const plan = plans.find((one) => one.unit.id === unit.id);
+    if (plan === undefined || plan.objects.some(({ live }) => live?.state === "pending")) return [];
+    const isAmbiguous = releases.filter((other) => other.name === name).length > 1;
+    const target = isAmbiguous ? ` in ${[release?.rules?.context, release?.namespace].filter(Boolean).join("/")}` : "";
+    const start = unit.declaration !== undefined && unit.declaredAt.file === file.path ? unit.declaredAt.range.start : 0;
+    return { range: { start, end: start }, title: oneLine(describePlan(plan, name + target)), opens: "preview", unit: unit.id };
+  });
+}
+
+/** "Upgrade of shop will fail: 4 conflicts" */
+function describePlan(plan: Plan, name: string): string {
+  const counts = countActions([plan]);
+  const isNew = counts.create > 0 && counts.create === plan.objects.length;
+  const subject = `${plan.unit.tool === "argo" ? "Sync" : isNew ? "Install" : "Upgrade"} of ${name}`;
+  if (counts.fail > 0) {
+    const errors = listFindings([plan]).filter(({ severity }) => severity === "error");
+    const noun = errors.every(({ code }) => code === "apply-conflict" || code === "self-conflict") ? "conflict" : "error";
+    return `${subject} will fail${errors.length === 0 ? "" : `: ${counted(errors.length, noun)}`}`;
+  }
+  const changes = (["create", "update", "replace", "delete"] as const).flatMap((action) =>
+    counts[action] > 0 ? `${counts[action]} to ${action}` : [],
+  );
+  return `${subject}: ${[...changes, ...(counts.notChecked > 0 ? [`${counts.notChecked} not checked`] : [])].join(", ") || "no change"}`;
+}

@@ -1,0 +1,81 @@
+/** A chart with several releases in the editor. */
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { pathWithHelm } from "../../support/helm.ts";
+import { type SessionFixture, startSession } from "../../support/session.ts";
+
+beforeEach(() => void vi.stubEnv("PATH", pathWithHelm()));
+afterEach(() => vi.unstubAllEnvs());
+
+const entry = (stage: string, values = stage): string =>
+  `- {path: shop/**, release: shop, namespace: ${stage}, values: shop/values-${values}.yaml}\n`;
+const live = (namespace: string, color: string): string => `apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: web
+  namespace: ${namespace}
+  labels: {app.kubernetes.io/managed-by: Helm}
+  annotations: {meta.helm.sh/release-name: shop, meta.helm.sh/release-namespace: ${namespace}}
+  managedFields:
+    - {manager: kubectl-edit, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:color": {}}}}
+data: {color: ${color}}
+`;
+const [prod, dev] = ["shop/values-prod.yaml", "shop/values-dev.yaml"];
+const files: Readonly<Record<string, string>> = {
+  ".field-ownership.yaml": `paths:\n${entry("prod")}${entry("dev")}`,
+  "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+  "shop/values.yaml": '{"dns": "Default", "color": "grey"}\n',
+  "shop/templates/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  color: {{ .Values.color }}\n",
+  [prod]: '{"color": "blue"}\n',
+  [dev]: '{"color": "green"}\n',
+  "shop/values-other.yaml": '{"color": "pink"}\n',
+  "cache-values.yaml": "size: 1\n",
+  "live/shop.yaml": `${live("prod", "red")}---\n${live("dev", "green")}`,
+};
+
+async function start(names: readonly string[], changes: Readonly<Record<string, string>> = {}): Promise<SessionFixture> {
+  const fixture = startSession({ ...files, ...changes });
+  onTestFinished(() => fixture.session.dispose());
+  for (const name of names) fixture.open(name, files[name] ?? "");
+  for (const name of names) await fixture.session.settled(name);
+  return fixture;
+}
+
+const countErrors = async ({ session }: SessionFixture, name: string): Promise<number> =>
+  (await session.diagnosticsOf(name)).filter(({ severity }) => severity === "error").length;
+
+test("each values file shows its own release, and the chart has a lens for each", async () => {
+  const fixture = await start([prod, dev, "shop/values.yaml"]);
+  const titlesOf = async (name: string): Promise<readonly string[]> => (await fixture.session.lensesOf(name)).map(({ title }) => title);
+  expect([await countErrors(fixture, prod), await countErrors(fixture, dev)]).toEqual([1, 0]);
+  expect(await titlesOf(prod)).toEqual(["Upgrade of shop will fail: 1 conflict"]);
+  expect(await titlesOf("shop/values.yaml")).toEqual([
+    expect.stringMatching(/^Upgrade of shop in dev: /),
+    "Upgrade of shop in prod will fail: 1 conflict",
+  ]);
+  expect((await fixture.session.diagnosticsOf(prod))[0]?.related[0]?.uri).toMatch(/templates\/web\.yaml$/);
+});
+
+test("findings move when a release gets other values", async () => {
+  const fixture = await start([prod, dev], { ".field-ownership.yaml": `paths:\n${entry("prod")}` });
+  fixture.write(".field-ownership.yaml", `paths:\n${entry("prod", "dev")}`);
+  fixture.session.filesChanged();
+  await fixture.session.settled(dev);
+  expect([await countErrors(fixture, prod), await countErrors(fixture, dev)]).toEqual([0, 1]);
+});
+
+test.each([
+  ["shop/values-other.yaml", {}],
+  ["cache-values.yaml", {}],
+  ["shop/Chart.yaml", { ".field-ownership.yaml": "" }],
+])("%s asks for its release", async (name, changes) => {
+  const { session } = await start([name], changes);
+  expect((await session.statusOf(name))?.text).toBe("chart: name its release");
+  expect((await session.menuAt(name, 0))?.opensAt).toBe("release");
+});
+
+test("a values file says why its chart is not checked", async () => {
+  const { session } = await start(["cache-values.yaml"], {
+    ".field-ownership.yaml": "paths:\n- {path: cache-values.yaml, chart: ./none}\n",
+  });
+  expect(await session.statusOf("cache-values.yaml")).toMatchObject({ text: "not checked", tooltip: expect.stringContaining("none") });
+});
