@@ -53,7 +53,7 @@ const mayImport: Record<string, readonly string[]> = {
   ...Object.fromEntries(layers.map((layer, index) => [layer, [...foundation, ...layers.slice(0, index)]])),
   "server/sources/": [...foundation, "server/cluster/anonymousGet.ts"],
   "server/lsp/": [...foundation, ...layers, "server/cluster/", "vscode-languageserver", "vscode-languageserver-textdocument"],
-  "server/cli/": [...foundation, ...layers, "server/cluster/", "commander"],
+  "server/cli/": [...foundation, ...layers, "server/cluster/", "commander", "diff"],
   "client/": [
     "shared/messages.ts",
     "shared/protocol/",
