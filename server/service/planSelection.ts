@@ -1,8 +1,10 @@
 /** Renders and plans one unit in a session of its own, so that a broken unit cannot affect another and its memory is freed at once. */
+
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { readRegularFile } from "../files/regularFile.ts";
+import { decodeText } from "../files/textEncoding.ts";
 import type { NamedText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { listRenderGaps } from "../plan/planBuild.ts";
@@ -102,7 +104,7 @@ async function planRefused(
   const gaps = listRenderGaps(rendered);
   const texts = new Map([...rendered.rendering.files, ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const)]);
   for (const { file, range } of gaps)
-    if (range.end > 0 && !texts.has(file)) texts.set(file, await readRegularFile(file, maxBytes).then(String, () => ""));
+    if (range.end > 0 && !texts.has(file)) texts.set(file, await readRegularFile(file, maxBytes).then(decodeText, () => ""));
   const leftOut = plan.leftOut.filter(({ broken }) => broken);
   return { plan: { ...plan, gaps, leftOut, texts: createSourceTexts(texts, plan.objects) }, children };
 }

@@ -1,4 +1,5 @@
 /** The launches of the editor: which suite runs in which workspace, and what is in it. */
+
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -8,6 +9,7 @@ import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts"
 import { deployment } from "../cluster/scenarios/deployments.ts";
 import { startServer, type TestServer } from "../cluster/server.ts";
 import type { Actions } from "./bridge.ts";
+import { prepareRemote } from "./remoteWorkspace.ts";
 import { prepareViews } from "./viewsWorkspace.ts";
 
 const repository = path.resolve(import.meta.dirname, "../..");
@@ -262,6 +264,7 @@ export const launches: readonly Launch[] = [
   withCluster("verify"),
   kustomize,
   moves,
+  { suite: "remote", trusted: true, prepare: prepareRemote },
   views,
 ];
 

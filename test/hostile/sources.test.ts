@@ -1,5 +1,5 @@
 /** Pulling charts with the real Helm 3 and 4, from well-behaved and malicious servers on loopback. */
-import { execFile, execFileSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -7,6 +7,7 @@ import { gzipSync } from "node:zlib";
 import { beforeAll, describe, expect, test } from "vitest";
 import type { RemoteSource } from "../../server/sources/model.ts";
 import { findSourceCache } from "../../server/sources/resolver.ts";
+import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { folderWith } from "../support/folder.ts";
 import {
   createLoopbackResolver,
@@ -16,7 +17,7 @@ import {
   startOciRegistry,
 } from "../support/remoteSources.ts";
 
-const programs = execFileSync("sh", [join(import.meta.dirname, "../cluster/deployers/build.sh")], { encoding: "utf8" }).trim();
+const programs = buildDeployers();
 const files = { "templates/a.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: from-the-chart}\n" };
 const chart = (repository: string, version = "1.0.0", name = "web"): RemoteSource => ({ kind: "chart", repository, chart: name, version });
 const missing = (reason: RegExp, nextStep = /./): object => ({
