@@ -74,8 +74,9 @@ export function toDiagnostic(
     ...(page !== undefined && { codeDescription: { href: page } }),
     source: diagnosticSource,
     message: oneLine(finding.message),
-    relatedInformation: finding.related.flatMap(({ message, range, uri }) => {
-      const at = uri === undefined ? document : others.get(uri);
+    relatedInformation: finding.related.flatMap(({ message, range, uri, closedText }) => {
+      const at =
+        uri === undefined ? document : closedText === undefined ? others.get(uri) : TextDocument.create(uri, "yaml", 0, closedText);
       return at === undefined ? [] : [{ message: oneLine(message), location: { uri: at.uri, range: toProtocolRange(at, range) } }];
     }),
     data: { object: finding.object, path: pathToData(finding.path), ordinal: finding.ordinal },

@@ -93,6 +93,8 @@ export interface LocatedNote {
   readonly message: string;
   readonly range: Range;
   readonly uri?: string;
+  /** The text that the range refers to, where that file is not open. */
+  readonly closedText?: string;
 }
 
 /** A finding with its place in the file: ranges are offsets in the whole text, not in its document. */

@@ -229,7 +229,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
         const part = found?.get(path);
         const now: Known | undefined =
           part && "problem" in part
-            ? { ...part, candidates: (part.candidates ?? []).map((one) => apart(onlyOf(one, path))) }
+            ? { ...part, candidates: (part.candidates ?? []).map((one) => apart(one.release === undefined ? onlyOf(one, path) : one)) }
             : part && { build: built(part, `${prefix}${part.unit.id}`) };
         if (now === undefined) known.delete(path);
         else if (!holds(buildsIn(knownOf(file)), buildsIn(now))) known.set(path, now);

@@ -44,9 +44,12 @@ export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): rea
       const type = analysis.snapshots(build.file, part)[finding.item]?.kind.type;
       const range = path === file.path ? located.range : type && takenOutOf(file, object, finding.path, type);
       if (range === undefined) return [];
-      const notes = related.map(
-        ({ file: other, ...note }): LocatedNote => ({ ...note, uri: build.uriOf(other) ?? pathToFileURL(other).href }),
-      );
+      const notes = related.map(({ file: other, ...note }): LocatedNote => {
+        const uri = build.uriOf(other);
+        return uri === undefined
+          ? { ...note, uri: pathToFileURL(other).href, closedText: build.rendering.files.get(other) ?? "" }
+          : { ...note, uri };
+      });
       return [{ built: finding, here: { ...finding, ...located, range: firstLineOf(file.text, range), related: notes } }];
     });
   });
