@@ -33,9 +33,10 @@ export function createCatalog(files: Files, options: CatalogOptions = {}): UnitC
     useCapabilities(find) {
       findCapabilities = find;
     },
-    findUnitsUsing(file) {
-      const own = files.index.findDeclaredIn(file).filter((declaration) => !declaration.isManifest);
-      return own.length > 0 ? own.flatMap(finder.findInstances) : finder.findUnitsUsing(file);
+    findUnitsUsing: finder.findUnitsUsing,
+    async findUnitsListedIn(file, text) {
+      const units = /^kind:/m.test(text) ? [] : await catalog.findUnitsDeclaredIn(file, text);
+      return units.filter(({ declaration }) => declaration?.isManifest === false);
     },
     async findUnitsDeclaredIn(file, text) {
       const objects = findWrittenObjects(text, file, discoveries);

@@ -1,6 +1,6 @@
 /** Finds the units that the index cannot see: a chart makes their objects, an overlay sets their folders, or only the cluster has them. */
 import path from "node:path";
-import { isMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { discoveries } from "../deployers/registry.ts";
 import type { Declaration } from "../files/declarations.ts";
@@ -80,7 +80,16 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     [built, searched] = [found, { written, texts }];
   }
 
-  async function searchCluster(list: ListLiveObjects): Promise<readonly ApplyUnit[]> {
+  /** Whether the repository leaves open how a file is deployed. A manifest that names its namespace needs no deployer to be checked. */
+  function isUnexplained([file, text]: readonly [string, string]): boolean {
+    if (index.findDeclaredIn(file).some(({ unavailable }) => unavailable !== undefined)) return true;
+    const isComplete = files.roleOf(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
+    const isKnown = ({ tool, source, declaration }: ApplyUnit): boolean =>
+      tool !== "kubectl" && source.kind !== "unavailable" && !declaration?.isLive;
+    return !isComplete && !finder.findUnitsUsing(file).some(isKnown);
+  }
+
+  async function searchCluster(list: ListLiveObjects, open: RenderContext["open"]): Promise<readonly ApplyUnit[]> {
     const { repositoryRoots } = files.reach();
     const declared = [...index.listWritten(), ...built.flatMap(({ declaration }) => declaration ?? [])];
     const names = new Set(
@@ -91,8 +100,10 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
       const repository = await index.repositoryOf(path.join(root, ".git"));
       const generators = declared.filter(({ unavailable, file }) => unavailable !== undefined && isWithin(file, root));
       if (repository.remotes.length === 0 && generators.length === 0) continue;
+      const [file] = [...(open ?? [])].find((entry) => isWithin(entry[0], root) && isUnexplained(entry)) ?? [];
+      if (file === undefined) continue;
       for (const kind of discoveries.flatMap((discovery) => discovery.live ?? [])) {
-        for (const object of await list(kind.apiVersion, kind.kind)) {
+        for (const object of await list(file, kind)) {
           const owner = generators.find(({ value }) => isOwnedBy(object, value));
           const isNew = !names.has(`${kind.kind} ${stringAt(object, "metadata", "name")}`);
           const declaration =
@@ -105,8 +116,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   }
 
   /** It is located at the object that generates it, or else at the first file that it applies. */
-  async function declareLive(object: Value, owner: Declaration | undefined, root: string): Promise<Declaration | undefined> {
-    const value = new Map([...(isMap(object) ? object : [])].filter(([name]) => name !== "status" && name !== "operation"));
+  async function declareLive(value: Value, owner: Declaration | undefined, root: string): Promise<Declaration | undefined> {
     const declareIn = async (file: string): Promise<Declaration | undefined> =>
       (await index.declare({ value, key: objectKeyOf(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
     const atRoot = await declareIn(path.join(root, ".git"));
@@ -130,7 +140,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     async discover({ listLiveObjects, ...context }) {
       const isEdited = [...(context.open ?? [])].some(([file, text]) => (searched?.texts.get(file) ?? text) !== text);
       if (searched?.written !== index.listWritten() || isEdited) await searchBuilds(context);
-      live = listLiveObjects === undefined ? [] : await searchCluster(listLiveObjects);
+      live = listLiveObjects === undefined ? [] : await searchCluster(listLiveObjects, context.open);
       const before = published;
       published = [...built, ...live].map(({ id, declaration }) => `${id} ${describe(declaration)}`).join("\n");
       if (published !== "" || before !== "") publish([...built, ...live]);

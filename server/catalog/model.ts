@@ -1,11 +1,12 @@
 /** The catalog finds the apply units of a workspace and renders them. It hides the deployers and renderers from the layers above. */
 import type { Value } from "../../shared/fieldpath/value.ts";
+import type { ListedResource } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { CapabilityConsumer, RenderedUnit } from "./renderings.ts";
 
-/** All objects of a kind in the connected cluster; none where they cannot be read. */
-export type ListLiveObjects = (apiVersion: string, kind: string) => Promise<readonly Value[]>;
+/** All objects of a kind in the cluster that a file is compared with; none where they cannot be read. */
+export type ListLiveObjects = (file: string, resource: ListedResource) => Promise<readonly Value[]>;
 
 export interface DiscoveryContext extends RenderContext {
   readonly listLiveObjects?: ListLiveObjects;
@@ -23,6 +24,8 @@ export interface UnitCatalog extends CapabilityConsumer {
   findUnitsUsing(file: string): readonly ApplyUnit[];
   /** The units that a file declares as it is written: its Flux and Argo CD objects, or a helmfile's releases. */
   findUnitsDeclaredIn(file: string, text: string): Promise<readonly ApplyUnit[]>;
+  /** The same, only for a file that lists units and is no manifest. */
+  findUnitsListedIn(file: string, text: string): Promise<readonly ApplyUnit[]>;
   /** The units that the objects of a rendered unit declare. */
   findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
   /** Never rejects for bad input: `rendering.refusal` says why there are no objects. Calls with the same `open` map share their parents. */

@@ -77,9 +77,10 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
     const known = bound.get(declaration);
     if (known !== undefined) return [known];
     return cached(instances, declaration, () => {
-      // An object that applies its own folder is not its own parent.
+      // Ends the recursion where objects apply each other.
       instances.set(declaration, []);
-      const parents = declaration.isManifest && files.isChanged(declaration.file) ? findUsers(declaration.file, true) : [];
+      const appliesItself = files.appliedFoldersOf(declaration.file).some((one) => one.declaration === declaration);
+      const parents = declaration.isManifest && !appliesItself && files.isChanged(declaration.file) ? findUsers(declaration.file, true) : [];
       if (parents.length > maxInstances) return [createDeclaredUnit({ ...declaration, unavailable: tooNested }, roots())];
       if (parents.length === 0) return [createDeclaredUnit(declaration, roots())];
       return parents.map((parent) => createDeclaredUnit(declaration, roots(), parent, parents.length > 1));

@@ -29,6 +29,8 @@ export interface CheckOptions extends ClusterOptions {
   readonly chart: ChartFlags | undefined;
   /** For every chart that is rendered. */
   readonly capabilities?: Capabilities;
+  /** A helmfile, or `-` for the output of `helmfile build`. */
+  readonly helmfile?: string;
   /** Absent: nothing is downloaded. */
   readonly fetch?: FetchPolicy;
   readonly fieldManager: string | undefined;

@@ -29,20 +29,29 @@ const chartFlags: readonly Flag[] = [
 ];
 
 /** What is applied: files, a kustomization or a chart. */
-export const inputFlags: FlagGroup<Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "chart" | "capabilities" | "fetch">> = {
+export const inputFlags: FlagGroup<
+  Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "helmfile" | "chart" | "capabilities" | "fetch">
+> = {
   flags: [
     { name: "filename", short: "f", value: "PATH", description: "a manifest, a folder of manifests, or - for stdin (repeatable)" },
     { name: "recursive", short: "R", description: "include subfolders" },
     { name: "kustomize", short: "k", value: "FOLDER", description: "a kustomization" },
     ...chartFlags,
     ...capabilityFlags,
+    { name: "helmfile", value: "FILE", description: "a plain helmfile, or - for the output of helmfile build --embed-values" },
     ...fetchFlags.flags,
   ],
   read(given) {
     const inputs = [...given.positionals, ...given.list("filename")];
     const kustomize = given.string("kustomize");
     const folder = given.string("helm");
-    const forms = [inputs.length > 0 ? "-f" : [], kustomize === undefined ? [] : "-k", folder === undefined ? [] : "--helm"].flat();
+    const helmfile = given.string("helmfile");
+    const forms = [
+      inputs.length > 0 ? "-f" : [],
+      kustomize === undefined ? [] : "-k",
+      folder === undefined ? [] : "--helm",
+      helmfile === undefined ? [] : "--helmfile",
+    ].flat();
     if (forms.length > 1) throw new UsageError(`say ${forms.join(" or ")}: each is an apply of its own`);
     if (forms.length === 0) throw new UsageError("nothing to check: say -f FILE, -f FOLDER, -k FOLDER, --helm CHART or -f - for stdin");
     const misplaced = folder === undefined ? chartFlags.find(({ name }) => given.list(name).length > 0) : undefined;
@@ -67,6 +76,7 @@ export const inputFlags: FlagGroup<Pick<CheckOptions, "inputs" | "recursive" | "
       ...(Object.keys(capabilities).length > 0 && { capabilities }),
       kustomize,
       chart,
+      ...(helmfile !== undefined && { helmfile }),
       ...fetchFlags.read(given),
     };
   },

@@ -153,7 +153,7 @@ async function listFiles(name: string, { cwd, recursive }: Reading): Promise<rea
     if (!(await stat(given)).isDirectory()) return [{ name, path: given, isNamed: true }];
     const entries = await readdir(given, { withFileTypes: true, recursive });
     const files = entries
-      .filter((entry) => !entry.isDirectory() && extensions.includes(path.extname(entry.name)))
+      .filter((entry) => !entry.isDirectory() && (extensions.includes(path.extname(entry.name)) || isHelmfileTemplate(entry)))
       .map((entry) => path.join(name, path.relative(given, path.join(entry.parentPath, entry.name))))
       .sort();
     if (files.length > 0) return files.map((file) => ({ name: file, path: path.resolve(cwd, file), isNamed: false }));
@@ -191,3 +191,8 @@ const notUtf8 = "not UTF-8 text";
 export const cannotRead = (name: string, reason: string): string => `cannot read ${name}: ${reason}`;
 
 export const cannotReadAll = (name: string, reason: string): string => `cannot read all of ${name}: ${reason}`;
+
+/** kubectl skips such a file, but it deploys releases, which must not go unmentioned. */
+function isHelmfileTemplate({ name, parentPath }: { readonly name: string; readonly parentPath: string }): boolean {
+  return name.endsWith(".gotmpl") && (name.startsWith("helmfile") || path.basename(parentPath) === "helmfile.d");
+}

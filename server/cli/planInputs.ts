@@ -42,7 +42,10 @@ export async function planInputs(options: CheckOptions, environment: Environment
   const { inputs, unit } = subject;
   if (fatal.length > 0 || (inputs.length === 0 && unit === undefined)) return undefined;
 
-  const repositoryRoots = findRepositoryRoots(unit ? [path.resolve(cwd, unit.declaredAt.file)] : inputs.map((input) => input.path), cwd);
+  const repositoryRoots = findRepositoryRoots(
+    unit ? [path.resolve(cwd, unit.declaredAt.file)] : inputs.map((input) => input.path ?? subject.anchor),
+    cwd,
+  );
   // A custom resource that is applied together with its CRD is judged by it.
   const own = inputs.flatMap(({ text, name, path = name }) => definitionsIn(text, nameWithin(path, repositoryRoots)).definitions);
   const disk = { ...(await savedFiles(options, cwd)), repositoryRoots, definitions: [...crds.definitions, ...own] };

@@ -2,6 +2,7 @@
 import path from "node:path";
 import { filesOfKustomization } from "../catalog/renderings.ts";
 import { createKustomizationUnit } from "../catalog/units.ts";
+import { helmfileDiscovery } from "../deployers/helmfile/discovery.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { readRelease } from "./chart.ts";
 import { cannotRead, type Reading, readInputs } from "./inputs.ts";
@@ -12,6 +13,7 @@ export async function readSubject(options: CheckOptions, environment: Environmen
   const { inputs, recursive, kustomize, chart } = options;
   if (chart !== undefined) return readRelease(chart, options, environment);
   const reading = { ...environment, recursive };
+  if (options.helmfile !== undefined) return readHelmfile(options.helmfile, reading);
   return kustomize === undefined ? readInputs(inputs, reading) : readKustomization(kustomize, reading);
 }
 
@@ -22,4 +24,15 @@ async function readKustomization(name: string, reading: Reading): Promise<Subjec
   if ("problem" in found) return { inputs: [], problems: [cannotRead(name, found.problem)] };
   const names = found.files.map((file) => path.relative(reading.cwd, file));
   return { ...(await readInputs(names, reading)), unit: createKustomizationUnit(folder, [root]) };
+}
+
+async function readHelmfile(name: string, reading: Reading): Promise<Subject> {
+  const { inputs: all, problems } = await readInputs([name], reading);
+  const inputs = all.filter(({ text, path = "" }) => helmfileDiscovery.mentions(text, path));
+  if (inputs.length + problems.length > 0)
+    return { inputs, problems, ...(name === "-" && { anchor: path.join(reading.cwd, "helmfile.yaml") }) };
+  return {
+    inputs,
+    problems: [cannotRead(all[0]?.name ?? name, 'it lists no releases; pipe in the output of "helmfile build --embed-values"')],
+  };
 }

@@ -10,6 +10,7 @@ import { createDryRuns, type DryRuns } from "./dryRun.ts";
 import { endpointOf } from "./endpoint.ts";
 import { helmReleases, releasedManifest } from "./helmReleases.ts";
 import { createKubeconfigs, type Surroundings, type UsableTarget } from "./kubeconfig.ts";
+import { listObjects } from "./listObjects.ts";
 import { createLiveObjects, type LiveObjects } from "./liveObjects.ts";
 import { defaultLimits, type Limits, type OrProblem } from "./model.ts";
 import { abandoned, type Place, placeOf } from "./objectPlace.ts";
@@ -135,6 +136,10 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
       const found = await find(target, key, signal);
       if ("place" in found) return found.link.dryRuns.run(found.place, request, signal);
       return "message" in found.answer ? found.answer : { state: "unreachable", message: "The kind of the object is not known" };
+    },
+    async listObjects(target, resource, signal) {
+      const opened = open(target);
+      return "problem" in opened ? [] : listObjects(opened.value.link.connection, resource, signal);
     },
     async helmReleases(target, signal) {
       const opened = open(target);

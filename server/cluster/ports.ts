@@ -161,6 +161,14 @@ export type ReleaseObjects =
 export type Log = (level: "error" | "warn" | "info" | "debug", text: string) => void;
 
 /** The cluster as the session sees it. Reads only. */
+/** A custom resource that our own code names. */
+export interface ListedResource {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly plural: string;
+  readonly usualNamespace: string;
+}
+
 export interface Cluster {
   /** Reads the kubeconfig; requests nothing and executes nothing. */
   describe(target: ClusterTarget): TargetDescription;
@@ -189,6 +197,8 @@ export interface Cluster {
   releaseObjects(target: ClusterTarget, release: HelmRelease, namespaces: readonly string[], signal: AbortSignal): Promise<ReleaseObjects>;
   /** Reads the Secret of a Helm release, in `release.namespace`. Only where a user asks for it. */
   releasedManifest(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<ReleaseAnswer>;
+  /** The metadata and spec of all its objects; none where they cannot all be listed. */
+  listObjects(target: ClusterTarget, resource: ListedResource, signal: AbortSignal): Promise<readonly Value[]>;
   /** Kinds may have come, gone or changed: the next question about one asks the server. */
   refresh(): void;
   dispose(): void;

@@ -1,5 +1,6 @@
 /** The half of a deployer that finds what it applies and hands that to the renderers. */
 import type { Value } from "../../shared/fieldpath/value.ts";
+import type { ListedResource } from "../cluster/ports.ts";
 import type { Declaration, DeclarationReader, Repository } from "../files/declarations.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { BuildOverrides } from "../render/kustomize/layerModel.ts";
@@ -14,10 +15,8 @@ export interface Discovery extends DeclarationReader {
   /** `object`: the declaring object as it is built. Throws `Refused`. */
   render(declaration: Declaration, object: LocatedValue, workspace: UnitWorkspace): Promise<DeployedRendering>;
   /** For a deployer whose objects may exist in the cluster only. */
-  readonly live?: {
-    readonly apiVersion: string;
-    readonly kind: string;
-    /** Whether a live object certainly deploys from this repository. */
+  readonly live?: ListedResource & {
+    /** Whether a live object certainly deploys from this repository, to its own cluster. */
     pointsAt(object: Value, repository: Repository): boolean;
   };
 }

@@ -113,6 +113,10 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
         const { target, refusal } = checked(cluster, asked);
         return refusal ?? cluster.dryRun(target, key, request, signal);
       },
+      async listObjects(asked, resource, signal) {
+        const { target } = checked(cluster, asked);
+        return target === undefined ? [] : cluster.listObjects(target, resource, signal);
+      },
       async helmReleases(asked, signal) {
         const { target } = checked(cluster, asked);
         return target === undefined ? [] : cluster.helmReleases(target, signal);

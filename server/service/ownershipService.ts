@@ -71,6 +71,11 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     await files.refresh([...indexed]);
   }
 
+  async function discoverUnits(): Promise<void> {
+    const session = planner.openSession(undefined);
+    await catalog.discover({ open: texts, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
+  }
+
   return {
     async findUnits(named, { only, whole = false } = {}) {
       for (const input of named) {
@@ -78,9 +83,10 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         texts.set(input.path ?? input.name, input.text);
       }
       await index([...texts.keys(), ...(only === undefined ? [] : entryFilesOf(only))]);
+      if (only === undefined) await discoverUnits();
       const selected = only
         ? [{ unit: only, inputs: named, isWhole: true }]
-        : selectUnits(workspace, named, options.together === "applied");
+        : await selectUnits(workspace, named, options.together === "applied");
       await index(selected.flatMap(({ unit }) => entryFilesOf(unit)));
       const narrowed = await narrowByCluster(planner, selected);
       for (const selection of narrowed) selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });

@@ -20,7 +20,20 @@ export interface Workspace {
 }
 
 /** `oneCommand`: the plain manifests are applied together; otherwise those of each folder are a unit. */
-export function selectUnits({ files, catalog }: Workspace, inputs: readonly NamedText[], oneCommand: boolean): readonly Selection[] {
+export async function selectUnits(workspace: Workspace, inputs: readonly NamedText[], oneCommand: boolean): Promise<readonly Selection[]> {
+  // A helmfile is not applied itself: it stands for its releases.
+  const listed = await Promise.all(inputs.map(({ name, path = name, text }) => workspace.catalog.findUnitsListedIn(path, text)));
+  const selected = selectByInputs(
+    workspace,
+    inputs.filter((_, index) => listed[index]?.length === 0),
+    oneCommand,
+  );
+  const ids = new Set(selected.map(({ unit }) => unit.id));
+  const others = [...listed.flat(), ...workspace.catalog.findUnindexed()].filter(({ id }) => !ids.has(id));
+  return [...selected, ...others.map((unit) => ({ unit, inputs: [], isWhole: true }))];
+}
+
+function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedText[], oneCommand: boolean): readonly Selection[] {
   const named = new Set(inputs.map((input) => input.path));
   const roleOf = (input: NamedText): string => (input.path === undefined ? "manifest" : files.roleOf(input.path).kind);
   const usages = inputs.map((input) => {

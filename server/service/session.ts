@@ -21,6 +21,7 @@ import { createDefinitions } from "../live/crds.ts";
 import { createKinds } from "../live/kinds.ts";
 import { createLiveStore } from "../live/liveStore.ts";
 import { createNamespaces } from "../live/namespaces.ts";
+import { createObjectLists } from "../live/objectLists.ts";
 import { createReleases } from "../live/releases.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
 import { createQueries } from "../queries/queries.ts";
@@ -115,9 +116,18 @@ export function createSession(options: SessionOptions): Session {
     if (await disk.refresh(open.all().flatMap(({ path = [] }) => path))) live.filesChanged();
     open.filesChanged();
   };
+  const objectLists = createObjectLists(clusters, now, () => diskScanner.look());
+  const discoverUnits = (): Promise<boolean> | undefined =>
+    options.renderings?.discover?.({
+      open: new Map(
+        open.all().flatMap((file) => (file.path === undefined || builds.partsOf(file).length > 0 ? [] : [[file.path, file.text]])),
+      ),
+      listLiveObjects: (file, resource) => objectLists.peek(targets.of(file, disk.rulesOf(file)), resource),
+    });
   const diskScanner = createDiskScanner(async () => {
     if (open.all().some(({ path }) => path !== undefined)) await definitions.searchedGitOps(diskMs / 2);
     await lookAround();
+    if (await discoverUnits()) await lookAround();
     // A kustomization that was just found may lie elsewhere than the open files.
     if (await builds.refresh()) await lookAround();
     followTargets();
@@ -299,6 +309,7 @@ export function createSession(options: SessionOptions): Session {
     },
     connect(identities) {
       clusters.connect(identities);
+      diskScanner.look();
       void resetBackoff();
       startOver();
     },
@@ -323,6 +334,7 @@ export function createSession(options: SessionOptions): Session {
       diskScanner.look([]);
       return uri;
     },
+    listLiveObjects: (file, resource) => objectLists.read(targets.of(file, disk.rulesOf(file)), resource),
     createService() {
       const { settings, contexts, ...now } = configured();
       const { connected: _, cluster: __, renderings: ___, openService, ...others } = options;

@@ -81,6 +81,7 @@ export function playedCluster(namespaces: Readonly<Record<string, "missing" | "t
     prioritize: () => undefined,
     watch: () => () => undefined,
     dryRun: async () => ({ state: "off", message: "not played" }),
+    listObjects: async () => [],
     helmReleases: async () => [],
     releaseObjects: async () => ({ objects: [], unlistedKinds: [] }),
     releasedManifest: async () => ({ problem: "not played" }),

@@ -41,7 +41,11 @@ export const applicationDiscovery: Discovery = {
   live: {
     apiVersion: "argoproj.io/v1alpha1",
     kind: "Application",
+    plural: "applications",
+    usualNamespace: "argocd",
     pointsAt: (object, { remotes }) =>
+      (stringAt(object, "spec", "destination", "name") === "in-cluster" ||
+        stringAt(object, "spec", "destination", "server") === "https://kubernetes.default.svc") &&
       sourcesOf(object).some(
         (source) => !isRegistrySource(source) && remotes.some((url) => isSameRepository(url, stringAt(source, "repoURL") ?? "")),
       ),

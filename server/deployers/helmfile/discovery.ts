@@ -7,16 +7,21 @@ import { renderRelease } from "./release.ts";
 import { buildFirst, expandReleaseFields, findLocalChart } from "./state.ts";
 
 export const helmfileDiscovery: Discovery = {
-  mentions: (text, file) => /^releases:/m.test(text) && !/^kind:/m.test(text) && (isNamedHelmfile(file) || /\schart:/.test(text)),
+  mentions: (text, file) =>
+    /^(?:releases|helmfiles):/m.test(text) && !/^kind:/m.test(text) && (isNamedHelmfile(file) || /\schart:/.test(text)),
   accepts: ({ tool }) => tool === "helmfile",
 
   async declare(state, file, repository) {
     if (valueAt(state, "kind") !== undefined) return [];
-    if (state === null && (isNamedHelmfile(file) || file.endsWith(".gotmpl"))) {
-      const unavailable = { reason: "this helmfile is a template, and helmfile is never run", nextStep: buildFirst };
-      return [{ tool: "helmfile", name: path.basename(file), value: state, sources: [], changes: "nothing", unavailable }];
-    }
-    return Promise.all(listAt(state, "releases").map((release) => declareRelease(release, path.dirname(file), repository)));
+    const unavailable = (reason: string): Declared => ({
+      ...{ tool: "helmfile", name: path.basename(file), value: state, sources: [], changes: "nothing" },
+      unavailable: { reason: `${reason}, and helmfile is never run`, nextStep: buildFirst },
+    });
+    if (state === null) return isNamedHelmfile(file) || file.endsWith(".gotmpl") ? [unavailable("this helmfile is a template")] : [];
+    const releases = await Promise.all(listAt(state, "releases").map((release) => declareRelease(release, path.dirname(file), repository)));
+    // The output of `helmfile build`, which has a `filepath`, holds the included files as further documents.
+    const includesOthers = listAt(state, "helmfiles").length > 0 && valueAt(state, "filepath") === undefined;
+    return includesOthers ? [...releases, unavailable("this helmfile includes others")] : releases;
   },
 
   render: renderRelease,
