@@ -80,7 +80,8 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
       // Ends the recursion where objects apply each other.
       instances.set(declaration, []);
       const appliesItself = files.appliedFoldersOf(declaration.file).some((one) => one.declaration === declaration);
-      const parents = declaration.isManifest && !appliesItself && files.isChanged(declaration.file) ? findUsers(declaration.file, true) : [];
+      const parents =
+        declaration.isManifest && !appliesItself && files.isChanged(declaration.file) ? findUsers(declaration.file, true) : [];
       if (parents.length > maxInstances) return [createDeclaredUnit({ ...declaration, unavailable: tooNested }, roots())];
       if (parents.length === 0) return [createDeclaredUnit(declaration, roots())];
       return parents.map((parent) => createDeclaredUnit(declaration, roots(), parent, parents.length > 1));

@@ -84,10 +84,9 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
     readText,
     textOf: (part) => texts.get(part.text.file) ?? "",
     async findObject(kind, name, namespace) {
+      const isNamed = (object: Value): boolean => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
       const matches = (object: Value): boolean =>
-        stringAt(object, "kind") === kind &&
-        stringAt(object, "metadata", "name") === name &&
-        (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
+        isNamed(object) && (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
       for (const { rendering } of ancestors) {
         const built = rendering.objects.find(({ value }) => matches(value));
         if (built === undefined) continue;
@@ -96,8 +95,10 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
       }
       const indexed = files.index.findFilesWith(kind, name).filter((file) => isWithin(file, repository.top));
       const candidates = new Set([...(ancestors.length === 0 ? [inputs.file] : []), ...indexed]);
+      // An overlay may move the object to another namespace than the written one.
+      const found = findWritten([...candidates], matches).then((exact) => exact ?? findWritten([...candidates], isNamed));
       // A file that is broken belongs to another unit, which reports it.
-      return findWritten([...candidates], matches).catch((error: unknown) => void toRefusal(error));
+      return found.catch((error: unknown) => void toRefusal(error));
     },
     async resolveRemote(source, at) {
       const found =

@@ -72,7 +72,12 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   }
 
   async function discoverUnits(): Promise<void> {
-    const session = planner.openSession(undefined);
+    const session = createSession({
+      ...options,
+      ...(shareCluster && { cluster: shareCluster }),
+      files: filesFor(undefined),
+      keepsFresh: false,
+    });
     await catalog.discover({ open: texts, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
   }
 
