@@ -68,6 +68,18 @@ test.each(kustomizations)("%s", { timeout }, async (folder) => {
   }
 });
 
+test.each(kustomizations)("%s has the same objects and origins without tracing its fields", { timeout }, async (folder) => {
+  const renderer = createRenderer();
+  const options = { top: repository, roots: [repository], trusted: true, env: { PATH: path.dirname(kubectl) } };
+  const originsBy = async (trace: "objects" | "fields") => {
+    const { objects } = await renderer.render(path.join(repository, folder), { ...options, trace });
+    return objects.map(({ value, sources }) => [printJson(value), sources.get("")?.file, sources.get("")?.value.start]);
+  };
+  const untraced = await originsBy("objects");
+  expect(untraced.length).toBeGreaterThan(0);
+  expect(untraced).toEqual(await originsBy("fields"));
+});
+
 test("files give the same objects in our copy, where most of them are joined", { timeout }, async () => {
   const script = (name: string, end: string): string =>
     `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata:\n  run: |+\n    ls${end}`;

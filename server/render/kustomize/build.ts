@@ -1,0 +1,82 @@
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { Refused, type RenderedObject } from "../model.ts";
+import { comparedIn, copyOf } from "./copies.ts";
+import { restoreFileNames } from "./errorText.ts";
+import { definitionsIn, holdsDefinitions } from "./inProcess.ts";
+import { isLayer, type Layer } from "./layerModel.ts";
+import { matchOrigins, withOrigins } from "./origins.ts";
+import type { Kustomize } from "./runKustomize.ts";
+import { createSentinels } from "./sentinels.ts";
+import { type NamespaceSetting, withSources } from "./sources.ts";
+
+export interface KustomizeBuild {
+  /** Rejects with `Refused`, whose message names files relative to `repositoryRoot`. */
+  runPlain(repositoryRoot: string): Promise<readonly Value[]>;
+  /** Finds where each object begins, as a rule without another run. */
+  locateObjects(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
+  /** Finds where each field is written, by a copy with sentinels that is built beside the plain one. */
+  locateFields(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
+}
+
+export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
+  const layers = [...layersFrom(root)];
+  const crds = definitionsIn(root, layers);
+  const isLeftOut = crds === undefined ? (): boolean => false : holdsDefinitions;
+
+  async function runWithSentinels(keys: boolean) {
+    const sentinels = createSentinels({ keys, ...comparedIn(layers) });
+    return { sentinels, ...(await kustomize.build(copyOf(root, isLeftOut, sentinels))) };
+  }
+
+  async function locateByAnnotations(objects: readonly Value[]): Promise<readonly RenderedObject[]> {
+    const copy = copyOf(root, isLeftOut, "origins");
+    const built = await kustomize.build(copy);
+    return withOrigins(objects, "objects" in built ? built.objects : [], copy.originOf, root);
+  }
+
+  async function locateFields(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[]> {
+    const [objects, first] = await Promise.all([plain, runWithSentinels(true)]);
+    // Some transformers reject the extra keys.
+    const traced = "objects" in first ? first : await runWithSentinels(false);
+    const located =
+      "objects" in traced
+        ? withSources(objects, traced.objects, traced.sentinels, namespacesIn(layers))
+        : await locateByAnnotations(objects);
+    return [...(crds ?? []), ...located];
+  }
+
+  return {
+    async runPlain(repositoryRoot) {
+      const plain = await kustomize.build(copyOf(root, isLeftOut));
+      if ("objects" in plain) return plain.objects;
+      // The plain copy joins files, so only the other one tells which file is broken.
+      const apart = /object\d+\.yaml/.test(plain.problem) ? await kustomize.build(copyOf(root, isLeftOut, "origins")) : plain;
+      const cause = restoreFileNames(("problem" in apart ? apart : plain).problem, layers, repositoryRoot);
+      const problem = root.isComponent && !plain.isMissing ? "no kustomization uses this component" : cause;
+      throw new Refused(plain.isMissing ? "kubectl" : "failed", `Not checked: ${problem}`, root.file);
+    },
+    async locateObjects(plain) {
+      const matched = matchOrigins(await plain, layers);
+      return matched === undefined ? locateFields(plain) : [...(crds ?? []), ...matched];
+    },
+    locateFields,
+  };
+}
+
+function namespacesIn(layers: readonly Layer[]): readonly NamespaceSetting[] {
+  return layers.flatMap((layer) => {
+    const part = layer.fields.get("namespace");
+    if (part === undefined) return [];
+    const below = [...layersFrom(layer)].flatMap(({ file, resources }) => [file, ...resources.map((one) => one.file)]);
+    const files = new Set(below);
+    // A component changes what others list.
+    return [{ part, reaches: (file: string) => layer.isComponent || files.has(file) }];
+  });
+}
+
+/** All layers, each once, the outermost first. */
+export function layersFrom(root: Layer): ReadonlySet<Layer> {
+  const all = new Set([root]);
+  for (const layer of all) for (const below of [...layer.resources, ...layer.components]) if (isLayer(below)) all.add(below);
+  return all;
+}
