@@ -57,7 +57,7 @@ export async function showMenu(options: MenuOptions): Promise<void> {
   const connect: Row | undefined = menu.canConnect
     ? {
         label: "Connect…",
-        description: "says first what is read and run",
+        description: "shows what will be read and run before connecting",
         run: () => vscode.commands.executeCommand(connectCommand, options.place),
       }
     : undefined;
@@ -100,13 +100,11 @@ function actions({ place, connections }: MenuOptions, { canCheck, canMove, hasLi
     run: () => executeCommand(command, ...args),
   });
   return [
-    ...(vscode.workspace.isTrusted ? [] : [row("Trust this workspace…", "workbench.trust.manage", "until then no cluster is asked")]),
+    ...(vscode.workspace.isTrusted ? [] : [row("Trust this workspace…", "workbench.trust.manage", "required before any cluster is read")]),
     row("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: place.uri }),
     ...(canCheck ? [row("Try a dry run", verifyCommand, "the cluster's own answer; changes nothing", place)] : []),
-    ...(hasLive ? [row("Open the live object", openLiveObjectCommand, "with who set what", place)] : []),
-    ...(canMove
-      ? [row("Preview the move to server-side apply…", previewMoveCommand, "which fields would go, here or in a folder", place)]
-      : []),
+    ...(hasLive ? [row("Open the live object", openLiveObjectCommand, "with the manager of each field", place)] : []),
+    ...(canMove ? [row("Preview the move to server-side apply…", previewMoveCommand, "which fields would be removed", place)] : []),
     row("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
     row("Refresh", refreshCommand),
     ...(ruleFile === undefined ? [] : [row("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
@@ -129,7 +127,7 @@ async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: Menu, a
   // Nothing else would count.
   if (comment !== undefined) return jumpTo(options.place, comment);
   const rows = choices.map((choice): Row => {
-    const description = plainText(choice.text === appliedBy.text ? `${choice.detail} · now` : choice.detail);
+    const description = plainText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
     return { label: plainText(choice.text), description, run: () => keepHere(choice) };
   });
   const other: Row = {
@@ -145,11 +143,11 @@ async function chooseOverlay(options: MenuOptions, { ruleFile }: Menu, overlays:
   const rows = overlays.map(
     ({ path: overlay, isNow, would = "" }): Row => ({
       label: plainText(nameOf(overlay) ?? ""),
-      description: isNow ? "now" : plainText(would),
+      description: isNow ? "current" : plainText(would),
       run: () => keep(options, { overlay }, { ruleFile, isRuled: true, partOf: undefined }),
     }),
   );
-  await pick("As part of which overlay is this file checked?", rows);
+  await pick("Check this file with which overlay?", rows);
 }
 
 function nameOf(place: string | undefined): string | undefined {
@@ -160,7 +158,7 @@ async function nameApplier(keepHere: (applier: Applier) => Promise<void>): Promi
   const manager = await vscode.window.showInputBox({
     title: "Which tool applies this file?",
     prompt: "The name that your apply sends as --field-manager",
-    validateInput: (name) => (/^[!-~]{1,128}$/.test(name.trim()) ? undefined : "Write a name without spaces"),
+    validateInput: (name) => (/^[!-~]{1,128}$/.test(name.trim()) ? undefined : "Enter a name without spaces"),
   });
   if (manager !== undefined) await keepHere({ manager: manager.trim(), applyWith: "server-side" });
 }
@@ -185,7 +183,7 @@ async function keep({ server, place }: MenuOptions, chosen: FileChoice, { ruleFi
   const written =
     "overlay" in chosen ? { overlay: path.relative(path.dirname(rules.fsPath), chosen.overlay).replaceAll("\\", "/") || "." } : chosen;
   const rule = (pattern: string) => () => writeRule(server, rules, pattern, written);
-  const description = "kept in .field-ownership.yaml";
+  const description = "saved in .field-ownership.yaml";
   const rows: Row[] = [
     { label: `Only ${plainText(path.posix.basename(file))}`, description, run: rule(file) },
     around === "."
@@ -194,10 +192,10 @@ async function keep({ server, place }: MenuOptions, chosen: FileChoice, { ruleFi
   ];
   const settings: Row = {
     label: "All files",
-    description: "kept in the settings of this workspace",
+    description: "saved in the workspace settings",
     run: () => keepInSettings(uri, chosen, vscode.ConfigurationTarget.Workspace),
   };
-  await pick("For which files, and where is it kept?", isRuled ? rows : [...rows, settings]);
+  await pick("Use this choice for which files?", isRuled ? rows : [...rows, settings]);
 }
 
 async function keepInSettings(uri: vscode.Uri, chosen: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
@@ -218,9 +216,13 @@ async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, par
     if (!("problem" in target) && !target.connected) await vscode.commands.executeCommand(connectCommand, place);
   };
   const rows: Row[] = [
-    heading("Context, kept on this machine"),
-    ...(isChosen ? [{ label: "As settings and files say", description: "takes your choice back", run: () => choose(undefined) }] : []),
-    ...contexts.map((context) => ({ label: plainText(context), description: context === now ? "now" : "", run: () => choose(context) })),
+    heading("Context (saved on this machine)"),
+    ...(isChosen ? [{ label: "Use the configured context", description: "clears your choice", run: () => choose(undefined) }] : []),
+    ...contexts.map((context) => ({
+      label: plainText(context),
+      description: context === now ? "current" : "",
+      run: () => choose(context),
+    })),
     ...(namespace === undefined ? [] : [heading("Namespace"), namespaceRow(options, namespace, { ruleFile, partOf })]),
     heading("Without a cluster"),
     { label: "A saved live object…", description: "kubectl get -o yaml --show-managed-fields", run: () => chooseSaved(place) },
@@ -232,13 +234,13 @@ function namespaceRow(options: MenuOptions, { name: value, text, isRuled }: Name
   const run = async (): Promise<void> => {
     const namespace = await vscode.window.showInputBox({
       title: "Namespace of this file",
-      prompt: "Of objects that name none",
+      prompt: "Used for objects without a namespace",
       value,
-      validateInput: (name) => (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name) ? undefined : "Write small letters, digits and dashes"),
+      validateInput: (name) => (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name) ? undefined : "Use lowercase letters, digits and dashes"),
     });
     if (namespace !== undefined) await keep(options, { namespace }, { ...kept, isRuled });
   };
-  return { label: "Another namespace…", description: text === "" ? "" : `now ${plainText(text)}`, run };
+  return { label: "Another namespace…", description: text === "" ? "" : `currently ${plainText(text)}`, run };
 }
 
 type Namespace = NonNullable<ComparedWith["namespace"]>;

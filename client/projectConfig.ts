@@ -18,7 +18,7 @@ export async function writeRule(server: Server, rules: vscode.Uri, pattern: stri
   const edits = await server.ruleEdits({ text: known?.getText() ?? "", path: pattern, chosen });
   const beside = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
   if (edits === null) {
-    void notify(".field-ownership.yaml can't be read: mend it first.");
+    void notify(".field-ownership.yaml can't be read: fix it first.");
     await vscode.window.showTextDocument(rules, beside);
     return;
   }

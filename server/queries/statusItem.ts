@@ -228,7 +228,7 @@ const icons: Readonly<Record<ObjectState, StatusIcon>> = {
 /** In a long file not all objects are read at once. */
 function soFar(all: readonly ObjectStatus[]): string | undefined {
   const compared = all.filter(({ state }) => state !== "reading").length;
-  return compared === 0 || compared === all.length ? undefined : `${compared} of ${all.length} objects are checked so far`;
+  return compared === 0 || compared === all.length ? undefined : `${compared} of ${all.length} objects checked so far`;
 }
 
 /** "35 objects: connection refused" */

@@ -138,7 +138,7 @@ export const run: () => Promise<void> = suite({
       await shows(row, "Another namespace…");
       await pictures("menu-namespace");
       await click(row, "Another namespace…");
-      await shows(".quick-input-widget", "Of objects that name none");
+      await shows(".quick-input-widget", "Used for objects without a namespace");
       await type("kube-system");
       await press("Enter");
       await click(row, "Only anywhere.yaml");
@@ -173,7 +173,7 @@ export const run: () => Promise<void> = suite({
       await shows(`${row}.focused`, "Compared with");
       await picture("menu-no-access");
       await press("Enter");
-      await click(row, "As settings and files say");
+      await click(row, "Use the configured context");
     });
     await eventually("as before", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
     assert.equal(vscode.workspace.getConfiguration("fieldOwnership").get("cluster.context"), "");
