@@ -55,6 +55,8 @@ export interface ChartFlags {
   readonly folder: string;
   readonly version?: string | undefined;
   readonly resetValues?: boolean;
+  /** The live objects tell whether Helm applies the chart, or kubectl the output of `helm template`. */
+  readonly detectsTool?: boolean;
   readonly values: readonly string[];
   /** Its name; undefined: found out. */
   readonly release: string | undefined;

@@ -44,7 +44,8 @@ export async function readRelease(flags: ChartFlags, options: CheckOptions, envi
     ...(configured && { rules: configured.rules }),
     ...(flags.resetValues && { resetsValues: true }),
   };
-  return { inputs, problems, unit: createReleaseUnit(release, roots), isReleaseGuessed: name === undefined };
+  const unit = createReleaseUnit(release, roots);
+  return { inputs, problems, unit: flags.detectsTool ? { ...unit, tool: "kubectl" } : unit, isReleaseGuessed: name === undefined };
 }
 
 /** `name` is a guess at the release's. */

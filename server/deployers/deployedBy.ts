@@ -36,8 +36,8 @@ export function readDeployerConfig(
   controller: DeployerObject | undefined,
 ): DeployerConfig {
   const release = unit?.source.kind === "chart" ? unit.source.release : undefined;
-  // A chart that a controller deploys is not a release of the helm command.
-  if (controller === undefined) return unit?.deployer === undefined ? { release } : {};
+  // A chart that a controller or kubectl applies is not a release of the helm command.
+  if (controller === undefined) return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release } : {};
   const settingsKey = settingsKeyOf(controller);
   return {
     controller,

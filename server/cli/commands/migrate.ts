@@ -13,7 +13,9 @@ import { printable, printableJson, printLine } from "../printable.ts";
 /** Tells, and returns the exit code. */
 export async function migrate(options: MigrateOptions, environment: Environment): Promise<number> {
   const migrations: MigrationPlan[] = [];
-  const run = await planInputs(options, environment, {
+  // A migration starts from how the objects are applied now.
+  const chart = options.chart && { ...options.chart, detectsTool: true };
+  const run = await planInputs({ ...options, chart }, environment, {
     whole: true,
     snapshots: true,
     reduce(unitPlan, nameOf) {
