@@ -10,26 +10,32 @@ import { startServer, type TestServer } from "../cluster/server.ts";
 import { percentile, type Row } from "./figures.ts";
 import { deploymentText, monorepoFiles } from "./monorepo.ts";
 
-const cli = [process.execPath, path.join(import.meta.dirname, "..", "..", "dist", "cli.cjs")];
+export const cli: readonly string[] = [process.execPath, path.join(import.meta.dirname, "..", "..", "dist", "cli.cjs")];
 
 interface Timed {
   readonly ms: number;
   readonly megabytes: number;
 }
 
-interface Bench {
+export interface Bench {
+  readonly root: string;
+  /** With the real tools on the PATH, and the test server's kubeconfig. */
+  readonly env: NodeJS.ProcessEnv;
   write(files: Readonly<Record<string, string>>): void;
   /** Runs a command in a subfolder, and fails unless its output matches. */
   time(folder: string, command: readonly string[], expected: RegExp): Promise<Timed>;
 }
 
 /** `withLarge`: also the repository of 2,000 overlays, which takes minutes. */
-export async function planRows(withLarge: boolean): Promise<readonly Row[]> {
+export function planRows(withLarge: boolean): Promise<readonly Row[]> {
+  return withBench(async (bench) => [...(await deploymentRows(bench)), await chartRow(bench), ...(await overlayRows(bench, withLarge))]);
+}
+
+export async function withBench(measure: (bench: Bench) => Promise<readonly Row[]>): Promise<readonly Row[]> {
   const server = await startServer();
   const root = mkdtempSync(path.join(tmpdir(), "field-ownership-bench-"));
   try {
-    const bench = createBench(root, server);
-    return [...(await deploymentRows(bench)), await chartRow(bench), ...(await overlayRows(bench, withLarge))];
+    return await measure(createBench(root, server));
   } finally {
     await server.stop();
     rmSync(root, { recursive: true });
@@ -41,7 +47,10 @@ function createBench(root: string, server: TestServer): Bench {
   mkdirSync(bin);
   symlinkSync(server.kubectlPath, path.join(bin, "kubectl"));
   symlinkSync(path.join(buildDeployers(), "helm4"), path.join(bin, "helm"));
+  const tools = { PATH: `${bin}:${process.env.PATH}`, KUBECONFIG: server.kubeconfig };
   return {
+    root,
+    env: tools,
     write(files) {
       for (const [name, content] of Object.entries(files)) {
         mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
@@ -49,7 +58,7 @@ function createBench(root: string, server: TestServer): Bench {
       }
     },
     async time(folder, [program = "", ...args], expected) {
-      const env = { PATH: `${bin}:${process.env.PATH}`, HOME: mkdtempSync(path.join(root, "home-")), KUBECONFIG: server.kubeconfig };
+      const env = { ...tools, HOME: mkdtempSync(path.join(root, "home-")) };
       const start = performance.now();
       const child = spawn(program, args, { cwd: path.join(root, folder), env });
       let megabytes = 0;
@@ -75,12 +84,12 @@ function readPeakMemory(pid: number | undefined): number {
   }
 }
 
-function ratioRow(name: string, ours: number, baseline: number, limit: number): Row {
+export function ratioRow(name: string, ours: number, baseline: number, limit: number): Row {
   return { name, figures: { ours, baseline, ratio: ours / baseline }, target: `ratio ≤ ${limit}`, ok: ours / baseline <= limit };
 }
 
 /** The medians of commands that take turns, so that a slow moment hits all alike. */
-async function measureInTurns(runs: number, ...commands: readonly (() => Promise<Timed>)[]): Promise<readonly number[]> {
+export async function measureInTurns(runs: number, ...commands: readonly (() => Promise<Timed>)[]): Promise<readonly number[]> {
   const samples = commands.map((): number[] => []);
   for (let run = 0; run < runs; run++) for (const [index, command] of commands.entries()) samples[index]?.push((await command()).ms);
   return samples.map((times) => percentile(times, 0.5));

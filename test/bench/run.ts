@@ -20,7 +20,8 @@ import { type LspClient, startLspClient } from "../support/lspClient.ts";
 import { clusterRows, schemaRows } from "./cluster.ts";
 import { percentile, printTable, type Row, readFlags, sampled, writeJson } from "./figures.ts";
 import { deployment } from "./inputs.ts";
-import { planRows } from "./plans.ts";
+import { planRows, withBench } from "./plans.ts";
+import { remoteChartRows } from "./remoteCharts.ts";
 import { builtPrograms, renderRows } from "./render.ts";
 import { refreshViews, requestPreview } from "./views.ts";
 
@@ -40,6 +41,7 @@ const groups: Readonly<Record<string, () => Promise<readonly Row[] | undefined>>
   views: previewAndViews,
   cluster: clusterRows,
   plans: async () => (builtPrograms() === undefined ? undefined : planRows(large)),
+  charts: async () => (builtPrograms() === undefined ? undefined : withBench(remoteChartRows)),
 };
 
 try {

@@ -9,6 +9,7 @@ import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts"
 import { deployment } from "../cluster/scenarios/deployments.ts";
 import { startServer, type TestServer } from "../cluster/server.ts";
 import type { Actions } from "./bridge.ts";
+import { prepareCharts } from "./chartsWorkspace.ts";
 import { prepareRemote } from "./remoteWorkspace.ts";
 import { prepareViews } from "./viewsWorkspace.ts";
 
@@ -173,12 +174,13 @@ const kustomize: Launch = {
   },
 };
 
-const views: Launch = {
-  suite: "views",
+/** A real kube-apiserver, with kubectl and Helm on the PATH. */
+const withTools = (suite: string, fill: typeof prepareViews): Launch => ({
+  suite,
   trusted: true,
   prepare: async ({ workspace, aside }) => {
     const server = await startServer();
-    const helmFolder = await prepareViews(workspace, aside, server).catch(async (error: unknown) => {
+    const helmFolder = await fill(workspace, aside, server).catch(async (error: unknown) => {
       await server.stop();
       throw error;
     });
@@ -187,7 +189,7 @@ const views: Launch = {
     const programs = [helmFolder, path.dirname(kubectlPath), process.env.PATH].join(path.delimiter);
     return { env: { KUBECONFIG: kubeconfig, EDITOR_TEST_CLUSTER: address, PATH: programs }, done: () => server.stop() };
   },
-};
+});
 
 /** An empty window, as after the extension was installed. */
 const first: Launch = {
@@ -265,7 +267,8 @@ export const launches: readonly Launch[] = [
   kustomize,
   moves,
   { suite: "remote", trusted: true, prepare: prepareRemote },
-  views,
+  withTools("views", prepareViews),
+  withTools("charts", prepareCharts),
 ];
 
 /** Applies a file to a new server, and returns the created object as JSON. */

@@ -50,7 +50,7 @@ export async function prepareViews(workspace: string, aside: string, server: Tes
   return aside;
 }
 
-function writeAll(folder: string, files: Readonly<Record<string, string>>): void {
+export function writeAll(folder: string, files: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
     writeFileSync(path.join(folder, name), text);

@@ -1,0 +1,56 @@
+/** From a chart that nothing configures to the verdict of each release, by mouse. */
+import assert from "node:assert/strict";
+import * as vscode from "vscode";
+import { agreeToConnect, chooseInMenu, open, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { click, picture, press, shows, type } from "./page.ts";
+import { lens, showsInPreview } from "./preview.ts";
+import { eventually, suite } from "./suite.ts";
+
+const unconfigured = "chart: name its release";
+
+function expectEntry(text: string): Promise<void> {
+  return eventually("the entry", async () => {
+    const config = new TextDecoder().decode(await vscode.workspace.fs.readFile(workspaceFile(".field-ownership.yaml")));
+    assert.ok(config.endsWith(text), config);
+  });
+}
+
+export const run: () => Promise<void> = suite({
+  "values.yaml has a status before any setup, and one click adopts the only release": async () => {
+    await open("blog/values.yaml");
+    await shows(statusItem, unconfigured);
+    const connecting = vscode.commands.executeCommand("fieldOwnership.connect");
+    await agreeToConnect("admin");
+    await connecting;
+    await click(statusItem, unconfigured);
+    await expectEntry("- path: blog/**\n  release: news\n  namespace: default\n");
+    await shows(lens, "Upgrade of news: no change");
+  },
+
+  "each values file gets its own release, and the chart has a lens for each": async () => {
+    for (const stage of ["prod", "dev"]) {
+      await open(`shop/values-${stage}.yaml`);
+      await chooseInMenu(unconfigured, "Release", `namespace ${stage}`);
+      await expectEntry(`  namespace: ${stage}\n  values: shop/values-${stage}.yaml\n`);
+    }
+    await shows(lens, "Upgrade of shop: no change");
+    const prod = await open("shop/values-prod.yaml");
+    await eventually("the conflict", () => assert.deepEqual(squiggles(prod), ["1: replicas"]));
+    await open("shop/Chart.yaml");
+    await shows(lens, "Upgrade of shop in dev: no change");
+    await shows(lens, "Upgrade of shop in prod will fail: 1 conflict");
+    await picture("releases");
+    await click(lens, "Upgrade of shop in prod");
+    await showsInPreview("will fail");
+  },
+
+  "a lone values file takes its release and chart version from the cluster": async () => {
+    await open("news-values.yaml");
+    await chooseInMenu(unconfigured, "Release", "news");
+    await shows(".quick-input-widget", "Where does its chart come from?");
+    await type("test-repository");
+    await press("Enter");
+    await expectEntry("  release: news\n  namespace: default\n  chart: test-repository/blog\n  version: 1.0.0\n");
+    await shows(statusItem, "not checked");
+  },
+});
