@@ -20,6 +20,8 @@ export interface PlanStore {
   listResults(uris: readonly string[]): Promise<readonly UnitResult[]>;
   /** Fresh plans of a target. `chooseOptions` gets plans without details, and says which details are needed. */
   plan(target: PreviewTarget, chooseOptions: (outline: readonly Plan[]) => PlanOptions): Promise<readonly Plan[]>;
+  /** The same for one object, without rendering a closed unit again each time the tree is refreshed. */
+  planCached(target: PreviewTarget, options: PlanOptions): Promise<readonly Plan[]>;
   /** Checked units that read these files are planned again before they are next listed. Returns whether there are any. */
   invalidate(files: readonly string[]): boolean;
   findOpen(file: string): TextDocument | undefined;
@@ -32,6 +34,7 @@ const maxFileBytes = 64 * 1024 * 1024;
 export function createPlanStore(session: Session, { documents, follow }: FeatureContext): PlanStore {
   let checked = new Map<string, Plan>();
   const outdated = new Set<string>();
+  const details = new WeakMap<Plan, Map<string | undefined, readonly Plan[]>>();
   let refreshing: Promise<unknown> = Promise.resolve();
 
   const indexOpen = (): ReadonlyMap<string, TextDocument> =>
@@ -112,6 +115,14 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
       const stored = checked.get(target.unit ?? "");
       if (stored === undefined || covers(outline, target, stored)) return planOpen(target, chooseOptions(outline));
       return replan(stored, chooseOptions(target.object === undefined ? await replan(stored, {}) : [stored]));
+    },
+    async planCached(target, options) {
+      const open = await planOpen(target, options);
+      const stored = checked.get(target.unit ?? "");
+      if (stored === undefined || covers(open, target, stored)) return open;
+      const plans = details.get(stored)?.get(target.object) ?? (await replan(stored, options));
+      details.set(stored, (details.get(stored) ?? new Map()).set(target.object, plans));
+      return plans;
     },
     invalidate(files) {
       const changed = new Set(files);

@@ -36,7 +36,7 @@ export interface UnitHandlers {
 
 export function createUnitHandlers(session: Session, store: PlanStore, { connection, client }: FeatureContext): UnitHandlers {
   async function planObject(target: PreviewTarget): Promise<PreviewedObject | undefined> {
-    const plans = await store.plan(target, () => ({ ...requestDetails([target.object ?? ""]), fixes: false, locations: true }));
+    const plans = await store.planCached(target, { ...requestDetails([target.object ?? ""]), fixes: false, locations: true });
     return selectObjects(plans, target)[0];
   }
 

@@ -91,7 +91,9 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
     summary: [
       planned.action === "fail" ? `✖ ${verdict}` : verdict,
       ...overview,
-      ...(verified === undefined ? [] : [...verified.summary.split("\n"), ...(verified.object === undefined ? verified.details : [])]),
+      ...(verified === undefined
+        ? []
+        : [...verified.summary.split(/\n(?!- )/), ...(verified.object === undefined ? verified.details : [])]),
     ],
     captions: [`${planned.live?.state === "absent" ? "Does not exist yet" : "Live"}${status?.place ? ` (${status.place})` : ""}`, caption],
     comments: findings.map((one) => ({ path: one.path, text: describeFinding(one, planned) })),

@@ -128,6 +128,15 @@ export const run: () => Promise<void> = suite({
     await showsLine(/replicas: 3/);
   },
 
+  "a conflict in one overlay is resolved in that overlay, from the preview": reverting(async () => {
+    const base = await open("base/api.yaml");
+    await openPreview("Apply of prod will fail");
+    await click(lens, "prod");
+    await showsInPreview("Apply of prod would change nothing");
+    await shows(lens, "Save kustomization.yaml");
+    assert.equal(base.isDirty, false);
+  }),
+
   "a unit of several objects opens the multi-file diff, with creations and deletions": async () => {
     await open("orders/kustomization.yaml");
     await openPreview("1 object would be deleted", "Apply would delete it");

@@ -107,3 +107,15 @@ test("without a live object there is a reason instead of an empty diff", async (
   const { open, request } = await startWorkspace({ "web.yaml": manifest });
   expect(await request(previewRequest, { uri: await open("web.yaml") })).toEqual({ problem: expect.stringMatching(/^Not checked: /) });
 });
+
+test("the first choice for one overlay's conflict edits that overlay, not the shared base", async () => {
+  const workspace = await startWorkspace({
+    ...overlayFiles,
+    "dev/kustomization.yaml": "resources:\n- ../base\nnamespace: dev\n",
+    "live/dev.json": JSON.stringify(liveObject("web", 3)).replace('"shop"', '"dev"'),
+  });
+  const shown = await preview(workspace, { uri: await workspace.open("base/web.yaml") });
+  const label = shown.diffs[0]?.problems?.[0]?.choices[0]?.label ?? "";
+  expect(label).toContain("prod");
+  expect((await choose(workspace, shown, label)).result).toMatchObject({ edited: [workspace.uriOf("prod/kustomization.yaml")] });
+});
