@@ -158,7 +158,8 @@ export function snapshotOf(sources: SnapshotSources, { file, part, item, summary
   const released = releases.valueOf({ target, key: summary.key }, written.value, { applier, live: compared });
   return {
     document,
-    object: isSubstituted(sources, file, written) ? { ...written, substituted: true } : written,
+    object:
+      renderFacts?.unsetVariables !== undefined || isSubstituted(sources, file, written) ? { ...written, substituted: true } : written,
     kind: kinds.info(target, written.apiVersion, written.kind),
     live: compared,
     applier,

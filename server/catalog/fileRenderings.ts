@@ -47,8 +47,10 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
     };
     const parts = await Promise.all(
       (units.length > maxCandidates ? [] : units).map(async (unit): Promise<RenderedUnit> => {
-        const [chosen, alsoIn] = [choiceOf(unit), users.filter(({ id }) => id !== unit.id).map(shortName)];
-        return { ...(await render(unit, open)), name: shortName(unit), alsoIn, folders, ...(chosen && { chosen }) };
+        const [chosen, rendered] = [choiceOf(unit), await render(unit, open)];
+        const findOtherUnits = (other: string): readonly string[] =>
+          other === file ? users.filter(({ id }) => id !== unit.id).map(shortName) : rendered.findOtherUnits(other);
+        return { ...rendered, name: shortName(unit), findOtherUnits, folders, ...(chosen && { chosen }) };
       }),
     );
     // A deployer may exclude a file of its folder.

@@ -47,8 +47,6 @@ export interface RenderedUnit {
   readonly rendering: Rendering;
   /** The names of the other units that take one of its files. */
   findOtherUnits(file: string): readonly string[];
-  /** The same for the open file that it was rendered for. */
-  readonly alsoIn: readonly string[];
   /** All that the file may be applied as part of: folders, or files of Flux and Argo CD objects that apply the same folder. */
   readonly folders: readonly string[];
   /** The one of them that this is. */

@@ -157,7 +157,6 @@ export function createUnitRenderer(
           .findAllUnitsUsing(file)
           .filter(({ id }) => !listAncestors(unit).some((own) => own.id === id))
           .map(({ name }) => name),
-      alsoIn: [],
       folders: [],
     };
   }

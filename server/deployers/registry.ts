@@ -2,13 +2,10 @@
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { argoApplication } from "./argo/application.ts";
-import { applicationDiscovery } from "./argo/discovery.ts";
 import type { Deployer, DeployerConfig } from "./deployer.ts";
 import type { Discovery } from "./discovery.ts";
 import { fluxHelmRelease } from "./flux/helmRelease.ts";
-import { helmReleaseDiscovery } from "./flux/helmReleaseDiscovery.ts";
 import { fluxKustomization } from "./flux/kustomization.ts";
-import { kustomizationDiscovery } from "./flux/kustomizationDiscovery.ts";
 import { helmCommand } from "./helm/command.ts";
 import { helmfileDiscovery } from "./helmfile/discovery.ts";
 
@@ -16,7 +13,7 @@ import { helmfileDiscovery } from "./helmfile/discovery.ts";
 const deployers: readonly Deployer[] = [fluxKustomization, fluxHelmRelease, argoApplication, helmCommand];
 
 /** helmfile only declares releases; the Helm command applies them. */
-export const discoveries: readonly Discovery[] = [kustomizationDiscovery, helmReleaseDiscovery, applicationDiscovery, helmfileDiscovery];
+export const discoveries: readonly Discovery[] = [...deployers.flatMap(({ discovery }) => discovery ?? []), helmfileDiscovery];
 
 /** The deployer of a unit; undefined for files that kubectl or an unknown tool applies. */
 export function findDeployer({ controller, release }: DeployerConfig): Deployer | undefined {

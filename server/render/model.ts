@@ -3,7 +3,7 @@ import { comparePathElements, type FieldPath } from "../../shared/fieldpath/path
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import type { Rejection, UnknownInput } from "../../shared/ownership/renderFacts.ts";
+import type { Rejection, UnknownInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf } from "../../shared/typed/atPath.ts";
 
@@ -40,6 +40,8 @@ export interface RenderedObject {
   readonly sources: ReadonlyMap<string, Source>;
   /** The parts that the real apply may render differently. */
   readonly unknownInputs?: readonly UnknownInput[];
+  /** Present, even if empty, where the deployer substitutes variables in the object. */
+  readonly unsetVariables?: readonly UnsetVariables[];
 }
 
 export interface Source {

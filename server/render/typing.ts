@@ -53,7 +53,7 @@ function typedOver(object: RenderedObject, file: string, text: string, change: C
   }
   if (moved.size === 0) return object;
   const value = values.size === 0 ? object.value : replaced(object.value, "", values);
-  return { value, sources: new Map([...object.sources, ...moved]) };
+  return { ...object, value, sources: new Map([...object.sources, ...moved]) };
 }
 
 function placeAfter({ key, value }: Pick<Source, "key" | "value">, change: Change): Pick<Source, "key" | "value"> {

@@ -42,6 +42,7 @@ import { textAfterDocumentEnd, yamlDuplicateKey, yamlProblem } from "./textProbl
 import { unknownField } from "./unknownField.ts";
 import { unknownKind } from "./unknownKind.ts";
 import { unreadableOwners } from "./unreadableOwners.ts";
+import { unsetVariable } from "./unsetVariable.ts";
 import { whoApplies } from "./whoApplies.ts";
 import { writeOnlyField } from "./writeOnlyField.ts";
 import { wrongType } from "./wrongType.ts";
@@ -52,6 +53,7 @@ import { yamlValue } from "./yamlValue.ts";
  */
 export const rules: readonly Rule[] = [
   invalidValues,
+  unsetVariable,
   unknownKind,
   namespaceMismatch,
   namespaceMissing,

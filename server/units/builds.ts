@@ -5,7 +5,6 @@
 
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { listAt } from "../../shared/fieldpath/value.ts";
 import { readTrees, splitDocuments } from "../../shared/manifest/documents.ts";
 import { directivesOf } from "../../shared/manifest/parseDocument.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
@@ -275,8 +274,8 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
 const noUnits: readonly ApplyUnit[] = [];
 
 /** Whether a rendering has all objects that its deployer applies: an Application with several sources has one unit for each. */
-function isComplete({ by, rendering: { leftOut, isUnsure } }: RenderedUnit): boolean {
-  return leftOut === undefined && isUnsure !== true && listAt(by?.value, "spec", "sources").length <= 1;
+function isComplete({ rendering: { leftOut, isUnsure } }: RenderedUnit): boolean {
+  return leftOut === undefined && isUnsure !== true;
 }
 
 function buildsIn(known: Known): readonly Build[] {
@@ -377,7 +376,7 @@ function isSameBuild(before: Build, after: Build): boolean {
   // The same files render differently for another cluster or chart version.
   if (textOf(before.rendering) !== textOf(after.rendering) || !isSameText(before.rendering.leftOut, after.rendering.leftOut)) return false;
   // Who else uses a file may be found out later.
-  const around = ({ name, alsoIn, folders, chosen }: Build): unknown => [name, alsoIn, folders, chosen];
+  const around = ({ name, folders, chosen }: Build): unknown => [name, folders, chosen];
   if (!isSameText(around(before), around(after))) return false;
   return before.file === after.file && one.size === other.size && [...one].every(([file, text]) => other.get(file) === text);
 }

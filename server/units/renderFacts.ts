@@ -11,9 +11,10 @@ export function collectRenderFacts(
 ): Readonly<Record<string, RenderFacts>> {
   // A search of the text: the CRDs of large charts take seconds to parse.
   const declared = new Set(crds.flatMap((text) => [...text.matchAll(/^ +(?:kind|group): ["']?([\w.-]+)/gm)].map(([, name]) => name)));
-  const entries = objects.flatMap(({ value, unknownInputs }, index) => {
+  const entries = objects.flatMap(({ value, unknownInputs, unsetVariables }, index) => {
     const facts: RenderFacts = {
       ...(unknownInputs && { unknownInputs }),
+      ...(unsetVariables && { unsetVariables }),
       ...(index === 0 && errors && { rejections: errors.map(({ keys, message }) => ({ keys, message })) }),
       ...(declared.has(stringAt(value, "kind")) &&
         declared.has(stringAt(value, "apiVersion")?.split("/")[0]) && { crdOnUpgrade: release?.upgradesCrds ?? "skip" }),

@@ -65,7 +65,7 @@ export function locateFinding(analysis: Analysis, build: Build, finding: Located
   const source = object && type && nearestSource(object, finding.causePath ?? finding.path, type);
   const shown = source && type && (isOutside(build, source) ? nearestShown(build, object, finding.path, type) : source);
   const { file, range } = shown ? toLocation(shown) : locateOrigin(build, finding.document);
-  const notes = [...(source ? describeSetter(build, source) : []), ...describeOtherUnits(build)];
+  const notes = [...(source ? describeSetter(build, source) : []), ...describeOtherUnits(build, file)];
   const writtenBy = source && !isOutside(build, source) ? source.writtenBy : undefined;
   return {
     ...restate(finding, { unitName: build.name, notes, ...(source && adaptRemoval(finding, object, source)) }),
@@ -181,8 +181,10 @@ function placeIn(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, 
 }
 
 /** Names the other units that an edit of this file affects. */
-function describeOtherUnits({ alsoIn }: Build): readonly string[] {
-  return alsoIn.length === 0 ? [] : [`This file also serves ${alsoIn.join(", ")}`];
+function describeOtherUnits(build: Build, file: string): readonly string[] {
+  const others = build.findOtherUnits(file);
+  const more = others.length > 5 ? ` and ${others.length - 5} more` : "";
+  return others.length === 0 ? [] : [`This file also serves ${others.slice(0, 5).join(", ")}${more}`];
 }
 
 /** Removing a line from a patch or a values file only uncovers the value below it, so that advice holds only in the object's own file. */

@@ -1,6 +1,8 @@
 /** What rules need to know about how an object was rendered. */
 export interface RenderFacts {
   readonly unknownInputs?: readonly UnknownInput[];
+  /** Present, even if empty, where the deployer substitutes variables in the object. */
+  readonly unsetVariables?: readonly UnsetVariables[];
   /** Why the tool rejects the whole unit. Only one of its objects has them. */
   readonly rejections?: readonly Rejection[];
   /** Where the object's CRD is in its chart's `crds/` folder, what an upgrade does with that. */
@@ -21,4 +23,11 @@ export interface Rejection {
   /** Of the chart value. */
   readonly keys: readonly string[];
   readonly message: string;
+}
+
+/** The variables in one field that have neither a value nor a default. */
+export interface UnsetVariables {
+  readonly names: readonly string[];
+  /** The keys and list indexes that lead to the field. */
+  readonly keys: readonly string[];
 }

@@ -41,6 +41,7 @@ test.each([
   ["argo-nonmanifest-yaml", "-f app", ["fail Deployment web", "app/web.yaml:8 error immutable-field"]],
   ["argo-template-patch", "-f app", ["unchanged Deployment web"]],
   ["flux-missing-component", "-f app", ["unchanged ConfigMap settings"]],
+  ["flux-strict-variable", "-f app", ["update ConfigMap settings", "app/cm.yaml:9 warning unset-variable"]],
   ["flux-sourceignore", "-R -f app", ["unchanged Deployment web"]],
   [
     "flux-components-unchecked",

@@ -10,6 +10,7 @@
  *     spec:
  *       replicas: 5    # @kube-controller-manager=Update/scale
  *     //- watched                        versions of the live object that were seen before it, with --- between them
+ *     //- unset                          a variable without a value, and the keys of its field
  *     //- rejected                       why Helm rejects the values of the manifest's release
  *     //- deployer                       the Flux Kustomization or Argo CD Application that applies the manifest
  *     //- replaced                       a live object that this applied, and whose place the manifest takes
@@ -81,6 +82,7 @@ export function readFixture(source: string): Fixture {
     const as = applierOf(manifest.options, object.value, live, kind);
     const before = sections.get("before");
     const deployer = sections.get("deployer");
+    const [unset, ...keys] = sections.get("unset")?.text.trim().split(" ") ?? [];
     const rejected = sections.get("rejected");
     const replaced = sections.get("replaced");
     const levels = levelsOf(manifest.options.get("levels"));
@@ -89,6 +91,7 @@ export function readFixture(source: string): Fixture {
       ...snapshot(document, object, live, as, kind, config),
       ...namespaceOf(sections),
       levels,
+      ...(unset !== undefined && { renderFacts: { unsetVariables: [{ names: [unset], keys }] } }),
       ...(rejected && { renderFacts: { rejections: [{ keys: [], message: rejected.text.trim() }] } }),
       ...(replaced && { replaces: resolveRemovals(config, [objectOf(replaced.text)]) }),
     };

@@ -7,12 +7,14 @@ import { argo, kubectlClientSide } from "../../../shared/ownership/managers.ts";
 import type { ApplyWith } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, identifyObject, isSameTracker } from "../deployer.ts";
+import { applicationDiscovery } from "./discovery.ts";
 import { readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { checkResourceFilters } from "./settings.ts";
 import { findUnknownOptions, hasOption, readApplicationOptions, readObjectOptions, syncOptionsKey } from "./syncOptions.ts";
 import { findNewAnnotations, findTracker, findTrackingLabels } from "./tracking.ts";
 
 export const argoApplication: Deployer = {
+  discovery: applicationDiscovery,
   kind: "Application",
   manager: argo,
   isApplier: ({ manager }) => manager === argo || manager === "argocd-application-controller",

@@ -6,12 +6,14 @@ import type { ApplyWith } from "../../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type Deployer, describeController } from "../deployer.ts";
 import { findLastHelmMethod, readResourcePolicy } from "../helm/command.ts";
 import { checkTargetCluster, createOwnerLabels, findUnknownOptions, hasMetadata, readOwnerLabels } from "./controller.ts";
+import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 
 const group = "helm.toolkit.fluxcd.io";
 const manager = "helm-controller";
 
 export const fluxHelmRelease: Deployer = {
+  discovery: helmReleaseDiscovery,
   kind: "HelmRelease",
   manager,
   isApplier: (applier) => applier.manager === manager,

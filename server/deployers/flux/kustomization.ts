@@ -7,10 +7,12 @@ import { flux } from "../../../shared/ownership/managers.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController } from "../deployer.ts";
 import { checkTargetCluster, createOwnerLabels, findUnknownOptions, hasMetadata, readInventory, readOwnerLabels } from "./controller.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
+import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 
 const group = "kustomize.toolkit.fluxcd.io";
 
 export const fluxKustomization: Deployer = {
+  discovery: kustomizationDiscovery,
   kind: "Kustomization",
   manager: flux,
   isApplier: ({ manager }) => manager === flux,

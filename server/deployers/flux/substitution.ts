@@ -4,6 +4,7 @@
  */
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import type { UnsetVariables } from "../../../shared/ownership/renderFacts.ts";
 import { sourceOfPart } from "../../render/kustomize/sources.ts";
 import { fieldsAt, type LocatedValue, textIn } from "../../render/locatedValues.ts";
 import { pointer, type RenderedObject, type Rendering, type Source } from "../../render/model.ts";
@@ -69,23 +70,36 @@ async function loadVariables(postBuild: LocatedValue, namespace: string | undefi
 
 function substituteIn(object: RenderedObject, variables: Variables): RenderedObject {
   const sources = new Map(object.sources);
-  const visit = (value: Value, at: string): Value => {
-    if (isList(value)) return value.map((item, index) => visit(item, `${at}/${index}`));
-    if (isMap(value)) return new Map([...value].map(([name, below]) => [name, visit(below, pointer(at, name))]));
-    const found = typeof value === "string" && value.includes("${") ? substituteText(value, variables) : undefined;
+  const unsetVariables: UnsetVariables[] = [];
+  const visit = (value: Value, keys: readonly string[]): Value => {
+    if (isList(value)) return value.map((item, index) => visit(item, [...keys, String(index)]));
+    if (isMap(value)) return new Map([...value].map(([name, below]) => [name, visit(below, [...keys, name])]));
+    if (typeof value !== "string" || !/\$[${]/.test(value)) return value;
+    const names = findUnset(value, variables);
+    if (names.length > 0) unsetVariables.push({ names, keys });
+    const found = substituteText(value, variables);
     if (found === undefined) return value;
+    const at = keys.reduce(pointer, "");
     const source = sources.get(at);
     if (found.source !== undefined) sources.set(at, { ...found.source, ...(source && { writtenBy: source }) });
     else if (source !== undefined) sources.set(at, { ...source, around: undefined });
     return found.value;
   };
-  return { ...object, value: visit(object.value, ""), sources };
+  return { ...object, value: visit(object.value, []), sources, unsetVariables };
 }
+
+function findUnset(text: string, { known, isOpen }: Variables): readonly string[] {
+  const used = [...text.replaceAll("$$", escapedDollar).matchAll(/\$\{([A-Za-z_]\w*)[}^,#%/]/g)].map(([, name = ""]) => name);
+  return isOpen ? [] : [...new Set(used)].filter((name) => !known.has(name));
+}
+
+/** Stands for `$$` while variables are substituted. */
+const escapedDollar = "\0";
 
 /** `source`: where the value is written, where it is that of one variable. */
 function substituteText(text: string, variables: Variables): { readonly value: Value; readonly source?: Source } | undefined {
   const { known, isOpen } = variables;
-  let isCertain = !text.includes("$$");
+  let isCertain = !text.includes(escapedDollar);
   const substituteInnermost = (from: string): string =>
     from.replace(variable, (_, name: string, fallback: string | undefined) => {
       const value = known.get(name)?.value;
@@ -95,10 +109,10 @@ function substituteText(text: string, variables: Variables): { readonly value: V
       if (value === undefined ? isOpen || known.has(name) : /[${}]/.test(String(value))) isCertain = false;
       return (typeof value === "string" ? value.replaceAll("\n", "") : "") || (fallback ?? "");
     });
-  let result = substituteInnermost(text);
+  let result = substituteInnermost(text.replaceAll("$$", escapedDollar));
   // A default may have variables of its own.
   for (let depth = 0; depth < maxDefaults && isCertain && result.includes("${"); depth++) result = substituteInnermost(result);
-  const value = isCertain && !result.includes("${") ? reread(text, result) : undefined;
+  const value = isCertain && !result.includes("${") ? reread(text, result.replaceAll(escapedDollar, "$")) : undefined;
   if (value === undefined) return undefined;
   const name = onlyVariable.exec(text)?.[1] ?? "";
   const part = known.get(name);

@@ -39,7 +39,7 @@ export function fixesFrom(
 
 /** The names of the other units that are made from this file. */
 export function listOtherUsers(build: Build, file: OpenFile): readonly string[] {
-  return build.alsoIn.length > 0 ? build.alsoIn : build.findOtherUnits(file.path ?? "");
+  return build.findOtherUnits(file.path ?? "");
 }
 
 function translateFix(analysis: Analysis, build: Build, file: OpenFile, finding: LocatedFinding, fix: LocatedFix): readonly LocatedFix[] {

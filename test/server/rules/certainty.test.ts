@@ -23,7 +23,7 @@ const folder = path.resolve(import.meta.dirname, "../../data/rules");
 const ofWay = ["annotation-too-large"];
 const ofFirstSending = ["secret-in-annotation"];
 /** Rules about the rest of the unit. */
-const ofOthers = ["invalid-values", "removes-object"];
+const ofOthers = ["invalid-values", "unset-variable", "removes-object"];
 /** Rules about the text and its schema. They need no live object. */
 const ofText = [
   ...ofWay,
