@@ -25,7 +25,7 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
     if (hosts.every((host) => listAsked().includes(host))) return;
     await markAsked(hosts);
     const fits = hosts.join(", ").length <= maxListLength;
-    const question = `Download this workspace's charts and bases from ${fits ? hosts.join(", ") : `${hosts.length} hosts`} to check them? Your helm and git logins are used.`;
+    const question = `Download charts and bases from ${fits ? hosts.join(", ") : `${hosts.length} hosts`} to check them? This uses your helm and git logins, and applies to all trusted workspaces.`;
     const answer = await vscode.window.showInformationMessage(question, ...(fits ? ["Allow"] : []), "Choose Hosts…", "Don't Allow");
     if (answer === "Allow") await saveAllowed([...listAllowed(), ...hosts]);
     if (answer === "Choose Hosts…") await allow();

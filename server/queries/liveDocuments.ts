@@ -9,6 +9,7 @@ import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { sourceName } from "../../shared/ownership/words.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
+import { orAborted } from "../common/orAborted.ts";
 import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
 import { type KnownLiveObject, liveDocument } from "../features/liveObject.ts";
@@ -16,6 +17,9 @@ import { moveDocuments } from "../features/migration.ts";
 import { showsOwnManagedFields } from "../live/dumps.ts";
 import { savedAnswer, type WithObject } from "../live/liveAnswers.ts";
 import { notChecked, roleReason } from "../plan/skipping.ts";
+
+/** A command reports a slow cluster instead of appearing to hang. The read continues. */
+const maxWaitMs = 3_000;
 
 /** `offset`: in the object's document; the field there is shown first. Waits for a live object that was not read yet. */
 export async function liveDocumentOf(
@@ -77,7 +81,7 @@ export async function comparedSnapshot(
   const { file, summary } = placed;
   const { key } = summary;
   if (isCompared(summary, file.role) && sources.live.answer(file.target, key).state === "pending") {
-    await sources.live.ask(file.target, key, true);
+    await orAborted(sources.live.ask(file.target, key, true), AbortSignal.timeout(maxWaitMs));
     await analysis.bringUpToDate(file);
   }
   const snapshot = analysis.snapshot(placed);
