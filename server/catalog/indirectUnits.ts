@@ -27,7 +27,7 @@ export interface IndirectUnits {
 export function createIndirectUnits(files: Files, finder: UnitFinder, render: RenderUnit): IndirectUnits {
   const { index } = files;
   /** What the last search read: the index, and the texts of the builds. */
-  let searched: { readonly written: unknown; readonly texts: ReadonlyMap<string, string> } | undefined;
+  let searched: { readonly searches: number; readonly texts: ReadonlyMap<string, string> } | undefined;
   let built: readonly ApplyUnit[] = [];
   let live: readonly ApplyUnit[] = [];
   let published = "";
@@ -64,7 +64,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
 
   /** Repeats, since a unit that is found may install the chart that makes the next. */
   async function searchBuilds(context: RenderContext): Promise<void> {
-    const [written, texts, seen] = [index.listWritten(), new Map<string, string>(), new Set<string>()];
+    const [searches, texts, seen] = [index.countSearches(), new Map<string, string>(), new Set<string>()];
     const found: ApplyUnit[] = [];
     for (let count = -1; count < found.length; ) {
       count = found.length;
@@ -77,7 +77,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
       }
       if (count < found.length) publish([...found, ...live]);
     }
-    [built, searched] = [found, { written, texts }];
+    [built, searched] = [found, { searches, texts }];
   }
 
   /** Whether the repository leaves open how a file is deployed. A manifest that names its namespace needs no deployer to be checked. */
@@ -139,7 +139,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     findChildUnits: (parent) => findChildUnits(parent).then(withLiveUnits),
     async discover({ listLiveObjects, ...context }) {
       const isEdited = [...(context.open ?? [])].some(([file, text]) => (searched?.texts.get(file) ?? text) !== text);
-      if (searched?.written !== index.listWritten() || isEdited) await searchBuilds(context);
+      if (searched?.searches !== index.countSearches() || isEdited) await searchBuilds(context);
       live = listLiveObjects === undefined ? [] : await searchCluster(listLiveObjects, context.open);
       const before = published;
       published = [...built, ...live].map(({ id, declaration }) => `${id} ${describe(declaration)}`).join("\n");

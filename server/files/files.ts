@@ -36,6 +36,8 @@ export interface FilesOptions {
   readonly repositoryRoots?: readonly string[];
   /** Definitions of kinds that were given: the workspace is searched for none then. */
   readonly definitions?: readonly Definition[];
+  /** For a single run, during which the disk is taken not to change. */
+  readonly isDiskFixed?: boolean;
   /** The deployers whose objects are indexed. */
   readonly deployers?: readonly DeclarationReader[];
   /** Default true. Until it is, nothing outside the roots is read. */
@@ -105,7 +107,7 @@ export function createFiles(initial: FilesOptions): Files {
     if (code === tooManyCode && truncated.length === 0) truncated = [file];
     onUnread(file, code);
   };
-  const kustomizations = createKustomizations(onUnindexed);
+  const kustomizations = createKustomizations(onUnindexed, initial.isDiskFixed === true);
   const customKinds = createCustomKinds(onUnread);
   const givenKinds = new Map<string, CustomKind | undefined>();
   const isSavedLive = (file: string): boolean => matchesAny(file, options.liveGlobs.slice(0, maxGlobs), options.roots, within());

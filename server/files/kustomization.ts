@@ -52,13 +52,15 @@ const maxFoldersUp = 12;
 const maxFiles = 50_000;
 const [maxBytes, maxInAll] = [1024 * 1024, 64 * 1024 * 1024];
 
-export function createKustomizations(onUnread: OnUnread): Kustomizations {
+/** `isDiskFixed`: the repository is searched only once. */
+export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): Kustomizations {
   const kustomizations = createParsedFiles({ parse: namedIn, maxBytes, maxInAll, onUnread });
   let usages: ReadonlyMap<string, readonly Usage[]> = new Map();
   let others: readonly string[] = [];
 
   return {
     async refresh(folders, repositoryRoots, within, everywhere) {
+      if (isDiskFixed && others.length > 0) return;
       const around = new Set([...folders].flatMap((folder) => foldersFrom(folder).slice(0, maxFoldersUp)));
       const near = [...around].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
       if (!everywhere && others.length === 0) await kustomizations.refresh(near, within);

@@ -17,6 +17,8 @@ export interface RepositoryIndex {
   /** Searches what changed on disk, all of it or only these files; true where the declarations may have changed. */
   refresh(repositoryRoots: readonly string[], within: readonly string[] | undefined, changed?: readonly string[]): Promise<boolean>;
   isSearched(): boolean;
+  /** Grows whenever the disk may have changed. */
+  countSearches(): number;
   /** All that is written in the workspace, patches included. */
   listWritten(): readonly Declaration[];
   findDeclaredIn(file: string): readonly Declaration[];
@@ -66,6 +68,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
   /** A generator looked at which files there are, so any change on disk may matter. */
   let hasListedFiles = false;
   let indexedFiles = "";
+  let searches = 0;
 
   const objectsIn = (file: string): readonly WrittenObject[] => files.get(file)?.objects ?? [];
   const isTemplate = (file: string): boolean =>
@@ -115,6 +118,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
   return {
     async refresh(roots, within, changed) {
       const hasChanged = await files.search({ globs: ["**/*.{yaml,yml,gotmpl}"], roots, within, max: maxFiles }, changed);
+      searches++;
       const names = [...files.all()].flatMap(([file, { parsed }]) =>
         parsed?.names.length && !isSavedLive(file) && !isTemplate(file) ? file : [],
       );
@@ -129,8 +133,10 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
       written = await declareAll(names);
       [byFile, byPlace] = [indexBy(written, ({ file }) => [file]), byPlaces(written)];
       byReference = indexBy(written, ({ references = [] }) => references);
+      searches++;
       return true;
     },
+    countSearches: () => searches,
     isSearched: () => written !== undefined,
     listWritten: () => written ?? [],
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (byFile.get(file) ?? [])),

@@ -41,7 +41,7 @@ export function openSession(options: WorkspaceOptions): Session {
 
 /** A service plans whole units once. */
 export function openService(options: WorkspaceOptions): OwnershipService {
-  return createOwnershipService(openWorkspace(options), options);
+  return createOwnershipService(openWorkspace({ ...options, disk: { ...options.disk, isDiskFixed: true } }), options);
 }
 
 function openWorkspace({ disk, catalog, settings, trusted }: WorkspaceOptions) {
