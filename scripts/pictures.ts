@@ -17,7 +17,7 @@ const steps = ["sample", "why", "preview", "owners"];
 /** What the README shows one after the other, and for how long. */
 const story = { sample: 2000, why: 4500, solve: 3000, preview: 4500, owners: 3500 };
 /** The left editor and what of a hover is wider, in a window of 1,280 by 800 at two pixels each. */
-const area: Area = { x: 0, y: 120, width: 1480, height: 1120 };
+const area: Area = { x: 0, y: 76, width: 1480, height: 1120 };
 
 const shot = (name: string): Picture => crop(decodePng(readFileSync(path.join(root, `out/screenshots/${name}.png`))), area);
 const save = (name: string, frames: Parameters<typeof encodePng>[0]): void =>

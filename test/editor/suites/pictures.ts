@@ -7,10 +7,18 @@ import { eventually, suite } from "./suite.ts";
 
 const themes = { light: "Default Light Modern", dark: "Default Dark Modern", contrast: "Default High Contrast" };
 const conflicts = 4;
+/** Turns off what the narrow crop would cut in half. */
+const settings = {
+  "editor.hover.above": false,
+  "editor.stickyScroll.enabled": false,
+  "breadcrumbs.enabled": false,
+  "fieldOwnership.owners.inline": "off",
+};
 
 const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await vscode.workspace.getConfiguration("workbench").update("colorTheme", themes[name], vscode.ConfigurationTarget.Global);
-  await vscode.workspace.getConfiguration("editor").update("hover.above", false, vscode.ConfigurationTarget.Global);
+  for (const [key, value] of Object.entries(settings))
+    await vscode.workspace.getConfiguration().update(key, value, vscode.ConfigurationTarget.Global);
   await vscode.commands.executeCommand("workbench.action.closeSidebar");
   // A narrow editor makes a picture that can be read when it is small.
   await vscode.commands.executeCommand("workbench.action.newGroupRight");
@@ -55,7 +63,6 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
 
   await applyFix(document, "replicas:", "Remove replicas");
   await eventually("one conflict less", () => findings(document).length === conflicts - 1);
-  await picture(`solved-${name}`);
 };
 
 export const run: () => Promise<void> = suite({
