@@ -5,14 +5,14 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { cached, indexBy } from "../common/maps.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, relativeName } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
 import type { RenderedObject } from "../render/model.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
 import type { UnitCatalog } from "./model.ts";
 import { type PartOf, type RenderedUnit, type Renderings, reasonOf } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
-import { createKustomizationUnit, relativeName } from "./units.ts";
+import { createKustomizationUnit } from "./units.ts";
 
 type Texts = ReadonlyMap<string, string>;
 

@@ -4,8 +4,6 @@ import { type ApplyUnit, relativeName, startOf, type UnitSource } from "../deplo
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import type { Declaration } from "../files/declarations.ts";
 
-export { relativeName } from "../deployers/applyUnit.ts";
-
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {
   const name = relativeName(folder, repositoryRoots);

@@ -17,7 +17,7 @@ import type { WriteRequest } from "../../shared/ownership/predictWrite.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
-import type { UnitCatalog } from "../catalog/model.ts";
+import type { ListLiveObjects, UnitCatalog } from "../catalog/model.ts";
 import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
 import type { Capabilities, Cluster, HelmRelease, Log, ObjectKey, SeenRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -63,7 +63,7 @@ export interface SessionOptions {
   readonly contexts?: Readonly<Record<string, string>>;
   readonly files: Files;
   /** What kustomizations make of the files; absent: such files are not checked. */
-  readonly renderings?: Renderings & Partial<Pick<UnitCatalog, "findUnitsDeclaredIn">>;
+  readonly renderings?: Renderings & Partial<Pick<UnitCatalog, "findUnitsDeclaredIn" | "discover">>;
   /** Makes the service of `Session.createService`, given the session's current options. */
   readonly openService?: (options: SessionOptions) => OwnershipService;
   /** Loads the cluster room, once, at the first request that needs it. Absent: offline. */
@@ -201,6 +201,7 @@ export interface Session {
   snapshotsOf(uri: string): Promise<readonly LocatedSnapshot[]>;
   /** The plans of the units that a file is part of or declares; of a shared base, one for each overlay that may be meant. */
   plansOf(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
+  readonly listLiveObjects: ListLiveObjects;
   /** The plan of a unit that consists of these open files and renderings. */
   planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan>;
   /** Waits at most 250 ms for a live object that was not read yet. */

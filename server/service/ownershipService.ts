@@ -72,12 +72,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   }
 
   async function discoverUnits(): Promise<void> {
-    const session = createSession({
-      ...options,
-      ...(shareCluster && { cluster: shareCluster }),
-      files: filesFor(undefined),
-      keepsFresh: false,
-    });
+    const session = planner.openSession(undefined);
     await catalog.discover({ open: texts, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
   }
 

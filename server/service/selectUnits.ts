@@ -1,8 +1,7 @@
 /** Decides which apply units a set of named files stands for, and how much of each. */
 import path from "node:path";
 import type { UnitCatalog } from "../catalog/model.ts";
-import { relativeName } from "../catalog/units.ts";
-import { type ApplyUnit, createFilesUnit } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, createFilesUnit, relativeName } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
 import type { NamedText } from "../model/plan.ts";
 

@@ -8,7 +8,6 @@ import { createAnalysis } from "../analysis/analysis.ts";
 import { createAppliers } from "../analysis/appliers.ts";
 import { createChangeEvents } from "../analysis/changeEvents.ts";
 import { createPruning } from "../analysis/pruning.ts";
-import type { DiscoveryContext, UnitCatalog } from "../catalog/model.ts";
 import { createGraph, isSameText } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import { createDocumentCache } from "../documents/documentCache.ts";
@@ -37,9 +36,7 @@ const tickMs = 15_000;
 /** How old a live object may be, in ms, before an edit, or coming into view, has it read again. A save always does. */
 const maxAge = { edit: 30_000, view: 5_000, save: 0 };
 
-export function createSession(
-  options: SessionOptions & { readonly renderings?: Partial<UnitCatalog> },
-): Session & Required<Pick<DiscoveryContext, "listLiveObjects">> {
+export function createSession(options: SessionOptions): Session {
   const {
     files: disk,
     now,
