@@ -89,7 +89,7 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
   const { verified } = planned;
   const { before, after, commentLines } = composeDiff(states, {
     summary: [
-      planned.action === "fail" ? `✖ ${verdict}` : verdict,
+      reconcileVerdict(verdict, planned),
       ...overview,
       ...(verified === undefined
         ? []
@@ -108,6 +108,14 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
     }),
   );
   return { id, title: titleOf(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
+}
+
+/** Where a dry run contradicts the prediction, the cluster is right. */
+function reconcileVerdict(predicted: string, { action, verified }: PlannedObject): string {
+  if (verified?.accepted === false && action !== "fail") return "✖ Apply will fail: the cluster rejected the dry run";
+  if (verified?.accepted === true && (action === "fail" || action === "notChecked"))
+    return "Apply would succeed: the cluster accepted the dry run";
+  return action === "fail" ? `✖ ${predicted}` : predicted;
 }
 
 /** The diff already shows a conflict's field and both values. */
@@ -140,7 +148,7 @@ function chooseRightSide({ action, verdict, verified, states: known }: PlannedOb
       states: { before, after: before, type },
       caption: action === "fail" ? "Unchanged: the apply is rejected" : "The result is unknown",
     };
-  if (action !== "fail") return { states, caption: "After the apply" };
+  if (action !== "fail" && verified?.accepted !== false) return { states, caption: "After the apply" };
   return {
     states,
     caption: verdict === "conflict" ? "Only if forced. Otherwise nothing changes" : "Requested, but rejected. Nothing changes",

@@ -54,7 +54,7 @@ export const run: () => Promise<void> = suite({
     await writeFile("live/moved.yaml", JSON.stringify(live));
     await writeFile("shop/moved.yaml", `${manifest}  kept: a\n`);
     // Once the saved object was read: before, a message would wait for a click.
-    await hover(await open("shop/moved.yaml"), "kept:", "kubectl apply");
+    await hover(await open("shop/moved.yaml"), "kept:", "kubectl-client-side-apply");
     void vscode.commands.executeCommand("fieldOwnership.previewMove");
     await click(row, "The object at the cursor");
     const shown = await eventually("the diff", () => {

@@ -116,7 +116,7 @@ test.each([
   session.dispose();
 });
 
-test("the hover keeps each manager of a refusal above its own fields", async () => {
+test("the hover keeps each manager of a refusal above its own fields, and the refusal leads the preview", async () => {
   const message = 'Apply failed with 2 conflicts: conflicts with "one":\n- .data.a\nconflicts with "two":\n- .data.b';
   const session = await opened(
     manifest,
@@ -125,6 +125,7 @@ test("the hover keeps each manager of a refusal above its own fields", async () 
   await verified(session);
   const hover = await session.hoverAt("a.yaml", manifest.indexOf("kind"));
   expect(hover?.markdown).toContain('conflicts with "one":  \n• .data.a  \nconflicts with "two":  \n• .data.b');
+  expect(JSON.stringify(await collectViews(session, "a.yaml"))).toContain('"after":"# ✖ Apply will fail: the cluster rejected');
   session.dispose();
 });
 
