@@ -17,6 +17,17 @@ const entries = {
   cli: "server/cli/main.ts",
 };
 
+/** V8 reads a large table several times faster from a JSON string than from an object literal. */
+const jsonAsText = {
+  name: "json-as-text",
+  setup(setup) {
+    setup.onLoad({ filter: /schema[\\/]\w+\.json$/ }, (file) => {
+      const compact = JSON.stringify(JSON.parse(readFileSync(file.path, "utf8")));
+      return { contents: `export default JSON.parse(${JSON.stringify(compact)});`, loader: "js" };
+    });
+  },
+};
+
 function optionsOf([name, entry]) {
   return {
     absWorkingDir: root,
@@ -28,11 +39,14 @@ function optionsOf([name, entry]) {
     target: "node20",
     // ES modules before UMD: UMD's `require` by parameter cannot be bundled.
     mainFields: ["module", "main"],
+    // Only the printer of `yaml` is used, and its ES module build can be tree-shaken.
+    alias: { yaml: "./node_modules/yaml/browser/dist", "yaml/util": "./node_modules/yaml/browser/dist/util.js" },
     external: ["vscode"],
     minify: !dev,
     sourcemap: dev ? "linked" : false,
     legalComments: "none",
     banner: name === "cli" ? { js: "#!/usr/bin/env node" } : {},
+    plugins: [jsonAsText],
     metafile: true,
     logLevel: "warning",
   };
@@ -59,7 +73,7 @@ const progress = {
 
 async function bundleAtEachChange(entry) {
   const options = optionsOf(entry);
-  const bundling = await context({ ...options, plugins: [progress] });
+  const bundling = await context({ ...options, plugins: [jsonAsText, progress] });
   await bundling.watch();
 }
 

@@ -12,8 +12,8 @@ import { run } from "./run.ts";
 
 // V8 lets garbage grow to four times what is used before it looks for it: with 20,000 files that is more than they need.
 setFlagsFromString("--heap-growing-percent=50");
-// New objects are looked through in small portions, as in the language server.
-setFlagsFromString("--semi-space-growth-factor=1");
+// Most objects live for one analysis: with a large young generation they die before they are copied.
+setFlagsFromString("--semi-space-growth-factor=16");
 
 cleanUpOnSignals();
 

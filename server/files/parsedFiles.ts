@@ -3,6 +3,7 @@
  * a question never waits for the disk.
  */
 
+import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { filesMatching, isFound, leadsInto } from "./findFiles.ts";
 import { codeOf, type OnUnread, readRegularFile, statRegularFile, tooManyCode } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
@@ -49,6 +50,9 @@ export interface ParsedFilesOptions<T> {
   readonly unreadable?: (code: string) => T;
 }
 
+/** Fewer than Node has threads, so that a disk that hangs leaves one for host names. */
+const maxReadsAtOnce = 3;
+
 /** Errors that say that there is no such file. */
 const noFileCodes: ReadonlySet<string> = new Set(["ENOENT", "ENOTFILE", "ENOTDIR", "ELOOP", "ENAMETOOLONG"]);
 
@@ -82,8 +86,10 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
     next: Map<string, ParsedFile<T>>,
   ): Promise<boolean> {
     let left = maxInAll - [...next.values()].reduce((sum, { size }) => sum + size, 0);
-    for (const file of files) {
-      const found = await read(file, within, Math.min(maxBytes, left));
+    const readWithinBudget = async (file: string) => ({ file, first: await read(file, within, Math.min(maxBytes, left)) });
+    for await (const { file, first } of mapConcurrently(files, maxReadsAtOnce, readWithinBudget)) {
+      // The files that were read beside it may have used up the budget.
+      const found = first !== undefined && first.size > left ? await read(file, within, left) : first;
       if (found === undefined) continue;
       next.set(file, found);
       left -= found.size;

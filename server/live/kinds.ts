@@ -37,6 +37,8 @@ export interface KindsOptions {
   /** A cluster described a kind, or describes it otherwise now. */
   readonly onChange: () => void;
   readonly log: Log;
+  /** Schemas are read at once, beside the objects, since no first findings are waiting. */
+  readonly isBatch?: boolean;
 }
 
 interface Asked {
@@ -53,7 +55,7 @@ const laterMs = 300;
 /** More than anybody has open. While somebody types, each keystroke names another kind. */
 const maxKinds = 500;
 
-export function createKinds(graph: Graph, { custom, onChange, log }: KindsOptions): Kinds {
+export function createKinds(graph: Graph, { custom, onChange, log, isBatch = false }: KindsOptions): Kinds {
   const asked = createLruCache<string, Asked>(maxKinds);
   const learnt = graph.table<ClusterKind>(isSame);
   const infos = createLruCache<string, Derived<KindInfo>>(maxKinds);
@@ -137,7 +139,8 @@ export function createKinds(graph: Graph, { custom, onChange, log }: KindsOption
       const one = { cluster, target, apiVersion, kind };
       asked.set(key, one);
       const isKnown = bundledKind(apiVersion, kind) !== undefined || learnt.get(key) !== undefined;
-      if (isKnown) askLater(key, one);
+      if (isKnown && isBatch) void flightOf(key, one);
+      else if (isKnown) askLater(key, one);
       else await atMost(patienceMs, flightOf(key, one), signal);
     },
     relearn(isUsed) {

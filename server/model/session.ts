@@ -80,6 +80,8 @@ export interface SessionOptions {
   readonly objectsPerFile?: number;
   /** Somebody looks on: objects of visible files are watched, or read again every 30 s. Default false: asked once. */
   readonly keepsFresh?: boolean;
+  /** Only final answers are wanted: nothing is analyzed until the live objects and the cluster's schemas have arrived. */
+  readonly isBatch?: boolean;
 }
 
 /** The settings of one workspace folder. */

@@ -55,6 +55,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         files: filesFor(rendered),
         anyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
         keepsFresh: false,
+        isBatch: true,
         debounceMs: 0,
         objectsPerFile: Number.POSITIVE_INFINITY,
       }),

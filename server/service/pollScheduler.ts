@@ -38,6 +38,8 @@ export interface PollSchedulerOptions {
   readonly tick: () => void;
   /** Somebody looks on: answers are to stay fresh. */
   readonly keepsFresh: boolean;
+  /** See `SessionOptions.isBatch`. */
+  readonly isBatch: boolean;
   readonly debounceMs: number;
   readonly objectsPerFile: number;
 }
@@ -74,7 +76,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
 
   async function ask(file: OpenFile, ageMs: number, isWanted: (answer: LiveAnswer) => boolean = () => true): Promise<void> {
     await options.ready();
-    if (options.isVisible(file)) await analysis.bringUpToDate(file);
+    if (!options.isBatch && options.isVisible(file)) await analysis.bringUpToDate(file);
     const read = async (objects: readonly Pick<Targeted, "key">[]): Promise<void> => {
       const due = objects.filter(({ key }) => live.wants(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
       await Promise.all(due.map(({ key }) => live.ask(file.target, key)));

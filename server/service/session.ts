@@ -46,6 +46,7 @@ export function createSession(options: SessionOptions): Session {
     diskMs = 1_000,
     objectsPerFile = 50,
     keepsFresh = false,
+    isBatch = false,
     log = () => undefined,
   } = options;
   let visible: ReadonlySet<string> | undefined;
@@ -67,7 +68,7 @@ export function createSession(options: SessionOptions): Session {
   const documentCache = createDocumentCache(graph, { recovers: keepsFresh });
   const definitions = createDefinitions(graph, disk, () => diskScanner.look([]));
   // A kind that was missing may be there now, and its objects with it.
-  const kinds = createKinds(graph, { custom: definitions.kind, log, onChange: () => scheduleAll(maxAge.view) });
+  const kinds = createKinds(graph, { custom: definitions.kind, log, isBatch, onChange: () => scheduleAll(maxAge.view) });
   const targets = createTargets(graph, { configured, flags, clock });
   const open = createOpenFiles(graph, disk, targets);
   const clusters = createClusters(options);
@@ -148,6 +149,7 @@ export function createSession(options: SessionOptions): Session {
     inOrder: builds.inOrder,
     tick,
     keepsFresh,
+    isBatch,
     debounceMs,
     objectsPerFile,
   });
@@ -362,7 +364,6 @@ export function createSession(options: SessionOptions): Session {
       for (const { file: one } of [built, file === undefined ? [] : builds.setIn(file)].flat()) await scheduler.settle(one);
       await kinds.settled();
       await definitions.settled();
-      // What is missing is known only once the live objects are: git is asked then.
       if (file !== undefined) await all.bringUpToDate(file);
     },
     refresh() {
