@@ -52,7 +52,9 @@ export function createDiffView(): DiffView {
       // The diff must not replace the source's tab, which may be a preview tab itself.
       await vscode.commands.executeCommand("workbench.action.keepEditor");
       const title = plainText(tab.title);
-      if (pairs.length === 1) await vscode.commands.executeCommand("vscode.diff", ...pairs.flat(), title, { preview: false });
+      // Without a selection, a long first change scrolls the verdict out of sight.
+      const options = { preview: false, selection: new vscode.Range(0, 0, 0, 0) };
+      if (pairs.length === 1) await vscode.commands.executeCommand("vscode.diff", ...pairs.flat(), title, options);
       else
         await vscode.commands.executeCommand(
           "vscode.changes",

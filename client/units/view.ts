@@ -1,14 +1,7 @@
 /** The Field Ownership view (unit, object, manager, field) and the Problems of the same units. */
 import * as vscode from "vscode";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
-import {
-  checkWorkspaceRequest,
-  managerTreeRequest,
-  type OpenFilesParams,
-  type TreeNode,
-  unitProblemsRequest,
-  unitTreeRequest,
-} from "../../shared/protocol/units.ts";
+import { checkWorkspaceRequest, type OpenFilesParams, type TreeNode, unitProblemsRequest } from "../../shared/protocol/units.ts";
 import type { Connections } from "../connections.ts";
 import { debounce } from "../debounce.ts";
 import { isServed, revealSource } from "../documents.ts";
@@ -19,6 +12,7 @@ import type { Previews } from "../preview/previews.ts";
 import { checkWorkspace } from "./checkWorkspace.ts";
 import { showProblems } from "./problems.ts";
 import { revealNodeCommand, toTreeItem } from "./treeItems.ts";
+import { createTreeModel } from "./treeModel.ts";
 
 const viewId = "fieldOwnership.units";
 const delayMs = 300;
@@ -37,23 +31,26 @@ export function registerUnitView(host: FeatureHost, { colors, previews, liveObje
   /** Identifies the check whose results are shown or awaited. */
   let check: { isRunning: boolean } | undefined;
 
-  async function getChildren(parent?: TreeNode): Promise<TreeNode[]> {
-    if (parent === undefined) return host.isStarted() ? [...(await host.request(unitTreeRequest, listOpenFiles()))] : [];
-    const children = parent.children ?? (parent.target && (await host.request(managerTreeRequest, parent.target))) ?? [];
-    return children.map((child) => ({ ...child, id: `${parent.id}\n${child.id}` }));
-  }
-
+  const model = createTreeModel(host);
   const view = vscode.window.createTreeView<TreeNode>(viewId, {
-    treeDataProvider: { getChildren, getTreeItem: (node) => toTreeItem(node, colors), onDidChangeTreeData: changed.event },
+    treeDataProvider: {
+      getChildren: model.getChildren,
+      getTreeItem: (node) => toTreeItem(node, colors),
+      onDidChangeTreeData: changed.event,
+    },
     showCollapseAll: true,
   });
+
+  async function refreshTree(): Promise<void> {
+    if (view.visible && host.isStarted() && (await model.update(listOpenFiles()))) changed.fire(undefined);
+  }
 
   async function refresh(isCurrent: () => boolean): Promise<void> {
     if (!host.isStarted()) return;
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
-    changed.fire(undefined);
     const found = await host.request(unitProblemsRequest, listOpenFiles());
     if (isCurrent()) showProblems(problems, found);
+    await refreshTree();
   }
   const update = debounce(delayMs, refresh, host.logError);
 
@@ -98,8 +95,12 @@ export function registerUnitView(host: FeatureHost, { colors, previews, liveObje
     update,
     registerCommand("fieldOwnership.checkWorkspace", runCheck),
     registerCommand("fieldOwnership.clearWorkspaceCheck", clearCheck),
-    registerCommand("fieldOwnership.previewNode", ({ target }: TreeNode) => vscode.commands.executeCommand(previewApplyCommand, target)),
+    registerCommand(
+      "fieldOwnership.previewNode",
+      (node?: TreeNode) => node && vscode.commands.executeCommand(previewApplyCommand, node.target),
+    ),
     registerCommand(revealNodeCommand, reveal),
+    view.onDidChangeVisibility(() => refreshTree().catch(host.logError)),
     host.onDidChangeAnswers(update.schedule),
     connections.onChange(clearCheck),
     connections.onChoose(clearCheck),

@@ -82,10 +82,10 @@ export const run: () => Promise<void> = suite({
   },
 
   "YAML that is no Kubernetes object shows nothing": async () => {
-    await writeFile("values.yaml", "replicas: 3\nimage: web\n");
+    await writeFile("notes.yaml", "replicas: 3\nimage: web\n");
     await open("shop/storefront.yaml");
     await eventually("a status", async () => (await statusBar()) !== "");
-    const document = await open("values.yaml");
+    const document = await open("notes.yaml");
     await eventually("no status", async () => (await statusBar()) === "");
     assert.equal(await hoverNow(document, "replicas"), "");
     assert.deepEqual(findings(document), []);
@@ -229,7 +229,7 @@ export const run: () => Promise<void> = suite({
       apiVersion: "v1",
       kind: "ConfigMap",
       metadata: { name: "storefront", namespace: "shop", labels: { "app.kubernetes.io/part-of": "shop" } },
-      data: { CURRENCY: "EUR", FEATURED: "winter", PAGE_SIZE: "20" },
+      data: { CURRENCY: "EUR", FEATURED: "winter", PAGE_SIZE: "20", "checkout.properties": "retries=3" },
     };
     await writeFile("shop/storefront.json", JSON.stringify(manifest, null, 2));
     const document = await open("shop/storefront.json");

@@ -226,6 +226,7 @@ export const run: () => Promise<void> = suite({
     );
     await open("new.yaml");
     await openPreview(check, "as the dry run");
+    await showsInPreview("Apply would create it");
     await showsInPreview("progressDeadlineSeconds: 600");
     await pictures("checked-new");
     assert.equal((await cluster.kubectl(["get", "deployment/new"])).code, 1);

@@ -175,8 +175,11 @@ export const run: () => Promise<void> = suite({
     await shows(node, "Deployment api");
     await pictures("workspace");
     await click(node, "Deployment api");
-    await click(`${node}.selected .action-label[aria-label^="Preview Apply"]`, "");
-    await showsInPreview("Apply of prod will fail");
+    await shows(lens, "Apply of prod");
+    await insist(async () => {
+      await click(`${node}.selected .action-label[aria-label^="Preview Apply"]`, "");
+      await showsInPreview("Apply of prod will fail");
+    });
     await eventually("no duplicates", () => assert.deepEqual(counts(), [4, 1, 1]));
     await executeCommand("workbench.action.closeAllEditors");
     await executeCommand("fieldOwnership.clearWorkspaceCheck");
