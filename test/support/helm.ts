@@ -3,6 +3,7 @@ import path from "node:path";
 import { folderWith } from "./folder.ts";
 
 export const helmText = `const { readdirSync, readFileSync } = require("node:fs");
+if (process.argv.at(-1).endsWith(".tgz")) require("node:child_process").execSync("tar xzf chart.tgz", { env: { PATH: "/usr/bin:/bin" } });
 const read = (name) => JSON.parse(readFileSync(name, "utf8"));
 const given = process.argv.filter((one) => one.startsWith("--values=")).map((one) => read(one.slice(9)));
 const values = Object.assign(read("chart/values.yaml"), ...given);

@@ -30,7 +30,7 @@ export function describeFailure(stderr: string, { layers }: HelmInputs): string 
     .join(" ")
     .replace(/values\d{3}\.yaml/g, (name) => path.basename(layers.find((layer) => layer.name === name)?.file ?? name))
     .replace(/dependency\d+\.tgz/g, "a dependency")
-    .replaceAll("./chart", "the chart")
+    .replace(/(?:\.\/)?\bchart\.tgz|\.\/chart\b/g, "the chart")
     .trim();
   if (message === "") return "helm failed without a message";
   return `helm says: ${message.length > maxLength ? `${message.slice(0, maxLength / 2)} … ${message.slice(-maxLength / 2)}` : message}`;

@@ -2,14 +2,16 @@
  * Runs `helm template` once.
  * Invariant: Helm sees only copies of what we read. It fetches nothing and asks no cluster.
  */
+
+import { groupBy } from "../../common/groupBy.ts";
 import { findTool } from "../../files/findTool.ts";
+import { writeArchive } from "../../sources/archive.ts";
 import { type IsolationOptions, inPrivateFolder, runIsolated, whatHappened } from "../runIsolated.ts";
 import { createCapabilityFlags, hideUnservedVersions } from "./capabilities.ts";
 import { packSubcharts, textOf } from "./chartFiles.ts";
 import type { HelmInputs, HelmResult, RunChanges } from "./model.ts";
 import { editTemplate } from "./templateSyntax.ts";
 import { isSchemaFile, makeOfflineSchema } from "./valuesSchema.ts";
-import { groupBy } from "./yaml.ts";
 
 /** Rejects only where the signal aborts. */
 export async function runHelm(inputs: HelmInputs, changes: RunChanges, options: IsolationOptions): Promise<HelmResult> {
@@ -36,7 +38,7 @@ function createArguments(inputs: HelmInputs, { validate }: RunChanges): readonly
     ...createCapabilityFlags(inputs),
     ...inputs.layers.flatMap((layer) => (layer.name.startsWith("chart/") ? [] : `--values=${layer.name}`)),
     ...flags,
-    ...["--", name, "./chart"],
+    ...["--", name, isPackaged(inputs) ? "./chart.tgz" : "./chart"],
   ];
 }
 
@@ -49,5 +51,13 @@ function createCopies(inputs: HelmInputs, { edits = [], values, validate }: RunC
     else if (validate) copies.set(`chart/${name}`, makeOfflineSchema(file).text);
   }
   for (const { name, content } of inputs.layers) copies.set(name, values?.get(name) ?? content);
-  return packSubcharts(copies);
+  const files = [...packSubcharts(copies)];
+  if (!isPackaged(inputs)) return new Map(files);
+  const archive = writeArchive(new Map(files.filter(([name]) => name.startsWith("chart/"))));
+  return new Map([...files.filter(([name]) => !name.startsWith("chart/")), ["chart.tgz", archive]]);
+}
+
+/** A packaged chart goes to Helm as one file, which is much cheaper to write. A folder stays one, so that its .helmignore applies. */
+function isPackaged({ release: { chart, remote } }: HelmInputs): boolean {
+  return remote?.source.kind === "chart" || chart.endsWith(".tgz");
 }

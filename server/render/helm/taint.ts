@@ -3,10 +3,10 @@
  * It follows variables, blocks and named templates, and errs towards "depends".
  */
 import { memoize } from "../../../shared/ownership/memoize.ts";
+import { groupBy } from "../../common/groupBy.ts";
 import type { ChartFile, ChartFiles } from "./chartFiles.ts";
 import { findKeyLines, type KeyLine } from "./templateLines.ts";
 import { type Action, type Line, parseTemplate } from "./templateSyntax.ts";
-import { groupBy } from "./yaml.ts";
 
 /** `value`: the field and everything below it is unknown. `children`: it may have more keys or items than were rendered. */
 export type Extent = "value" | "children";

@@ -1,12 +1,12 @@
 /** Finds the value behind a field that no sentinel reached, such as a boolean or a loop count, by the names in its template line. */
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { groupBy } from "../../common/groupBy.ts";
 import { itemsOf } from "../locatedValues.ts";
 import type { ChartScope } from "./chart.ts";
 import type { HelmInputs } from "./model.ts";
 import type { TemplateLine } from "./templateLines.ts";
 import { findValueReferences, listActions } from "./templateSyntax.ts";
 import { findValue, listChildren, listKeys, listRoots, qualifyKeys, startsWith, type WrittenValue } from "./values.ts";
-import { groupBy } from "./yaml.ts";
 
 export interface ValueSearch {
   /** The value that a line names and that equals what it rendered. */

@@ -5,6 +5,7 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { evaluate } from "../../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
+import { groupBy } from "../../common/groupBy.ts";
 import { fieldsOf, itemsOf, type LocatedValue, type TextPlace, wholeFile } from "../locatedValues.ts";
 import { type ChartFile, textOf } from "./chartFiles.ts";
 
@@ -56,7 +57,10 @@ export function matchObjects(objects: readonly HelmObject[], others: readonly He
     [kindKey(one), ...["namespace", "name"].map((key) => stringAt(one.part.value, "metadata", key))].join(" ");
   const [ownByKind, othersByKind, othersByName] = [groupBy(objects, kindKey), groupBy(others, kindKey), groupBy(others, nameKey)];
   return objects.map((one) => {
-    const [own = [], theirs = []] = [ownByKind.get(kindKey(one)), othersByKind.get(kindKey(one))];
+    const [own = [], theirs = []]: readonly (readonly HelmObject[] | undefined)[] = [
+      ownByKind.get(kindKey(one)),
+      othersByKind.get(kindKey(one)),
+    ];
     const named = othersByName.get(nameKey(one));
     // A sentinel or a random value may be a part of the name.
     return named?.length === 1 ? named[0] : own.length === theirs.length ? theirs[own.indexOf(one)] : undefined;
@@ -69,16 +73,6 @@ export function readLineEnd(text: string, { key, node }: LocatedValue): string {
   const feed = text.indexOf("\n", from);
   const end = feed < 0 ? text.length : feed;
   return text.slice(node.kind === "scalar" && node.end <= end ? node.end : from, end);
-}
-
-export function groupBy<T>(items: Iterable<T>, keyOf: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 function flattenList(part: LocatedValue): readonly LocatedValue[] {
