@@ -182,7 +182,8 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
       return snapshot && objectStatus(snapshot);
     });
     const isAbsent = all.every((snapshot) => snapshot?.live.state === "absent");
-    const outcomes = all.map((snapshot) => snapshot && summarizeOutcome(snapshot, gaps === undefined));
+    const withErrors = new Set(findings.filter(({ finding }) => finding.severity === "error").map(({ item }) => item));
+    const outcomes = all.map((snapshot, item) => snapshot && summarizeOutcome(snapshot, gaps === undefined, withErrors.has(item)));
     const found = { findings, outcomes, statuses, isAbsent };
     snapshotsOf.set(found, all);
     return found;

@@ -6,9 +6,10 @@ import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { NotChecked } from "../deployers/applyUnit.ts";
 import { decidingRelease } from "../live/releases.ts";
 import type { LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
+import { reportsFailure } from "../rules/check.ts";
 
 /** `isParsed`: false where parts of the document were skipped because they do not parse. */
-export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean): ObjectOutcome {
+export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean, hasError: boolean): ObjectOutcome {
   const { applier, live, kind } = snapshot;
   const outcome = outcomeOf(snapshot);
   // Without a live object to compare with, only a refusal can be known.
@@ -19,6 +20,7 @@ export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean): ObjectO
   const [mayReset] = release === undefined ? [] : removalTexts(snapshot, perhapsReset(snapshot));
   return {
     action,
+    ...(action === "fail" && !hasError && reportsFailure(snapshot) && { isFailureWaived: true }),
     verdict,
     applier,
     live: toLiveStatus(live),

@@ -21,7 +21,8 @@ export function chooseExitCode(
 }
 
 function hasErrors(plans: readonly Plan[]): boolean {
-  return countActions(plans).fail > 0 || listFindings(plans).some(({ severity }) => severity === "error");
+  const fails = plans.some(({ objects }) => objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived));
+  return fails || listFindings(plans).some(({ severity }) => severity === "error");
 }
 
 function isUnanswered({ state }: LiveStatus): boolean {

@@ -52,6 +52,8 @@ export type PlanAction = "create" | "update" | "replace" | "delete" | "unchanged
 /** What the apply does to an object that it sends, and what the prediction rests on. */
 export interface ObjectOutcome {
   readonly action: PlanAction;
+  /** The apply fails, but the user lowered or ignores the findings that say so, or they are uncertain. The exit code follows them. */
+  readonly isFailureWaived?: true;
   /** Present exactly where the action is `notChecked`. */
   readonly notChecked?: NotChecked;
   readonly applier: Applier;

@@ -23,6 +23,17 @@ export function check(snapshot: Snapshot): readonly Finding[] {
   return [...findings.values()].sort((a, b) => a.range.start - b.range.start);
 }
 
+/** Whether a rule reports an error or a warning that the apply fails, before the user's levels and ignores are applied. */
+export function reportsFailure(snapshot: Snapshot): boolean {
+  const reports: Found[] = [];
+  for (const rule of rules)
+    rule.check(snapshot, predict(snapshot), (found) => reports.push({ ...(rule.severity === "error" && { severity: "error" }), ...found }));
+  return (
+    reports.some(({ severity, verdict }) => severity === "error" || verdict === "fails" || verdict === "failsServerSide") ||
+    snapshotsByPossibleApplier(snapshot).some(reportsFailure)
+  );
+}
+
 /** Where the applier is undecided, the findings that hold for every possible one. */
 function findCommonFindings(snapshot: Snapshot): readonly (readonly [string, Finding])[] {
   const [first = [], ...others] = snapshotsByPossibleApplier(snapshot).map(runRules);

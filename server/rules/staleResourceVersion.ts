@@ -3,13 +3,18 @@ import { stringAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { adviseRemoval } from "../../shared/ownership/finding.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
+import { clearsResourceVersion, isResourceVersionPinned } from "../../shared/ownership/stateRefusals.ts";
+import { describeForgetting } from "./advice/lastApplied.ts";
 import type { Rule } from "./rule.ts";
 
 /**
  * The manifest has the `resourceVersion` of another state of the live object, so the API server refuses it with "the object has been
  * modified". Force does not help, although kubectl advises it.
  *
- * What to do: remove `resourceVersion`, which an export left.
+ * After a client-side apply of an export, the last-applied annotation has a `resourceVersion` too. Without it in the file, the next patch clears
+ * it, and custom resources and some built-in kinds fail with "must be specified for an update".
+ *
+ * What to do: remove `resourceVersion` from the file, and from the annotation if the message says so.
  */
 export const staleResourceVersion: Rule = {
   code: "stale-resource-version",
@@ -17,6 +22,14 @@ export const staleResourceVersion: Rule = {
   check(snapshot, _prediction, report) {
     const { live, object, kind } = snapshot;
     const path = fieldPath("metadata", "resourceVersion");
+    if (clearsResourceVersion(snapshot)) {
+      report({
+        path,
+        verdict: "fails",
+        detail: "the last apply sent a resourceVersion, so this one clears it, and this kind can't be updated without one",
+        advice: `First ${describeForgetting(snapshot, path)}`,
+      });
+    }
     const pinned = stringAt(object.value, "metadata", "resourceVersion") ?? "";
     const current = stringAt(currentObject(live), "metadata", "resourceVersion");
     if (pinned === "" || current === undefined || pinned === current || touchesPlaceholder(object, path, kind.type)) return;
@@ -24,7 +37,7 @@ export const staleResourceVersion: Rule = {
       path,
       verdict: "failsEvenForced",
       detail: "resourceVersion is out of date",
-      ...adviseRemoval(),
+      ...adviseRemoval(isResourceVersionPinned(snapshot) ? `, and ${describeForgetting(snapshot, path)}` : ""),
     });
   },
 };

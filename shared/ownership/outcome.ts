@@ -13,7 +13,7 @@ import { snapshotsByPossibleApplier } from "./possibleAppliers.ts";
 import { type Prediction, predict } from "./predict.ts";
 import { findFatalValidationErrors, isServerSide, schemaCertainty } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { findLateFinalizers, findRemovedStoredVersions } from "./stateRefusals.ts";
+import { clearsResourceVersion, findLateFinalizers, findRemovedStoredVersions } from "./stateRefusals.ts";
 import { failsForUnkept, unkeptFields } from "./unkeptFields.ts";
 
 /** The verdict on which hover, status, squiggles and the command line rest, so that they agree. */
@@ -80,6 +80,7 @@ function isRefusedAnyway(snapshot: Snapshot): boolean {
     if (isServerSide(snapshot) && live.live.problems.length > 0) return true;
   }
   if (isServerSide(snapshot) && isList(valueAt(object.value, "metadata", "managedFields"))) return true;
+  if (clearsResourceVersion(snapshot)) return true;
   if (findRemovedStoredVersions(snapshot).length > 0 || findLateFinalizers(snapshot).length > 0) return true;
   if (isOfOtherNamespace(snapshot) || isOfNoKind(snapshot) || metadataProblem(snapshot.object.value) !== undefined) return true;
   return findFatalValidationErrors(snapshot).some(

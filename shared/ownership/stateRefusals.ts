@@ -1,8 +1,10 @@
-/** Changes that the API server rejects because of the state of the live object, whoever applies them. */
+/** Changes that the API server rejects because of the state of the live object. */
+import { requiresResourceVersion } from "../apply/unconditionalUpdate.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { stringAt, textsAt } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
 import { definedVersions, isDefinition } from "./crdMerging.ts";
+import { lastAppliedObject } from "./owners.ts";
 import { currentObject, type Snapshot } from "./snapshot.ts";
 
 /** The versions that a CRD manifest drops although objects may still be stored at them. */
@@ -22,4 +24,18 @@ export function findLateFinalizers({ object, live, kind }: Snapshot): readonly {
     const path: FieldPath = [...fieldPath("metadata", "finalizers"), { kind: "value", value: name }];
     return present.includes(name) || touchesPlaceholder(object, path, kind.type) ? [] : [{ name, path }];
   });
+}
+
+/**
+ * Whether the last client-side apply sent a resourceVersion, as an export has it, for a kind that can't be updated without one. Once the
+ * manifest drops it, the patch sets it to null.
+ */
+export function isResourceVersionPinned({ applier, live, object }: Snapshot): boolean {
+  if (!applier.decided || applier.with !== "client-side" || live.state !== "live" || live.stale !== undefined) return false;
+  const pinned = stringAt(lastAppliedObject(live.live), "metadata", "resourceVersion");
+  return pinned !== undefined && requiresResourceVersion(object.apiVersion, object.kind);
+}
+
+export function clearsResourceVersion(snapshot: Snapshot): boolean {
+  return isResourceVersionPinned(snapshot) && !stringAt(snapshot.object.value, "metadata", "resourceVersion");
 }

@@ -69,19 +69,22 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
       helm === "helm3"
         ? ["Apply of store will undo a change made in the cluster with kubectl patch:", ""]
         : ["Apply of store will fail:", " was changed in the cluster with kubectl patch"];
-    expect(findings.map(({ file, range, message }) => `${file}:${range.start.line}: ${message}`)).toEqual([
-      `prod.yaml:4: ${begin} containers[shop].image${changed} (live …:1.5.1, file …:1.5.0)`,
-      `prod.yaml:6: ${begin} data.LOG_LEVEL${changed} (live "debug", file "warn")`,
-      `shop/charts/cache/values.yaml:2: ${begin} containers[cache].image${changed} (live …:8, file …:7)`,
-      `shop/templates/deployment.yaml:9: ${begin} minReadySeconds${changed} (live 9, file 5)`,
-      `shop/templates/report.yaml:2: ${begin} startingDeadlineSeconds${changed} (live 90, file 60)`,
-      `shop/values.yaml:41: ${begin} replicas${changed} (live 4, file 2)`,
-      `shop/values.yaml:53: ${begin} data.greeting${changed} (live "bye", file "hello")`,
-      `shop/values.yaml:58: ${begin} annotations.example.org/restart${changed} (live "false", file "true")`,
-      helm === "helm3"
-        ? `shop/values.yaml:59: ${begin} nodeSelector (the file changes the key disk from "hdd" to "ssd")`
-        : `shop/values.yaml:59: ${begin} kubectl patch set nodeSelector as a whole, and the file changes the key disk from "hdd" to "ssd"`,
-    ]);
+    const advice = helm === "helm3" ? "" : ". Use the live value, or overwrite it with --server-side=true --force-conflicts";
+    expect(findings.map(({ file, range, message }) => `${file}:${range.start.line}: ${message}`)).toEqual(
+      [
+        `prod.yaml:4: ${begin} containers[shop].image${changed} (live …:1.5.1, file …:1.5.0)`,
+        `prod.yaml:6: ${begin} data.LOG_LEVEL${changed} (live "debug", file "warn")`,
+        `shop/charts/cache/values.yaml:2: ${begin} containers[cache].image${changed} (live …:8, file …:7)`,
+        `shop/templates/deployment.yaml:9: ${begin} minReadySeconds${changed} (live 9, file 5)`,
+        `shop/templates/report.yaml:2: ${begin} startingDeadlineSeconds${changed} (live 90, file 60)`,
+        `shop/values.yaml:41: ${begin} replicas${changed} (live 4, file 2)`,
+        `shop/values.yaml:53: ${begin} data.greeting${changed} (live "bye", file "hello")`,
+        `shop/values.yaml:58: ${begin} annotations.example.org/restart${changed} (live "false", file "true")`,
+        helm === "helm3"
+          ? `shop/values.yaml:59: ${begin} nodeSelector (the file changes the key disk from "hdd" to "ssd")`
+          : `shop/values.yaml:59: ${begin} kubectl patch set nodeSelector as a whole, and the file changes the key disk from "hdd" to "ssd"`,
+      ].map((line) => line + advice),
+    );
   });
 });
 

@@ -68,7 +68,7 @@ test("a finding stands where the value is written: in the base, or in the overla
     "replicas: Apply of overlays/prod will fail: the autoscaler sets replicas (live 5, file 3). Remove the line: 5 stays",
   ]);
   expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([
-    'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0")',
+    'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0"). Use the live value, or overwrite it with --force-conflicts',
   ]);
   expect(await it.session.skippedOf(base)).toEqual([]);
   expect(await it.session.statusOf(base)).toMatchObject({ text: expect.stringContaining("2 apply conflicts") });
@@ -338,7 +338,8 @@ spec:
   );
   it.open("apps/web.yaml", text);
   it.open("flux/settings.yaml", settingsFile);
-  const message = "replicas: Apply of apps will fail: the autoscaler sets replicas (live 5, file 3). Set in settings.yaml, line 6";
+  const message =
+    "replicas: Apply of apps will fail: the autoscaler sets replicas (live 5, file 3). Stop rendering the field: 5 stays. Set in settings.yaml, line 6";
   await it.session.settled("apps/web.yaml");
   expect(await told(it, "apps/web.yaml", text)).toContain(message);
   expect(await told(it, "flux/settings.yaml", settingsFile)).toEqual([]);

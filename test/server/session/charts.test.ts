@@ -73,13 +73,13 @@ test("findings, hovers and fixes stand at the value, or at the template's line",
   it.open(web, template);
   it.open("shop/values.yaml", values);
   expect(await told(it, environment, prod)).toEqual([
-    '"replicas": Apply of store will fail: the autoscaler sets replicas (live 5, file 3)',
+    '"replicas": Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Stop rendering the field: 5 stays',
   ]);
   expect((await it.session.diagnosticsOf(environment))[0]?.related).toEqual([
     { message: "it is filled in here", range: rangeOf(template, "replicas"), uri: web },
   ]);
   expect(await told(it, web, template)).toEqual([
-    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5)",
+    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",
   ]);
   expect(await told(it, "shop/values.yaml", values)).toEqual([]);
 
@@ -139,12 +139,12 @@ test("an Argo CD Application makes the release; where there are two, nobody know
   const it = startSession(files, { settings });
   it.open(web, template);
   expect(await told(it, web, template)).toEqual([
-    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5)",
+    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",
   ]);
   const text = files["apps/store.yaml"];
   it.open("apps/store.yaml", text);
   expect(await told(it, "apps/store.yaml", text)).toEqual([
-    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4)",
+    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4). Stop rendering the field: 5 stays",
   ]);
   const two = startSession({ ...files, "apps/other.yaml": application("other", "values.yaml") }, { settings });
   two.open(web, template);
@@ -169,10 +169,10 @@ test("a Flux HelmRelease makes the release, with the values that it says itself 
   it.open("apps/store.yaml", text);
   it.open(web, template);
   expect(await told(it, "apps/store.yaml", text)).toEqual([
-    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3)",
+    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Stop rendering the field: 5 stays",
   ]);
   expect(await told(it, web, template)).toEqual([
-    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5)",
+    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",
   ]);
   it.open("apps/common.yaml", common);
   expect(await it.session.hoverAt(web, template.indexOf("dnsPolicy"))).toBeDefined();

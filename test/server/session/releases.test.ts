@@ -51,7 +51,9 @@ test("it makes removals certain, of all open objects of the release, until Helm 
   for (const file of ["one.yaml", "two.yaml"]) expect([await said(file), await isKnown(file)]).toEqual([guess, false]);
 
   expect(await session.readReleaseAt("one.yaml", 0)).toBeUndefined();
-  const removal = ['Apply will delete data.gone (live "2"), which kubectl edit set: it is no longer in the file'];
+  const removal = [
+    'Apply will delete data.gone (live "2"), which kubectl edit set: it is no longer in the file. To keep it, add it to the file',
+  ];
   expect([await said("one.yaml"), await isKnown("one.yaml")]).toEqual([removal, true]);
   // The release lacks it, so Helm has nothing to remove.
   expect([await said("two.yaml"), await isKnown("two.yaml")]).toEqual([guess, true]);

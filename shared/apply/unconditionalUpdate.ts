@@ -1,0 +1,17 @@
+/** Which kinds can be updated without a resourceVersion. Counterpart in Go: `AllowUnconditionalUpdate` of each registry strategy. */
+import { bundledKind } from "../schema/bundled.ts";
+
+export function requiresResourceVersion(apiVersion: string, kind: string): boolean {
+  const [group = ""] = apiVersion.split("/");
+  return bundledKind(apiVersion, kind) === undefined || groups.includes(group) || kinds.includes(kind);
+}
+
+const groups = [
+  "admissionregistration.k8s.io",
+  "apiextensions.k8s.io",
+  "apiregistration.k8s.io",
+  "coordination.k8s.io",
+  "node.k8s.io",
+  "policy",
+];
+const kinds = ["CSIDriver", "CSINode", "CSIStorageCapacity", "ClusterTrustBundle", "VolumeAttachment"];

@@ -1,0 +1,38 @@
+/** Exit codes and advice for inputs whose outcome was recorded from a real server. Those that need Helm or kustomize are in test/cluster. */
+import { readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { cli } from "../../support/cli.ts";
+import { copyVerdictCase } from "../../support/verdictCase.ts";
+
+const check = "check -f manifest.yaml --live live.yaml";
+
+test.each([
+  ["claim-templates-removed", 1, /\[immutable-field\].*help: .*--cascade=orphan/s],
+  ["roleref-empty-apigroup", 0, /1 unchanged; no findings/],
+  ["stored-version", 1, /error: .*storedVersions.*help: .*--subresource=status/s],
+])("%s exits with %i", async (name, code, output) => {
+  expect(await cli(check, { cwd: copyVerdictCase(name) })).toMatchObject({ code, stdout: expect.stringMatching(output) });
+});
+
+test("JSON has the advice", async () => {
+  const { stdout } = await cli(`${check} -o json`, { cwd: copyVerdictCase("claim-templates-removed") });
+  expect(stdout).toMatch(/"advice": ?"To recreate it and keep the pods running/);
+});
+
+test("a generateName file is not announced as a failure", async () => {
+  const { code, stdout } = await cli("check -f manifest.yaml --strict", { cwd: copyVerdictCase("generate-name"), cluster: {} });
+  expect(code).toBe(0);
+  expect(stdout).toContain("This file is for kubectl create");
+  expect(stdout).not.toContain("will fail");
+});
+
+test("a failure that the user ignores exits with 0", async () => {
+  const cwd = copyVerdictCase("claim-templates-removed");
+  const file = path.join(cwd, "manifest.yaml");
+  writeFileSync(
+    file,
+    readFileSync(file, "utf8").replace("spec:", "spec: # field-ownership-ignore: immutable-field the pipeline recreates it"),
+  );
+  expect(await cli(check, { cwd })).toMatchObject({ code: 0 });
+});
