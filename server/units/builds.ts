@@ -135,7 +135,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     applied.set(uri, {
       by,
       unit,
-      namespace: by && release?.namespace,
+      namespace: unit.declaration && release?.namespace,
       rules: release?.rules,
       renderFacts: collectRenderFacts(rendering, release),
       rendered,

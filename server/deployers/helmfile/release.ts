@@ -71,6 +71,7 @@ export async function renderRelease(
   const context = option("kubeContext");
   const notes = [
     ...(rendering.notes ?? []),
+    ...(option("namespace") ? [] : [`the release ${name} names no namespace, so ${release.namespace} is assumed`]),
     ...(context ? [`helmfile deploys ${name} to the context ${String(context)}; select it with --context`] : []),
   ];
   return { release, rendering: { ...markUnknownStrings(rendering, referenceOrigin, isReference), notes } };
