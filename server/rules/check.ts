@@ -13,6 +13,7 @@ import { findVersionCaveat } from "../../shared/ownership/outcome.ts";
 import { snapshotsByPossibleApplier } from "../../shared/ownership/possibleAppliers.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { qualifyFinding } from "../../shared/ownership/unknownInputs.ts";
 import type { Found, Rule } from "./rule.ts";
 import { rules } from "./rules.ts";
 
@@ -57,7 +58,8 @@ function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
       const key = field === ".kind" ? code : `${place.ordinal} ${field}`;
       const earlier = findings.get(key);
       if (earlier?.severity === "error") return;
-      const finding = foundInText(wishes, rule, { ...found, ...place, ...qualifyByVersion(snapshot, rule, found) });
+      const qualified = qualifyFinding(snapshot, { ...found, ...place, ...qualifyByVersion(snapshot, rule, found) }, rule.severity);
+      const finding = qualified && foundInText(wishes, rule, qualified);
       if (finding !== undefined && (earlier === undefined || finding.severity === "error")) findings.set(key, finding);
     });
   }

@@ -163,10 +163,11 @@ function isFilledInAgain(snapshot: Snapshot, { object }: NonNullable<Prediction[
 }
 
 /** Whether all that would change is yet to be filled in. */
-function isFilledInLater({ live, kind, object: manifest }: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
+function isFilledInLater(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
+  const { live, kind, object: manifest } = snapshot;
   if (live.state !== "live" || !holdsPlaceholder(manifest)) return false;
   const before = withoutManagedFields(live.live.object);
-  const { added, modified, removed } = compare(before, object, kind.type);
+  const { added, modified, removed } = compare(before, withDefaults(snapshot, [], object, before).value, kind.type);
   return [added, modified, removed].every((set) =>
     [...pathsOf(leaves(set))].every((path) => mayBecomeLive(manifest, path, kind.type, valueAtPath(before, path, kind.type))),
   );
