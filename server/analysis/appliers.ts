@@ -3,11 +3,13 @@
  * answers, and only who is undecided goes by the vote. So nothing goes round in a circle.
  */
 
+import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { chooseApplier } from "../../shared/ownership/applier.ts";
 import { createFolderVotes, type Vote } from "../../shared/ownership/folderVotes.ts";
 import { applierOfNew, inferApplier } from "../../shared/ownership/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import { currentObject } from "../../shared/ownership/snapshot.ts";
 import { areSame, type Derived, type Graph } from "../common/graph.ts";
 import { deployedBy, isOfOtherCluster, keyOf, liveDeployer, readDeployerConfig } from "../deployers/deployedBy.ts";
 import { describeController } from "../deployers/deployer.ts";
@@ -17,6 +19,7 @@ import type { LocatedObject, ObjectSummary, OpenFile } from "../documents/openFi
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { Kinds } from "../live/kinds.ts";
 import type { LiveStore } from "../live/liveStore.ts";
+import type { Releases } from "../live/releases.ts";
 
 export interface Appliers {
   of(object: LocatedObject): Applier;
@@ -39,6 +42,7 @@ export interface Appliers {
 export interface AppliersOptions {
   readonly live: LiveStore;
   readonly kinds: Kinds;
+  readonly releases: Pick<Releases, "complete">;
   readonly documentCache: DocumentCache;
 }
 
@@ -48,7 +52,7 @@ interface Inferred {
   readonly managers: string | undefined;
 }
 
-export function createAppliers(graph: Graph, { live, kinds, documentCache }: AppliersOptions): Appliers {
+export function createAppliers(graph: Graph, { live, kinds, releases, documentCache }: AppliersOptions): Appliers {
   const inferredIn = memoize((_: OpenFile) => new Map<string, Derived<Inferred>>());
   const folders = new Map<string, ReturnType<typeof createFolder>>();
   const closed = new WeakSet<OpenFile>();
@@ -102,9 +106,15 @@ export function createAppliers(graph: Graph, { live, kinds, documentCache }: App
   const votersOf = memoize((file: OpenFile) =>
     graph.derived<readonly Applier[]>(() => {
       const objects = documentCache.objectsOf(file).flatMap((ofPart) => ofPart.filter((object) => isCompared(object, file.role)));
-      return [...new Set(objects.map((object) => own(file, object)))];
+      return [...new Set(objects.filter((object) => !isOfOtherRelease(file, object)).map((object) => own(file, object)))];
     }, areSame),
   );
+
+  function isOfOtherRelease({ unit, target }: OpenFile, { key }: ObjectSummary): boolean {
+    if (unit?.source.kind !== "chart") return false;
+    const owner = readReleaseAnnotations(currentObject(live.answer(target, key)));
+    return owner !== undefined && owner.name !== unit.source.release.name;
+  }
 
   function isElsewhere({ target }: OpenFile, deployer: DeployerObject): boolean {
     const key = deployer.sameName.size > 1 ? keyOf(deployer) : undefined;
@@ -146,8 +156,11 @@ export function createAppliers(graph: Graph, { live, kinds, documentCache }: App
         };
       const recorded = own(file, summary);
       const manifest = documentCache.document(part).objects[item]?.value ?? null;
-      const request = { ...readDeployerConfig(live, file, deployer), manifest, live: "live" in answer ? answer.live : undefined };
-      const found = findUnitApplier(request, recorded, () => folderOf(file).vote.get()) ?? recorded;
+      const config = releases.complete(readDeployerConfig(live, file, deployer), { target: file.target, key: summary.key });
+      const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
+      // Helm has no client-side apply in kubectl's sense: that method means `helm template | kubectl apply`.
+      const isPiped = deployer === undefined && file.applier.with === "client-side";
+      const found = (isPiped ? undefined : findUnitApplier(request, recorded, () => folderOf(file).vote.get())) ?? recorded;
       const vote = found.decided ? undefined : folderOf(file).vote.get();
       const createdBy = found.decided ? undefined : found.createdBy;
       const isFirst = !found.decided && (answer.state === "absent" || createdBy !== undefined);

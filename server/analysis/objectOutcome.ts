@@ -3,8 +3,9 @@
 import { perhapsReset, removalTexts } from "../../shared/ownership/droppedFields.ts";
 import { isRecreated, outcomeOf } from "../../shared/ownership/outcome.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { needsLastRelease } from "../../shared/ownership/unpatchedFields.ts";
 import type { NotChecked } from "../deployers/applyUnit.ts";
-import { decidingRelease } from "../live/releases.ts";
+import { decidingRelease, findReadableRelease } from "../live/releases.ts";
 import type { LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { reportsFailure } from "../rules/check.ts";
 
@@ -24,6 +25,7 @@ export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean, hasError
     verdict,
     applier,
     live: toLiveStatus(live),
+    readableRelease: findReadableRelease(snapshot),
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],
@@ -58,6 +60,7 @@ function explainNotChecked({ live, applier, kind, policy }: Snapshot, uncertain:
   if (live.state === "off" || live.state === "untrusted") return { reason, nextStep: "Connect to its cluster, or save its live object" };
   if (live.state === "pending") return { reason: "its live object has not been read yet", nextStep: "Check it again" };
   if ("message" in live) return { reason: live.message, nextStep: "Check that kubectl can get this object" };
+  if (reason === needsLastRelease) return { reason, nextStep: "Read it with --read-release, or from the status bar" };
   if (!applier.decided) return { reason, nextStep: "Name the field manager that applies it" };
   if (policy?.unmodelled?.[0] !== undefined) return { reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
   if (kind.schemaSource === "deduced") return { reason, nextStep: "Provide its CustomResourceDefinition" };

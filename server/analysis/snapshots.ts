@@ -8,10 +8,12 @@ import type { ManifestObject } from "../../shared/manifest/model.ts";
 import { namespaceIn } from "../../shared/ownership/sentObject.ts";
 import type { Applier, LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { age } from "../../shared/ownership/words.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
 import { areSame, isSameText } from "../common/graph.ts";
 import { isSameConfig, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { DeployerConfig } from "../deployers/deployer.ts";
 import { optsOutOfVariables } from "../deployers/flux/substitution.ts";
+import { findOtherUnit } from "../deployers/otherUnit.ts";
 import { resolvePolicy, resolveRemovals } from "../deployers/policy.ts";
 import { type DocumentCache, isCompared, kindId, namespaceId } from "../documents/documentCache.ts";
 import type { History } from "../documents/history.ts";
@@ -39,7 +41,7 @@ export interface SnapshotSources {
   readonly pruning: Pruning;
   /** See `Snapshot.namespaceFlag`. */
   readonly namespaceFlag: string | undefined;
-  readonly releases: Pick<Releases, "valueOf">;
+  readonly releases: Pick<Releases, "complete">;
   /** Milliseconds since the epoch, roughly, as an input. */
   readonly clock: () => number;
 }
@@ -118,7 +120,7 @@ export function factsOf(
     duplicate: duplicates.get(part)?.get(item),
     now,
     ages: times.map((time) => age(time, now)).join(),
-    config: readDeployerConfig(live, file, file.deployers[deployer]),
+    config: sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployer]), { target: file.target, key }),
     ...(replaces.length > 0 && { replaces }),
     ...(trouble !== undefined && { namespaceTrouble: trouble }),
     ...(state === "noSuchKind" && isDefined() && !skipsCrd(sources, object) && { definesKind: true }),
@@ -146,7 +148,7 @@ export function isSameFacts(a: Facts | undefined, b: Facts | undefined): boolean
 }
 
 export function snapshotOf(sources: SnapshotSources, { file, part, item, summary }: LocatedObject, facts: Facts): Snapshot | undefined {
-  const { live, kinds, documentCache, history, releases, namespaceFlag } = sources;
+  const { live, kinds, documentCache, history, namespaceFlag } = sources;
   const document = documentCache.document(part);
   const written = document.objects[item];
   if (written === undefined) return undefined;
@@ -155,7 +157,6 @@ export function snapshotOf(sources: SnapshotSources, { file, part, item, summary
   const answer = "state" in known && known.state === "off" ? known : live.answer(target, summary.key);
   const renderFacts = file.renderFacts?.[idOf(summary.key)];
   const compared = comparedWith(answer, applier);
-  const released = releases.valueOf({ target, key: summary.key }, written.value, { applier, live: compared });
   return {
     document,
     object:
@@ -174,8 +175,25 @@ export function snapshotOf(sources: SnapshotSources, { file, part, item, summary
     ...(renderFacts !== undefined && { renderFacts }),
     ...(duplicate !== undefined && { duplicates: duplicatesAt(documentCache, file, duplicate) }),
     ...(namespaceFlag !== undefined && { namespaceFlag }),
-    ...(released !== undefined && { released }),
+    ...findInLastRelease(facts.config, summary.key, written.value),
+    sharedWith: "live" in compared ? findOtherUnit(withOnlyController(live, file, facts.config), compared.live) : undefined,
   };
+}
+
+function findInLastRelease(
+  { lastRelease }: DeployerConfig,
+  key: ObjectKey,
+  manifest: Value,
+): Pick<Snapshot, "released" | "isInLastRelease"> {
+  const released = lastRelease?.find(key);
+  if (released !== undefined) return { released, isInLastRelease: true };
+  // Helm compares an object that it adopts with the manifest itself. A manifest that the user gave may be that of another release.
+  return lastRelease?.method === undefined ? {} : { released: manifest, isInLastRelease: false };
+}
+
+/** A file's controller is not taken for the deployer of an object that another one tracks, yet that is how a shared object looks. */
+function withOnlyController(live: LiveStore, file: OpenFile, config: DeployerConfig): DeployerConfig {
+  return config.controller === undefined && file.deployers.length === 1 ? readDeployerConfig(live, file, file.deployers[0]) : config;
 }
 
 /** The parts of a snapshot that depend on the deployer. */

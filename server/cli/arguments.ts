@@ -36,10 +36,11 @@ export interface CheckOptions extends ClusterOptions {
   readonly fieldManager: string | undefined;
   /** Undefined: found out for each object. */
   readonly applyWith: (typeof ways)[number] | undefined;
-  /** The file with what Helm 3 released last. */
+  /** The file with what Helm released last. */
   readonly released: string | undefined;
   /** The same is read from the Secrets in which Helm keeps its releases. */
   readonly readRelease: boolean;
+  readonly takeOwnership?: boolean;
   readonly forceConflicts: boolean;
   /** Ask the server too, by dry runs. */
   readonly verify: boolean;

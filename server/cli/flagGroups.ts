@@ -117,12 +117,13 @@ export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceC
 };
 
 /** How it is applied. */
-export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "released" | "readRelease">> = {
+export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "takeOwnership">> = {
   flags: [
     { name: "server-side", description: "the apply uses --server-side" },
     { name: "apply-with", value: "METHOD", description: `${ways.join(", ")} (default: detected)` },
     { name: "released", value: "FILE", description: "the manifest of the last Helm release (helm get manifest)" },
     { name: "read-release", description: "read that manifest from Helm's release Secret" },
+    { name: "take-ownership", description: "the Helm upgrade uses --take-ownership" },
   ],
   read(given) {
     const released = given.string("released");
@@ -136,8 +137,8 @@ export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "relea
     const hasRelease = released !== undefined || readRelease;
     // Helm 4 has the same flag, and without server-side apply it patches as Helm 3 does.
     const clientSide = hasRelease || given.string("helm") !== undefined ? "helm3" : "client-side";
-    const implied = serverSide ? "server-side" : serverSide === false || hasRelease ? clientSide : undefined;
-    return { applyWith: explicit ?? implied, released, readRelease };
+    const implied = serverSide ? "server-side" : serverSide === false ? clientSide : undefined;
+    return { applyWith: explicit ?? implied, released, readRelease, ...(given.boolean("take-ownership") && { takeOwnership: true }) };
   },
 };
 

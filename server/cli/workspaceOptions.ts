@@ -42,6 +42,7 @@ export function toWorkspaceOptions(
       "owners.inline": "off",
     },
     flags: true,
+    takesOwnership: options.takeOwnership === true,
     capabilities: options.capabilities,
     together: options.recursive ? "found" : "applied",
     trusted: true,

@@ -35,7 +35,10 @@ export function readDeployerConfig(
   { target, unit }: { readonly target: ClusterTarget; readonly unit?: ApplyUnit | undefined },
   controller: DeployerObject | undefined,
 ): DeployerConfig {
-  const release = unit?.source.kind === "chart" ? unit.source.release : undefined;
+  const chart = unit?.source.kind === "chart" ? unit.source.release : undefined;
+  // A chart is rendered for "default" where nothing names a namespace, but its objects are found by the context or in saved files.
+  const isNamespaceOpen = chart?.namespace === "default" && controller === undefined && target.namespace === undefined;
+  const release = chart && { name: chart.name, namespace: isNamespaceOpen ? undefined : chart.namespace };
   // A chart that a controller or kubectl applies is not a release of the helm command.
   if (controller === undefined) return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release } : {};
   const settingsKey = settingsKeyOf(controller);
@@ -48,7 +51,8 @@ export function readDeployerConfig(
 }
 
 export function isSameConfig(a: DeployerConfig, b: DeployerConfig): boolean {
-  const isSameRelease = a.release?.name === b.release?.name && a.release?.namespace === b.release?.namespace;
+  const isSameRelease =
+    a.release?.name === b.release?.name && a.release?.namespace === b.release?.namespace && a.lastRelease === b.lastRelease;
   return a.controller === b.controller && a.isSuspended === b.isSuspended && a.settings === b.settings && isSameRelease;
 }
 

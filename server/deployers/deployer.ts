@@ -40,7 +40,18 @@ export interface DeployerConfig {
   /** The live object at `settingsKey`, where it could be read. */
   readonly settings?: Value | undefined;
   /** The release, where the unit is a chart. */
-  readonly release?: { readonly name: string; readonly namespace?: string | undefined } | undefined;
+  readonly release?: Tracker | undefined;
+  readonly lastRelease?: LastRelease | undefined;
+  /** Helm runs with `--take-ownership`. */
+  readonly takesOwnership?: boolean;
+}
+
+/** What Helm deployed last. */
+export interface LastRelease {
+  /** Undefined where the user gave the manifest, which names neither its method nor its release. */
+  readonly method: "server-side" | "helm3" | undefined;
+  readonly keys: readonly ObjectKey[];
+  find(key: ObjectKey): Value | undefined;
 }
 
 /** The apply of one object. */

@@ -1,10 +1,12 @@
 /** Resolves who applies an object and by which policy. Precedence: the user's configuration, the unit's deployer, then managedFields. */
+
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, RemovedObject } from "../../shared/ownership/applyPolicy.ts";
 import type { Vote } from "../../shared/ownership/folderVotes.ts";
 import { forces } from "../../shared/ownership/managers.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
-import { type ApplyRequest, type Deployer, type DeployerConfig, describeController } from "./deployer.ts";
+import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTracker } from "./deployer.ts";
+import { helmCommand } from "./helm/command.ts";
 import { findDeployer, findDeployerOfApplier } from "./registry.ts";
 
 /**
@@ -12,17 +14,20 @@ import { findDeployer, findDeployerOfApplier } from "./registry.ts";
  * `readVote` is called only for an object that the deployer has not applied yet.
  */
 export function findUnitApplier(request: ApplyRequest, recorded: Applier, readVote: () => Vote | undefined): Applier | undefined {
-  const deployer = findDeployer(request);
+  const { controller, release, lastRelease, live } = request;
+  const deployer = findDeployer(request) ?? (lastRelease && helmCommand);
   if (deployer === undefined) return undefined;
-  if (recorded.decided && deployer.isApplier(recorded)) return recorded;
-  const { controller, release } = request;
+  // The writes of another release say nothing about the method of this one.
+  const owner = deployer === helmCommand && live !== undefined ? deployer.findTracker(live.object, request) : undefined;
+  const isForeign = owner !== undefined && !isSameTracker(owner, release ?? owner);
+  if (recorded.decided && deployer.isApplier(recorded) && !recorded.isMethodAssumed && !isForeign) return recorded;
   const vote = readVote();
   const neighbours = vote !== undefined && deployer.isApplier(vote) ? vote : undefined;
   const manager = neighbours?.manager ?? deployer.manager;
   const method = deployer.chooseMethod(request, neighbours?.with);
   const evidence =
     controller === undefined
-      ? `because it is part of the release ${release?.name ?? ""}`
+      ? `because it is part of the release ${release?.name ?? "that was given"}`
       : `because ${describeController(controller)} applies its ${release === undefined ? "folder" : "chart"}`;
   return { decided: true, manager, with: method, force: forces(manager, method), inferred: true, evidence };
 }
@@ -55,6 +60,6 @@ export function resolveRemovals(config: DeployerConfig, objects: readonly Value[
 
 /** Hides the unit's configuration from another tool that the user named as the applier. */
 function restrictTo(deployer: Deployer, request: ApplyRequest): ApplyRequest {
-  const { manifest, live, release } = request;
-  return findDeployer(request) === deployer ? request : { manifest, live, release };
+  const { manifest, live, release, lastRelease } = request;
+  return findDeployer(request) === deployer ? request : { manifest, live, release, lastRelease };
 }

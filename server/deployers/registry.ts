@@ -10,7 +10,7 @@ import { helmCommand } from "./helm/command.ts";
 import { helmfileDiscovery } from "./helmfile/discovery.ts";
 
 /** Helm comes last: it also claims the field managers of programs that embed it. */
-const deployers: readonly Deployer[] = [fluxKustomization, fluxHelmRelease, argoApplication, helmCommand];
+export const deployers: readonly Deployer[] = [fluxKustomization, fluxHelmRelease, argoApplication, helmCommand];
 
 /** helmfile only declares releases; the Helm command applies them. */
 export const discoveries: readonly Discovery[] = [...deployers.flatMap(({ discovery }) => discovery ?? []), helmfileDiscovery];

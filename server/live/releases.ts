@@ -1,121 +1,152 @@
 /**
- * What Helm 3 sent with the last release, which decides what the next upgrade removes. kubectl notes what it sent on the object, Helm in a Secret.
- * It is known from the output of `helm get manifest`, or from that Secret where the user has it read.
- * Invariant: of a release only what it has of objects in open files is kept, and no value of a Secret.
+ * The last release of a chart, which decides how the next upgrade applies and what it removes. It comes from the output of
+ * `helm get manifest`, or from Helm's release Secret where the user allows reading that.
+ * Invariant: no value of a Secret is kept.
  */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import type { ManifestObject } from "../../shared/manifest/model.ts";
+import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import { mayApply } from "../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, HelmRelease, ObjectKey, SeenRelease } from "../cluster/ports.ts";
-import type { Graph } from "../common/graph.ts";
+import type { Derived, Graph } from "../common/graph.ts";
+import { type DeployerConfig, isSameTracker, type LastRelease, type Tracker } from "../deployers/deployer.ts";
+import { helmCommand } from "../deployers/helm/command.ts";
 import { hideSecrets } from "../documents/documentCache.ts";
 import { idIn, type Targeted } from "../documents/targets.ts";
-import type { DecidingRelease } from "../model/session.ts";
+import type { DecidingRelease, ReadableRelease } from "../model/plan.ts";
 import { switchedOff } from "./consent.ts";
-import type { LiveStore } from "./liveStore.ts";
+import { type LiveStore, readObjectKey } from "./liveStore.ts";
 
 export interface Releases {
-  /** An object as it was released last; undefined where nobody knows. `written`: as the manifest has it. */
-  valueOf(object: Targeted, written: Value, compared: Pick<Snapshot, "applier" | "live">): Value | undefined;
-  /** Reads a release's Secret, for all open objects of the release in that cluster. Why it can't be read, if so. */
-  read(target: ClusterTarget, release: HelmRelease): Promise<string | undefined>;
-  /** Those that are in that cluster, if the user connected to it. */
+  /** Undefined where it was neither given nor read, or Helm has upgraded since. */
+  lastOf(target: ClusterTarget, release: Tracker | undefined): LastRelease | undefined;
+  /** Adds what is known about the release of an object to its deployer's configuration. */
+  complete(config: DeployerConfig, object: Targeted): DeployerConfig;
+  /** Reads a release's Secret. Returns the problem if it cannot be read. */
+  read(target: ClusterTarget, release: ReadableRelease): Promise<string | undefined>;
+  /** The releases in that cluster, if the user connected to it. */
   all(target: ClusterTarget): Promise<readonly SeenRelease[]>;
-  /** Forgets all objects but these; see `idIn`. */
+  /** Forgets the releases that none of these objects belongs to; see `idIn`. */
   keepOnly(ids: ReadonlySet<string>): void;
 }
 
 export interface ReleasesOptions {
   /** The output of `helm get manifest`. */
   readonly given: string;
+  readonly takesOwnership: boolean;
   readonly live: Pick<LiveStore, "answer">;
   readonly cluster: () => Promise<Cluster> | undefined;
   /** The objects of all open files. */
   readonly objects: () => readonly Targeted[];
 }
 
-/** What a Secret said of an object. */
-interface ReadObject {
-  /** Undefined where the release lacks it: Helm then takes it as the manifest has it. */
-  readonly value: Value | undefined;
-  /** Of the live object at that time: once Helm wrote to it again there is a newer release. */
-  readonly records: LiveObject["managedFields"];
+interface ReadRelease extends HelmRelease {
+  readonly target: ClusterTarget;
+  readonly members: readonly Targeted[];
+  /** Becomes undefined once Helm writes to a member again. */
+  readonly current: Derived<LastRelease | undefined>;
 }
 
-export function createReleases(graph: Graph, { given, live, cluster, objects }: ReleasesOptions): Releases {
-  const valueGiven = releasedObjects(given);
-  const known = graph.input<ReadonlyMap<string, ReadObject>>(new Map());
-  const never = new AbortController().signal;
+export function createReleases(graph: Graph, { given, takesOwnership, live, cluster, objects }: ReleasesOptions): Releases {
+  const givenRelease = given === "" ? undefined : parseRelease(given, undefined);
+  const read = graph.input<readonly ReadRelease[]>([]);
+
+  function liveOf({ target, key }: Targeted): LiveObject | undefined {
+    const answer = live.answer(target, key);
+    return "live" in answer ? answer.live : undefined;
+  }
+
+  const lastOf: Releases["lastOf"] = (target, release) =>
+    read
+      .get()
+      .find((one) => isReadAs(one, target, release))
+      ?.current.get() ?? givenRelease;
 
   return {
-    valueOf({ target, key }, written, { applier, live: now }) {
-      const found = known.get().get(idIn(target, key));
-      if (found === undefined || !applier.decided || now.state !== "live") return valueGiven(key);
-      const isNewest = lastWrite(found.records, applier.manager) === lastWrite(now.live.managedFields, applier.manager);
-      return isNewest ? (found.value ?? written) : valueGiven(key);
+    lastOf,
+    complete(config, object) {
+      // Saves decoding the live object in the usual case.
+      if (givenRelease === undefined && read.get().length === 0) return { ...config, takesOwnership };
+      return {
+        ...config,
+        takesOwnership,
+        lastRelease: lastOf(object.target, config.release ?? readReleaseAnnotations(liveOf(object)?.object)),
+      };
     },
-    async read(target, release) {
-      const answer = await (await cluster())?.releasedManifest(target, release, never);
+    async read(target, { name, namespace, storageNamespace }) {
+      const answer = await (await cluster())?.releasedManifest(target, { name, namespace: storageNamespace }, new AbortController().signal);
       if (answer === undefined) return switchedOff;
       if ("problem" in answer) return answer.problem;
-      const valueIn = releasedObjects(answer.manifest);
-      const next = new Map(known.get());
-      for (const object of objects()) {
-        const found = live.answer(object.target, object.key);
-        if (!("live" in found) || !isSame(helmReleaseOf(found.live), release) || !isSameCluster(object.target, target)) continue;
-        next.set(idIn(object.target, object.key), { value: valueIn(object.key), records: found.live.managedFields });
-      }
-      known.set(next);
+      const identity = { name, namespace, target };
+      const last = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
+      const members = objects().filter((object) => isReadAs(identity, object.target, readReleaseAnnotations(liveOf(object)?.object)));
+      const lastWrites = members.map((member) => findLastWrite(liveOf(member)));
+      const isUpgraded = (): boolean => members.some((member, index) => findLastWrite(liveOf(member)) > (lastWrites[index] ?? ""));
+      const current = graph.derived(() => (isUpgraded() ? undefined : last));
+      read.set([...read.get().filter((one) => !isReadAs(one, target, identity)), { ...identity, members, current }]);
       return undefined;
     },
     // A menu waits for it.
     all: async (target) => (await (await cluster())?.helmReleases(target, AbortSignal.timeout(3_000))) ?? [],
     keepOnly(ids) {
-      if (known.get().size > 0) known.set(new Map([...known.get()].filter(([id]) => ids.has(id))));
+      const kept = read.get().filter(({ members }) => members.some(({ target, key }) => ids.has(idIn(target, key))));
+      if (kept.length < read.get().length) read.set(kept);
     },
   };
 }
 
-/** The release that an object is marked as a part of. */
-export function helmReleaseOf({ object }: LiveObject): HelmRelease | undefined {
-  const [name, namespace] = ["name", "namespace"].map((what) =>
-    stringAt(object, "metadata", "annotations", `meta.helm.sh/release-${what}`),
-  );
-  return name === undefined || namespace === undefined ? undefined : { name, namespace };
-}
-
-/** A release whose last manifest decides what an apply of the object does, and whether that is known. */
+/** The release whose last manifest decides what a client-side upgrade does to the object. */
 export function decidingRelease({ applier, live, released }: Snapshot): DecidingRelease | undefined {
   if (!applier.decided || applier.with !== "helm3" || live.state !== "live") return undefined;
-  const release = helmReleaseOf(live.live);
+  const release = readReleaseAnnotations(live.live.object);
   return release && { ...release, isKnown: released !== undefined };
 }
 
-function isSame(a: HelmRelease | undefined, b: HelmRelease): boolean {
-  return a?.name === b.name && a.namespace === b.namespace;
+/** The release that applies the object, by either method, and the namespace of its Secret. */
+export function findReadableRelease({ applier, live, policy, released }: Snapshot): ReadableRelease | undefined {
+  if (!applier.decided || !helmCommand.isApplier(applier) || live.state !== "live") return undefined;
+  const { object } = live.live;
+  const release = readReleaseAnnotations(object);
+  if (release === undefined || !isSameTracker(release, policy?.release ?? release)) return undefined;
+  const ofHelmRelease = stringAt(object, "metadata", "labels", "helm.toolkit.fluxcd.io/namespace");
+  return {
+    ...release,
+    storageNamespace: policy?.release?.storageNamespace ?? ofHelmRelease ?? release.namespace,
+    isKnown: released !== undefined,
+  };
 }
 
-function isSameCluster(a: ClusterTarget, b: ClusterTarget): boolean {
-  return a.kubeconfig === b.kubeconfig && a.context === b.context;
+function isReadAs(read: HelmRelease & { readonly target: ClusterTarget }, target: ClusterTarget, release: Tracker | undefined): boolean {
+  const isSameCluster = read.target.kubeconfig === target.kubeconfig && read.target.context === target.context;
+  return isSameCluster && release !== undefined && isSameTracker(read, release);
 }
 
-function lastWrite(records: LiveObject["managedFields"], by: string): string | undefined {
-  return records.find(({ manager, operation, subresource }) => manager === by && operation === "Update" && subresource === "")?.time;
+/** The time of the newest write that may be Helm's. Programs that embed Helm write under any name. */
+function findLastWrite(live: LiveObject | undefined): string {
+  const entries = (live?.managedFields ?? []).filter(({ manager, subresource }) => subresource === "" && mayApply(manager));
+  return entries.reduce((newest, { time = "" }) => (time > newest ? time : newest), "");
 }
 
-/** Finds an object in what was released. Its API version may have been another, and the release's own namespace need not be written. */
-function releasedObjects(manifest: string): (object: ObjectKey) => Value | undefined {
-  const idOf = ({ apiVersion, kind, name }: Pick<ManifestObject, "apiVersion" | "kind" | "name">): string =>
-    [apiVersion.replace(/\/?[^/]*$/, ""), kind, name].join("\n");
-  const byId = new Map<string, ManifestObject[]>();
-  for (const object of splitDocuments(manifest).flatMap(({ text }) => hideSecrets(parseDocument(text)).objects)) {
-    byId.set(idOf(object), [...(byId.get(idOf(object)) ?? []), object]);
+function parseRelease(manifest: string, method: LastRelease["method"]): LastRelease {
+  const values = splitDocuments(manifest).flatMap(({ text }) => hideSecrets(parseDocument(text)).objects.map(({ value }) => value));
+  // The API version may have changed since.
+  const idOf = ({ apiVersion, kind, name }: ObjectKey): string => [apiVersion.slice(0, apiVersion.indexOf("/") + 1), kind, name].join("\n");
+  const byId = new Map<string, Map<string | undefined, Value>>();
+  for (const value of values) {
+    const key = readObjectKey(value);
+    byId.set(idOf(key), (byId.get(idOf(key)) ?? new Map<string | undefined, Value>()).set(key.namespace, value));
   }
-  return (object) => {
-    const found = byId.get(idOf(object)) ?? [];
-    const inNamespace = found.find(({ namespace }) => namespace === object.namespace);
-    return (inNamespace ?? found.find(({ namespace }) => namespace === undefined || object.namespace === undefined))?.value;
+  return {
+    method,
+    keys: values.map(readObjectKey).filter(({ name }) => name !== ""),
+    find(key) {
+      const byNamespace = byId.get(idOf(key));
+      // The release's own namespace need not be written on either side.
+      return (
+        byNamespace?.get(key.namespace) ?? (key.namespace === undefined ? byNamespace?.values().next().value : byNamespace?.get(undefined))
+      );
+    },
   };
 }

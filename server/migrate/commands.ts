@@ -2,11 +2,13 @@
  * The commands that move the objects of a file to server-side apply, and those that undo it. They are for the user's own terminal: nothing is run.
  * Invariant: a file of undo commands is never written over, and holds records only, in which there are no values.
  */
+
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { kubectlManager } from "../../shared/apply/lastApplied.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
+import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import {
   applyCommand,
   commandLine,
@@ -20,7 +22,6 @@ import { argo, flux } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { withoutInvisible } from "../common/invisible.ts";
 import { codeOf, readRegularFile } from "../files/regularFile.ts";
-import { helmReleaseOf } from "../live/releases.ts";
 import type { AppliedRelease } from "../model/session.ts";
 
 /** What is applied: as kubectl is told, or a chart with the words after it that tell Helm of it. */
@@ -61,7 +62,7 @@ export function migrationCommands(
 /** Where only manifests were given, only the user knows the chart and its values. */
 function helmUpgrade({ live }: Snapshot, force: boolean, source: ChartSource | undefined): readonly string[] {
   if (live.state !== "live" || live.source.from !== "cluster") return [];
-  const release = helmReleaseOf(live.live);
+  const release = readReleaseAnnotations(live.live.object);
   if (release === undefined) return [];
   const place = [`--namespace=${release.namespace}`, `--kube-context=${live.source.context}`];
   const flags = [...place, "--server-side=true", ...(force ? ["--force-conflicts"] : [])];

@@ -67,6 +67,7 @@ export interface ObjectOutcome {
   readonly notJudged: readonly string[];
   /** The Helm release whose last manifest decides what the apply removes. */
   readonly release?: DecidingRelease;
+  readonly readableRelease?: ReadableRelease | undefined;
   /** Why no live object was looked up: the name is generated or has a placeholder, or the object is a hook. */
   readonly unnamed?: string;
 }
@@ -81,6 +82,11 @@ export interface DecidingRelease extends HelmRelease {
   readonly isKnown: boolean;
   /** What the apply also does if that manifest set the replicas: "cut replicas from 5 to 1, the default". */
   readonly mayReset?: string;
+}
+
+/** A release whose Secret can be read. Flux keeps it in another namespace than the objects. */
+export interface ReadableRelease extends DecidingRelease {
+  readonly storageNamespace: string;
 }
 
 /** The result of a server-side dry run. */

@@ -19,13 +19,13 @@ import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { ListLiveObjects, UnitCatalog } from "../catalog/model.ts";
 import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
-import type { Capabilities, Cluster, HelmRelease, Log, ObjectKey, SeenRelease } from "../cluster/ports.ts";
+import type { Capabilities, Cluster, Log, ObjectKey, SeenRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
 import type { Files } from "../files/files.ts";
 import type { RenderedObject } from "../render/model.ts";
-import type { DecidingRelease, ObjectOutcome, OwnershipService, Plan, PlanOptions, VerifyReport } from "./plan.ts";
+import type { DecidingRelease, ObjectOutcome, OwnershipService, Plan, PlanOptions, ReadableRelease, VerifyReport } from "./plan.ts";
 import type { UnownedOptions, UnownedRemoval } from "./unowned.ts";
 
 /** A file as it is opened: its text is taken for saved. */
@@ -51,8 +51,10 @@ export interface SessionOptions {
   readonly together?: "applied" | "found";
   /** Objects may name other namespaces than the flag: Helm puts them there. */
   readonly anyNamespace?: boolean;
-  /** What Helm 3 released last, as `helm get manifest` prints it. */
+  /** What Helm released last, as `helm get manifest` prints it. */
   readonly released?: string;
+  /** Helm runs with `--take-ownership`. */
+  readonly takesOwnership?: boolean;
   /** What charts are told of the cluster instead of its own answer. */
   readonly capabilities?: Capabilities | undefined;
   /** Until trusted, `cluster` is not called. */
@@ -236,7 +238,7 @@ export interface Session {
   /** Reads the Secret in which Helm keeps the release of the object at an offset. Why it can't be read, if so. */
   readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
   /** The same for a named release in the cluster of a file. */
-  readRelease(uri: string, release: HelmRelease): Promise<string | undefined>;
+  readRelease(uri: string, release: ReadableRelease): Promise<string | undefined>;
   /** What a write would do to the live object of the object at an offset; sends nothing. */
   explainWriteAt(uri: string, offset: number, write: GivenWrite): Promise<ExplainedWrite>;
   /** Undefined where the file holds nothing of ours. */

@@ -1,7 +1,7 @@
 /** Queries about the cluster's side of an object: its live state, its Helm release, dry runs and predicted writes. */
 
 import { listObjects } from "../analysis/fileObjects.ts";
-import { decidingRelease } from "../live/releases.ts";
+import { findReadableRelease } from "../live/releases.ts";
 import type { Session } from "../model/session.ts";
 import { noObjectHere, type QueryContext } from "./context.ts";
 import { liveDocumentOf, previewMigration } from "./liveDocuments.ts";
@@ -40,8 +40,8 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
     readReleaseAt: (uri, offset) =>
       ofObjectAt<string | undefined>(uri, offset, noObjectHere, (object) => {
         const snapshot = analysis.snapshot(object);
-        const release = snapshot && decidingRelease(snapshot);
-        return release === undefined ? "Helm 3 doesn't apply this object" : releases.read(object.file.target, release);
+        const release = snapshot && findReadableRelease(snapshot);
+        return release === undefined ? "Helm doesn't apply this object" : releases.read(object.file.target, release);
       }),
     explainWriteAt: (uri, offset, write) =>
       ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => explainGivenWrite(analysis, sources, object, write)),

@@ -50,7 +50,10 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
       return [
         ...own,
         ...pruning.findingsIn(file, build?.file ?? file),
-        ...[...builds.candidatesOf(file), ...builds.setIn(file)].flatMap((one) => findingsFrom(analysis, one, file)),
+        ...[...builds.candidatesOf(file), ...builds.setIn(file)].flatMap((one) => [
+          ...findingsFrom(analysis, one, file),
+          ...pruning.findingsIn(file, one.file),
+        ]),
       ];
     },
     ruleWarningsOf: (uri) => open.get(uri)?.ruleWarnings ?? [],

@@ -6,7 +6,7 @@ import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { defaultAt } from "../../shared/ownership/defaults.ts";
 import type { FindingVerdict } from "../../shared/ownership/finding.ts";
-import { isApplyOf, ownersAt } from "../../shared/ownership/owners.ts";
+import { isApplyOf, ownersAt, ownRecord } from "../../shared/ownership/owners.ts";
 import { isRewritten } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortPath, shortValue, whoSet } from "../../shared/ownership/words.ts";
@@ -16,7 +16,7 @@ import type { Rule } from "./rule.ts";
 
 /**
  * A field is written as null, `{}` or `[]` but does not become empty. For null the server fills in the default. An empty map or list, or
- * null in its place, leaves what others have put there.
+ * null in its place, leaves what others have put there. With Helm 3 and client-side apply, null deletes the whole field instead.
  *
  * What to do: remove the field, or write what you want.
  */
@@ -48,6 +48,10 @@ export const nullValue: Rule = {
       const keepers = othersBelow(snapshot, path);
       const stays = valueAtPath(after, path, kind.type);
       const isFull = isMap(stays) ? stays.size > 0 : isList(stays) && stays.length > 0;
+      if (keepers.length > 0 && written === null && stays === undefined) {
+        const detail = `delete ${name} with what ${whoSet(snapshot, keepers)} set in it: in a patch, null deletes the whole field`;
+        report({ path, verdict: "changes", detail, advice: "Leave the key out where it has no value", managers: keepers });
+      }
       if (keepers.length === 0 || !isFull) continue;
       say("keeps", `empty ${name}: what ${whoSet(snapshot, keepers)} set in it stays`, keepers);
     }
@@ -72,10 +76,12 @@ function isApplied({ live, applier, kind }: Snapshot, path: FieldPath, value: Va
   );
 }
 
-function othersBelow({ live, applier, kind }: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
+function othersBelow({ live, applier, kind, object }: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
   if (live.state !== "live" || !applier.decided) return [];
+  // The entry of a client-side apply also owns the defaults that the server put into an empty map.
+  const own = ownRecord({ live, applier, object });
   const { below } = ownersAt(live.live, path, kind.type);
-  return below.map(({ owner }) => owner.entry).filter((entry) => !isApplyOf(applier.manager, entry));
+  return below.map(({ owner }) => owner.entry).filter((entry) => !isApplyOf(applier.manager, entry) && entry !== own);
 }
 
 /** What is written empty, down to the items of keyed lists: no other list has parts that somebody else may have filled. */

@@ -2,66 +2,95 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { RemovedObject } from "../../shared/ownership/applyPolicy.ts";
 import type { Finding, Statement } from "../../shared/ownership/finding.ts";
+import { kubectl, resourceArgument } from "../../shared/ownership/kubectlCommands.ts";
+import { decodeLive, type LiveSource } from "../../shared/ownership/snapshot.ts";
 import { keyName, listed, plural } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * Flux or Argo CD applied an object that the files no longer have, so with `prune` they delete it. Another name or namespace makes another
- * object too: the old one is deleted, and the new one starts empty. Where pruning is off, the old one stays in the cluster, and this is information.
+ * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with `prune`. Another name
+ * or namespace makes another object too: the old one is deleted, and the new one starts empty. Where the old one stays, this is information.
+ * The message starts with "Data loss" for claims, volumes, Namespaces and CRDs.
  *
- * The finding stands at the name of the object that takes its place. If there is none, it stands at the kustomization's `resources`, or at the
- * folder's first object, and also in the file from which you have just removed it.
+ * The finding stands at the chart value that turns the object off, or at the name of the object that takes its place. Otherwise it stands in
+ * Chart.yaml, at the kustomization's `resources` or at the folder's first object, and in the file from which you have just removed it.
  *
- * What was applied is read from the `Kustomization` or `Application` in the cluster. Not reported where you may not read that, for Helm charts,
- * where a part of the objects lies outside of the repository, or for a generated ConfigMap or Secret that only gets another hash.
+ * What was applied is read from the `Kustomization` or `Application` in the cluster, or from Helm's last release. Without that release, it is
+ * the live objects with its annotations. If none of these is available, the plan says that deletions were not checked. A generated ConfigMap
+ * or Secret that only gets another hash is not reported.
  *
- * What to do: usually that is meant. If the object is to stay, or moves to another folder, put it back and give it the annotation
- * `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`. Remove it once that has been applied.
+ * What to do: usually that is meant. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`. Otherwise put
+ * it back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it once that has
+ * been applied.
  */
 export const removesObject: Rule = {
   code: "removes-object",
   severity: "warning",
-  check({ replaces = [] }, _prediction, report) {
-    if (replaces.length > 0) report(removalOf(replaces));
+  check({ replaces = [], live }, _prediction, report) {
+    if (replaces.length > 0) report(describeRemoval(replaces, "source" in live ? live.source : undefined));
   },
 };
 
-/** What becomes of live objects that the files no longer have. Where any is deleted, those that stay are no news. */
-export function removalOf(objects: readonly RemovedObject[]): Statement & Pick<Finding, "path" | "severity"> {
+/** Where any of the objects is deleted, those that stay are not mentioned. `source`: the cluster that a command in the advice names. */
+export function describeRemoval(
+  objects: readonly RemovedObject[],
+  source: LiveSource | undefined,
+): Statement & Pick<Finding, "path" | "severity"> {
   const path = fieldPath("metadata", "name");
-  const reason = objects[0]?.keptBecause;
-  const namesOf = (why: string | undefined): readonly string[] => objects.filter((one) => one.keptBecause === why).map(nameOf);
-  const deleted = namesOf(undefined);
-  if (deleted.length === 0)
-    return {
-      path,
-      severity: "information",
-      verdict: "keeps",
-      detail: `delete ${listed(namesOf(reason))}, no longer in the files: ${reason}`,
-    };
-  const detail = `delete ${listed(deleted)}: ${plural(deleted.length, "it is", "they are")} no longer part of ${objects[0]?.unit}`;
-  return { path, severity: "warning", verdict: "changes", detail, advice: removalAdvice(objects).at(-1) };
+  const deleted = objects.filter(({ keptBecause }) => keptBecause === undefined).sort(byDataLoss);
+  const [first] = deleted;
+  if (first === undefined) {
+    const reason = objects[0]?.keptBecause;
+    const names = objects.filter(({ keptBecause }) => keptBecause === reason).map(nameOf);
+    return { path, severity: "information", verdict: "keeps", detail: `delete ${listed(names)}, no longer in the files: ${reason}` };
+  }
+  const names = deleted.map((object) => `${nameOf(object)}${describeLoss(object) ?? ""}`);
+  return {
+    path,
+    severity: "warning",
+    verdict: describeLoss(first) === undefined ? "changes" : "losesData",
+    detail: `delete ${listed(names)}: ${plural(names.length, "it is", "they are")} no longer part of ${first.unit}`,
+    advice: adviseKeeping(first, deleted.length === 1 ? source : undefined),
+  };
 }
 
 /** For the hover, which has nothing else to say of an object that stands in no file. */
-export function removalAdvice(objects: readonly RemovedObject[]): readonly string[] {
-  if (objects[0] === undefined) return [];
-  const { tool, keepAnnotation } = objects[0];
-  if (objects.every(({ keptBecause }) => keptBecause !== undefined)) return [`It stays in the cluster, and ${tool} no longer updates it`];
-  return [
-    `${tool} deletes it once it gets these files: prune is on`,
-    `To keep it in the cluster only: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`,
-  ];
+export function explainRemoval(object: RemovedObject): readonly string[] {
+  if (object.keptBecause !== undefined) return [`It stays in the cluster, and ${object.tool} no longer updates it`];
+  return [`${object.tool} deletes it once it applies these files`, adviseKeeping(object, undefined)];
+}
+
+/** Sorts objects that hold data first. */
+export function byDataLoss(a: RemovedObject, b: RemovedObject): number {
+  return Number(describeLoss(b) !== undefined) - Number(describeLoss(a) !== undefined);
+}
+
+function adviseKeeping({ live, tool, keepAnnotation, keepsManualAnnotation }: RemovedObject, source: LiveSource | undefined): string {
+  if (!keepsManualAnnotation) return `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`;
+  const args = ["annotate", "--overwrite", resourceArgument({ live: decodeLive(live) }), keepAnnotation.replace(": ", "=")];
+  const command = source && kubectl({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
+  return `To keep it, first ${command === undefined ? `annotate the live object with "${keepAnnotation}"` : `run \`${command.trimEnd()}\``}`;
 }
 
 function nameOf({ live }: RemovedObject): string {
   const [kind = "", namespace, name = ""] = [["kind"], ["metadata", "namespace"], ["metadata", "name"]].map((at) => stringAt(live, ...at));
-  return `${keyName({ kind, namespace, name })}${goesWith.get(kind) ?? ""}`;
+  return keyName({ kind, namespace, name });
 }
 
-/** What else is lost with an object. */
-const goesWith: ReadonlyMap<string, string> = new Map([
-  ["PersistentVolumeClaim", " (its data may go too)"],
-  ["Namespace", " with all that is in it"],
-  ["CustomResourceDefinition", " with all objects of its kind"],
-]);
+/** What else is lost with an object; undefined where it holds no data. */
+function describeLoss({ live }: RemovedObject): string | undefined {
+  switch (stringAt(live, "kind")) {
+    case "PersistentVolumeClaim":
+      return " (its data may go too)";
+    case "PersistentVolume":
+      return stringAt(live, "spec", "persistentVolumeReclaimPolicy") === "Delete" ? " with its storage" : undefined;
+    case "StatefulSet":
+      return stringAt(live, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted") === "Delete" ? " with its claims" : undefined;
+    case "Namespace":
+      return " with all that is in it";
+    case "CustomResourceDefinition":
+      return " with all objects of its kind";
+    default:
+      return undefined;
+  }
+}

@@ -25,6 +25,7 @@ import { namespaceMismatch, namespaceMissing, namespaceTerminating } from "./nam
 import { nullValue } from "./nullValue.ts";
 import { overClaimed } from "./overClaimed.ts";
 import { partialKey } from "./partialKey.ts";
+import { releaseOwnership } from "./releaseOwnership.ts";
 import { removesField } from "./removesField.ts";
 import { removesObject } from "./removesObject.ts";
 import { reordersList } from "./reordersList.ts";
@@ -34,6 +35,7 @@ import { sameObjectTwice } from "./sameObjectTwice.ts";
 import { selfConflict } from "./selfConflict.ts";
 import { serverSetField } from "./serverSetField.ts";
 import { sharedField } from "./sharedField.ts";
+import { sharedObject } from "./sharedObject.ts";
 import { spelling } from "./spelling.ts";
 import { staleResourceVersion } from "./staleResourceVersion.ts";
 import { statusIgnored } from "./statusIgnored.ts";
@@ -41,6 +43,7 @@ import { takesOver } from "./takesOver.ts";
 import { textAfterDocumentEnd, yamlDuplicateKey, yamlProblem } from "./textProblems.ts";
 import { unknownField } from "./unknownField.ts";
 import { unknownKind } from "./unknownKind.ts";
+import { unpatchedField } from "./unpatchedField.ts";
 import { unreadableOwners } from "./unreadableOwners.ts";
 import { unsetVariable } from "./unsetVariable.ts";
 import { whoApplies } from "./whoApplies.ts";
@@ -55,6 +58,7 @@ export const rules: readonly Rule[] = [
   invalidValues,
   unsetVariable,
   unknownKind,
+  releaseOwnership,
   namespaceMismatch,
   namespaceMissing,
   namespaceTerminating,
@@ -82,12 +86,14 @@ export const rules: readonly Rule[] = [
   deployerOption,
   removesField,
   keepsField,
+  unpatchedField,
   leftBehind,
   contestedField,
   editedByHand,
   movedItem,
   reordersList,
   sameObjectTwice,
+  sharedObject,
   beingDeleted,
   controlledObject,
   statusIgnored,

@@ -1,4 +1,3 @@
-/** Plans many units: the repository is indexed once, units render concurrently, and all share one connection to each cluster. */
 import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import path from "node:path";
@@ -12,6 +11,7 @@ import { findCapabilities } from "../live/capabilities.ts";
 import { createClusters } from "../live/clusters.ts";
 import type { NamedText, OwnershipService } from "../model/plan.ts";
 import type { SessionOptions } from "../model/session.ts";
+import { createSharedCreationCheck } from "../plan/sharedCreations.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
 import { type Planner, planSelection } from "./planSelection.ts";
 import { type Selection, selectUnits, type Workspace } from "./selectUnits.ts";
@@ -98,6 +98,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       if (signal !== undefined) setMaxListeners(0, signal);
       // A unit that was found and not passed here belongs to another shard, even if one of these declares it.
       const seen = new Set([...selections.keys(), ...units.map(({ id }) => id)]);
+      const checkSharedCreations = createSharedCreationCheck(createRuleConfig(workspace, options));
       let [done, total] = [0, units.length];
       for (let level = units; level.length > 0; ) {
         await index(level.flatMap(entryFilesOf));
@@ -114,13 +115,23 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
             total++;
           }
           onProgress?.(++done, total);
-          yield plan;
+          yield checkSharedCreations(plan);
         }
         level = next;
       }
     },
     dispose: () => void cluster?.then((loaded) => loaded.dispose()).catch(() => undefined),
   };
+}
+
+/** The severities and ignores of a file that no session has open. */
+function createRuleConfig(
+  { files }: Workspace,
+  { settings, folders = [], trusted, now }: Pick<SessionOptions, "settings" | "folders" | "trusted" | "now">,
+) {
+  const configured = { settings, folders, trusted, contexts: new Map<string, string>() };
+  const targets = createTargets(createGraph(), { configured: () => configured, flags: false, clock: now });
+  return (file: string) => ({ levels: targets.levels(file, files.rulesOf(file)), ignores: targets.ignores(files.rulesOf(file)) });
 }
 
 /** The files by whose location `.field-ownership.yaml` configures a unit. */

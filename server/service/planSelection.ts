@@ -148,9 +148,9 @@ async function readReleases(
 ): Promise<void> {
   const asked = new Set<string>();
   for (const uri of uris) {
-    for (const { release, live } of listSentObjects([await session.planUnit(unit, [uri], {})])) {
+    for (const { readableRelease: release, live } of listSentObjects([await session.planUnit(unit, [uri], {})])) {
       if (release === undefined || release.isKnown || live.state !== "live" || live.source.from !== "cluster") continue;
-      const name = `release ${release.name} (context ${live.source.context}, namespace ${release.namespace})`;
+      const name = `release ${release.name} (context ${live.source.context}, namespace ${release.storageNamespace})`;
       if (asked.has(name)) continue;
       asked.add(name);
       report.onRead(name);

@@ -3,6 +3,7 @@
  * Invariants: an answer is about the newest text and the newest live object; nothing waits for the network but a hover, for 250 ms;
  * what belongs to a closed file is dropped.
  */
+
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { createAnalysis } from "../analysis/analysis.ts";
 import { createAppliers } from "../analysis/appliers.ts";
@@ -18,6 +19,7 @@ import { type Configured, createTargets, idIn, targetId } from "../documents/tar
 import { findCapabilities } from "../live/capabilities.ts";
 import { createClusters } from "../live/clusters.ts";
 import { createDefinitions } from "../live/crds.ts";
+import { createInventories } from "../live/inventories.ts";
 import { createKinds } from "../live/kinds.ts";
 import { createLiveStore } from "../live/liveStore.ts";
 import { createNamespaces } from "../live/namespaces.ts";
@@ -82,18 +84,20 @@ export function createSession(options: SessionOptions): Session {
     clock,
     log,
   });
-  const appliers = createAppliers(graph, { live, kinds, documentCache });
   const namespaces = createNamespaces(graph, { live, cluster: () => clusters.load?.(), now, clock, log, searched: definitions.searched });
   const history = createHistory(documentCache);
   // What a setting or `.field-ownership.yaml` says is for objects that name none: only a flag contradicts those that do.
   const namespaceFlag = flags && options.anyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
   const releases = createReleases(graph, {
     given: options.released ?? "",
+    takesOwnership: options.takesOwnership === true,
     live,
     cluster: clusters.loadAllowed,
     objects: open.objects,
   });
-  const pruning = createPruning(graph, { live, documentCache, appliedBy: (deployer) => builds.appliedBy(deployer) });
+  const appliers = createAppliers(graph, { live, kinds, releases, documentCache });
+  const inventories = createInventories(graph, { live, releases, cluster: clusters.loadAllowed, now });
+  const pruning = createPruning(graph, { live, inventories, documentCache, renderWhole: (file, by) => builds.appliedBy(file, by) });
   const sources = { live, kinds, documentCache, appliers, namespaces, pruning, definitions, history, releases, namespaceFlag, clock };
   // Thousands of files ask for the same list.
   const wholes = memoize((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
@@ -220,6 +224,7 @@ export function createSession(options: SessionOptions): Session {
     appliers.startOver();
     namespaces.keepOnly([]);
     releases.keepOnly(new Set());
+    inventories.clear();
     live.keepOnly(new Set());
     renderChartsAgain();
     scheduleAll(maxAge.save);
@@ -324,6 +329,7 @@ export function createSession(options: SessionOptions): Session {
       clusters.trust();
       known.set({ ...configured(), trusted: true });
       followTargets();
+      inventories.expire();
       this.filesChanged();
       scheduleAll(maxAge.save);
     },
@@ -373,6 +379,7 @@ export function createSession(options: SessionOptions): Session {
     },
     onRefresh: changeEvents.listen,
     dispose() {
+      inventories.clear();
       clearInterval(relearning);
       clearTimeout(building);
       stopWatching?.();

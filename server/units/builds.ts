@@ -47,7 +47,7 @@ export interface Builds {
   /** What the Flux and Argo CD objects in a file apply, as far as they set something there. */
   setIn(file: OpenFile): readonly Build[];
   /** See `Renderings.appliedBy`: with the texts of the open files. `unfinished`: somebody is in the middle of a line. */
-  appliedBy(deployer: DeployerObject): Promise<RenderedUnit | "unfinished" | undefined>;
+  appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
   /** Whether a build is kept from before, since somebody is in the middle of a line: nothing is edited, copied or sent from it. */
   isHeld(built: OpenFile): boolean;
   /** Whether a build is no whole: nothing else is applied with it. */
@@ -249,8 +249,13 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     },
     of: buildOf,
     setIn,
-    async appliedBy(deployer) {
+    async appliedBy(file, deployer) {
       if (pinned !== undefined) return isComplete(pinned.complete) ? pinned.complete : undefined;
+      const chart = partsOf(file)
+        .flatMap(allOf)
+        .find((build) => build.file === file && build.release !== undefined);
+      if (chart !== undefined && !file.uri.startsWith(partial)) return isComplete(chart) ? chart : undefined;
+      if (deployer === undefined) return undefined;
       openTexts ??= textsOf(written());
       return (await renderings?.appliedBy?.(deployer, openTexts)) ?? (written().some(isUnfinished) ? "unfinished" : undefined);
     },

@@ -72,6 +72,8 @@ export interface Adoption {
   readonly entries: readonly { readonly manager: string; readonly isPrefix?: true; readonly operation?: ManagerIdentity["operation"] }[];
   /** Also any Update entry that owns kubectl's last-applied annotation. */
   readonly includesLastAppliedOwners?: true;
+  /** The deployer merges the entries also when it applies without force. */
+  readonly isUnforced?: true;
   /** "Flux removes what kubectl set" */
   readonly because: string;
 }
@@ -103,6 +105,8 @@ export interface PolicyAdvice {
   /** How to leave a field to another manager while the manifest keeps it. */
   readonly ignoreField?: string;
   readonly createNamespace?: string;
+  /** How to skip Helm's ownership check. */
+  readonly takeOwnership?: string;
   /** The option that switches to server-side apply. */
   readonly serverSideOption?: string;
   /** Where a merge option is set, which cannot protect atomic lists: the annotation that makes the deployer only create the object. */
@@ -118,6 +122,8 @@ export interface PrunePolicy {
   readonly keptBecause: string | undefined;
   /** The annotation that keeps an object, as `key: value`. */
   readonly keepAnnotation: string;
+  /** That annotation may be put on the live object by hand: the deployer does not remove it. */
+  readonly keepsManualAnnotation?: true;
 }
 
 export interface RemovedObject extends PrunePolicy {

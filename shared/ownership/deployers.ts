@@ -18,7 +18,8 @@ export function hookReason(manifest: Value): string | undefined {
 /** Whether the applier merges this managedFields entry into its own before it applies; see `Adoption`. */
 export function isAdopted({ applier, policy }: Pick<Snapshot, "applier" | "policy">, entry: ManagedFieldsEntry): boolean {
   const adoption = policy?.adoption;
-  if (!applier.decided || applier.force !== true || adoption === undefined || entry.subresource !== "") return false;
+  if (!applier.decided || adoption === undefined || entry.subresource !== "") return false;
+  if (applier.force !== true && !adoption.isUnforced) return false;
   if (adoption.includesLastAppliedOwners && entry.operation === "Update" && has(entry.fields, lastAppliedPath)) return true;
   return adoption.entries.some(
     ({ manager, isPrefix, operation = entry.operation }) =>

@@ -18,6 +18,7 @@ const openings = {
   failsLater: "A later apply will fail: ",
   /** The detail starts with a verb: "delete data.level: …". So do those of `keeps` and `changesRepeatedly`. */
   changes: (apply: string) => `${apply} will `,
+  losesData: (apply: string) => `Data loss: ${apply} will `,
   keeps: (apply: string) => `${apply} won't `,
   changesRepeatedly: "Each apply will ",
   reverted: (apply: string) => `${apply} won't last: `,

@@ -7,7 +7,7 @@ export function createFolderVotes(): FolderVotes {
   let decided = 0;
 
   function count(applier: Applier, by: number): void {
-    if (!applier.decided) return;
+    if (!applier.decided || applier.isMethodAssumed) return;
     const { manager, with: way } = applier;
     const id = `${manager} ${way}`;
     const agreeing = (opinions.get(id)?.agreeing ?? 0) + by;

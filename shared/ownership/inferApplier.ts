@@ -129,11 +129,11 @@ function byRelease({ release }: Evidence): Applier | undefined {
   if (release === undefined || !release.latest || release.knownToFile < 0.8) return undefined;
   const { entry, helm } = release;
   const { manager, operation } = entry;
-  const releasedBy = (name: string, method: ApplyWith): Applier =>
+  const releasedBy = (name: string, method: ApplyWith): DecidedApplier =>
     decided(name, method, `the object is marked as part of a release of ${name}`);
   if (operation === "Apply" && mayApply(manager)) return releasedBy(manager, "server-side");
   if (!helm) return undefined;
-  return mayApply(manager) ? releasedBy(manager, "helm3") : releasedBy("helm", "server-side");
+  return mayApply(manager) ? releasedBy(manager, "helm3") : { ...releasedBy("helm", "server-side"), isMethodAssumed: true };
 }
 
 /** Helm 3 upgraded a release of Helm 4: its Update stands beside the older Apply of the same name. */

@@ -11,10 +11,12 @@ import { invalidFields, invalidMessage } from "./invalidFields.ts";
 import { memoize } from "./memoize.ts";
 import { snapshotsByPossibleApplier } from "./possibleAppliers.ts";
 import { type Prediction, predict } from "./predict.ts";
+import { findOwnershipErrors } from "./releaseOwnership.ts";
 import { findFatalValidationErrors, isServerSide, schemaCertainty } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { clearsResourceVersion, findLateFinalizers, findRemovedStoredVersions } from "./stateRefusals.ts";
 import { failsForUnkept, unkeptFields } from "./unkeptFields.ts";
+import { findUnpatchedFields, needsLastRelease } from "./unpatchedFields.ts";
 
 /** The verdict on which hover, status, squiggles and the command line rest, so that they agree. */
 export type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
@@ -33,6 +35,7 @@ export const findVersionCaveat: (snapshot: Snapshot) => string | undefined = mem
 });
 
 const computeOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
+  if (findOwnershipErrors(snapshot).length > 0) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
   const possible = snapshotsByPossibleApplier(snapshot).map(outcomeOf);
@@ -53,9 +56,12 @@ const computeOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
 });
 
 /** A successful apply is not promised where the deployer has an option that is not modelled, or may fail for its options. */
-function qualifyByPolicy({ policy }: Snapshot, prediction: Prediction): Outcome {
+function qualifyByPolicy(snapshot: Snapshot, prediction: Prediction): Outcome {
+  const { policy, released } = snapshot;
   const failures = (policy?.warnings ?? []).filter(({ verdict }) => verdict === "mayFail").map(({ detail }) => detail);
   const reasons = [...(policy?.unmodelled ?? []), ...failures];
+  if (prediction.verdict === "unchanged" && released === undefined && findUnpatchedFields(snapshot).length > 0)
+    reasons.push(needsLastRelease);
   return reasons.length === 0
     ? prediction
     : { verdict: "undecided", serverMessage: undefined, uncertain: [...prediction.uncertain, ...reasons] };

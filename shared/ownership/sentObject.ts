@@ -19,10 +19,11 @@ import { extractItems } from "../typed/remove.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import type { ApplyPolicy } from "./applyPolicy.ts";
 import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
-import { isMarkOf } from "./deployers.ts";
+import { isAdopted, isMarkOf } from "./deployers.ts";
 import { withoutIgnored } from "./ignoredFields.ts";
 import { memoize } from "./memoize.ts";
 import { ownRecord } from "./owners.ts";
+import { listReleaseMetadata } from "./releaseOwnership.ts";
 import { hiddenAsData } from "./secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
@@ -45,7 +46,10 @@ function compute(snapshot: Snapshot): Value {
   let placed = inNamespace(snapshot);
   for (const [key, value] of policy?.trackingLabels ?? []) placed = withEntry(placed, ["metadata", "labels", key], value);
   for (const [key, value] of policy?.newAnnotations ?? []) placed = withEntry(placed, ["metadata", "annotations", key], value);
+  for (const { map, key, value } of listReleaseMetadata(snapshot)) placed = withEntry(placed, ["metadata", map, key], value);
   if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return placed;
+  const migrated = live.live.managedFields.find((entry) => entry.manager === applier.manager && isAdopted(snapshot, entry));
+  if (migrated !== undefined) placed = withMarks(placed, migrated, live.live.object, policy);
   const own = ownRecord(snapshot);
   // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
   const marked = live.live.managedFields

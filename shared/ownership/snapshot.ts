@@ -27,8 +27,12 @@ export interface Snapshot {
   readonly renderFacts?: RenderFacts;
   /** The object in earlier texts of the file, as far as they are known; read only where a field is missing now. */
   readonly earlier?: () => readonly Value[];
-  /** The object as Helm 3 released it last, where that is known. */
+  /** The object as Helm released it last, where that is known. */
   readonly released?: Value;
+  /** Whether the last release has the object; undefined where that release is not known. */
+  readonly isInLastRelease?: boolean | undefined;
+  /** Another unit that applies the same object: "Application shop". */
+  readonly sharedWith?: string | undefined;
   /** Why the namespace takes no new object. Known only where there is no live object, which would prove its namespace. */
   readonly namespaceTrouble?: "missing" | "terminating";
   /** The namespace that is given by a flag, as in `kubectl apply -n`: an object that names another is refused. */
@@ -173,6 +177,8 @@ export type Applier =
       /** Null where forcing has no meaning: only a server-side apply asks who set what. */
       readonly force: boolean | null;
       readonly inferred: boolean;
+      /** The object was annotated for Helm by hand, so it does not show how Helm applies. */
+      readonly isMethodAssumed?: true;
       /** Whether it is configured that the manager sends more than this file says of the object, or no more. */
       readonly partial?: boolean;
       /** "because it set 12 of this file's 13 fields in the cluster" */

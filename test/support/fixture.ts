@@ -1,7 +1,7 @@
 /**
  * Fixture texts in sections:
  *
- *     //- manifest manager=ci            also: with=client-side, force=on, manager=auto (inferred), namespace=other (by -n), levels=CODE:hint
+ *     //- manifest manager=ci            also: with=client-side, force=on, manager=auto (inferred), namespace=other (by -n), levels=CODE:hint, release=NAME
  *     kind: Deployment
  *     spec:
  *       replicas: 3
@@ -22,6 +22,7 @@
  * are written anew by `vitest -u`, so that whoever rewords one edits few tests. `$0` is the cursor. In YAML, where apiVersion, kind (of the live object), metadata.name and metadata.namespace are absent they are filled in.
  */
 
+import { findOtherUnit } from "../../server/deployers/otherUnit.ts";
 import { resolveApplier, resolveRemovals } from "../../server/deployers/policy.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
@@ -86,11 +87,16 @@ export function readFixture(source: string): Fixture {
     const rejected = sections.get("rejected");
     const replaced = sections.get("replaced");
     const levels = levelsOf(manifest.options.get("levels"));
-    const config = deployer === undefined ? {} : configOf(deployer.text);
+    const release = sections.get("manifest")?.options.get("release");
+    const config = {
+      ...(deployer && configOf(deployer.text)),
+      ...(release !== undefined && { release: { name: release, namespace: "shop" } }),
+    };
     const given = {
       ...snapshot(document, object, live, as, kind, config),
       ...namespaceOf(sections),
       levels,
+      sharedWith: "live" in live ? findOtherUnit(config, live.live) : undefined,
       ...(unset !== undefined && { renderFacts: { unsetVariables: [{ names: [unset], keys }] } }),
       ...(rejected && { renderFacts: { rejections: [{ keys: [], message: rejected.text.trim() }] } }),
       ...(replaced && { replaces: resolveRemovals(config, [objectOf(replaced.text)]) }),

@@ -146,8 +146,8 @@ function findKeepReason(config: DeployerConfig, live: Value): string | undefined
 }
 
 function readInventory(application: Value): readonly ObjectKey[] {
-  // A chart or a plugin may render other objects in the cluster than here.
-  if (["Helm", "Plugin"].includes(stringAt(application, "status", "sourceType") ?? "")) return [];
+  // A plugin may render other objects in the cluster than here.
+  if (stringAt(application, "status", "sourceType") === "Plugin") return [];
   return listAt(application, "status", "resources").flatMap((entry) => {
     const [group, version, kind, namespace, name] = ["group", "version", "kind", "namespace", "name"].map((key) => stringAt(entry, key));
     if (valueAt(entry, "hook") === true || !version || !kind || !name) return [];

@@ -26,7 +26,8 @@ export const fluxHelmRelease: Deployer = {
 function chooseMethod(request: ApplyRequest, inferred: ApplyWith | undefined): ApplyWith {
   const spec = valueAt(request.controller?.value, "spec");
   // Drift correction writes Update entries, which look like a later client-side upgrade.
-  const last = detectsDrift(request) && wasAppliedServerSide(request) ? "server-side" : (inferred ?? findLastHelmMethod(request.live));
+  const observed = detectsDrift(request) && wasAppliedServerSide(request) ? "server-side" : (inferred ?? findLastHelmMethod(request.live));
+  const last = request.lastRelease?.method ?? observed;
   const wasServerSide = last === undefined ? valueAt(spec, "install", "serverSideApply") !== false : last === "server-side";
   const option = stringAt(spec, "upgrade", "serverSideApply");
   if (option === "enabled" || (option !== "disabled" && wasServerSide)) return "server-side";
@@ -54,6 +55,7 @@ function createPolicy(request: ApplyRequest, method: ApplyWith): ApplyPolicy {
     createdNamespace: valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined,
     release: identifyRelease(request),
     advice: {
+      takeOwnership: "Remove disableTakeOwnership from the HelmRelease",
       createNamespace: "Set install.createNamespace: true in the HelmRelease",
       serverSideOption: "upgrade.serverSideApply: enabled",
     },
@@ -77,7 +79,7 @@ function identifyRelease({ controller, release }: ApplyRequest): ReleaseIdentity
   return {
     name: release.name,
     namespace: release.namespace,
-    storageNamespace: stringAt(spec, "storageNamespace") ?? controller?.namespace ?? release.namespace,
+    storageNamespace: stringAt(spec, "storageNamespace") ?? controller?.namespace,
     takesOwnership: ["install", "upgrade"].every((action) => valueAt(spec, action, "disableTakeOwnership") !== true),
   };
 }

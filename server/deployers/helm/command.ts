@@ -1,18 +1,18 @@
 /** How `helm upgrade --install` applies a release, and programs that embed Helm. */
+
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
+import { isHelmManager, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
+import type { Adoption, ApplyPolicy, PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { ApplyWith, LiveObject } from "../../../shared/ownership/snapshot.ts";
-import type { Deployer } from "../deployer.ts";
+import type { ApplyRequest, Deployer } from "../deployer.ts";
 
 export const helmCommand: Deployer = {
   kind: undefined,
   manager: "helm",
   isApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
-  chooseMethod: ({ live }, inferred) => inferred ?? findLastHelmMethod(live) ?? "server-side",
-  policy: ({ release }) => ({
-    tool: "Helm",
-    release: release && { name: release.name, namespace: release.namespace, storageNamespace: release.namespace, takesOwnership: false },
-  }),
+  chooseMethod: ({ live, lastRelease }, inferred) =>
+    lastRelease?.method ?? inferred ?? findLastHelmMethod(live) ?? (lastRelease === undefined ? "server-side" : "helm3"),
+  policy: createPolicy,
   prunePolicy: ({ release }, live) => ({ tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readResourcePolicy(live) }),
   findTracker(live) {
     const [name, namespace] = ["name", "namespace"].map((key) => stringAt(live, "metadata", "annotations", `meta.helm.sh/release-${key}`));
@@ -20,9 +20,22 @@ export const helmCommand: Deployer = {
   },
 };
 
-function isHelmManager(manager: string): boolean {
-  return /helm/i.test(manager);
+function createPolicy({ release, lastRelease, takesOwnership = false, live }: ApplyRequest, method: ApplyWith): ApplyPolicy {
+  const migrates = method === "server-side" && (lastRelease?.method ?? findLastHelmMethod(live)) === "helm3";
+  return {
+    tool: "Helm",
+    release: release && { ...release, storageNamespace: release.namespace, takesOwnership },
+    adoption: migrates && readReleaseAnnotations(live?.object) !== undefined ? clientSideUpgrade : undefined,
+    advice: { takeOwnership: "Pass --take-ownership" },
+  };
 }
+
+/** Counterpart in Go: `upgradeClientSideFieldManager`. */
+const clientSideUpgrade: Adoption = {
+  entries: [{ manager: "helm", operation: "Update" }],
+  isUnforced: true,
+  because: "Helm migrates the release to server-side apply",
+};
 
 /** The method of Helm's newest write to the object. An upgrade keeps the method of the last release by default. */
 export function findLastHelmMethod(live: LiveObject | undefined): ApplyWith | undefined {
@@ -31,8 +44,8 @@ export function findLastHelmMethod(live: LiveObject | undefined): ApplyWith | un
   return newest && (newest.operation === "Apply" ? "server-side" : "helm3");
 }
 
-export function readResourcePolicy(live: Value): Pick<PrunePolicy, "keptBecause" | "keepAnnotation"> {
+export function readResourcePolicy(live: Value): Omit<PrunePolicy, "tool" | "unit"> {
   const keepAnnotation = "helm.sh/resource-policy: keep";
   const isKept = stringAt(live, "metadata", "annotations", "helm.sh/resource-policy") === "keep";
-  return { keptBecause: isKept ? `it has ${keepAnnotation}` : undefined, keepAnnotation };
+  return { keptBecause: isKept ? `it has ${keepAnnotation}` : undefined, keepAnnotation, keepsManualAnnotation: true };
 }

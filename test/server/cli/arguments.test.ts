@@ -45,8 +45,8 @@ describe("parseCommandLine", () => {
     ["check -f a.yaml --field-manager=team-cd --force-conflicts", { fieldManager: "team-cd", forceConflicts: true }],
     ["check -f a.yaml --force-conflicts=false --color never", { color: "never" }],
     ["check -f a.yaml --apply-with client-side", { applyWith: "client-side" }],
-    ["check -f a.yaml --released last.yaml", { applyWith: "helm3", released: "last.yaml" }],
-    ["check -f a.yaml --read-release", { applyWith: "helm3", readRelease: true }],
+    ["check -f a.yaml --released last.yaml", { released: "last.yaml" }],
+    ["check -f a.yaml --read-release", { readRelease: true }],
     [
       "check --helm shop --values a.yaml --values b.yaml --set a=1,b=2 -a example.org/v1 --release store",
       {

@@ -47,6 +47,8 @@ const ofText = [
 ];
 /** Rules about the live object's values, whoever holds them. */
 const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "stale-resource-version"];
+/** Rules about tracking labels and annotations. They need neither managedFields nor a schema. */
+const ofTracking = ["release-ownership", "shared-object"];
 /** Rules about the namespace of an object that is not there, and about a kind that is not. */
 const ofPlace = ["namespace-missing", "namespace-terminating"];
 
@@ -85,7 +87,7 @@ const situations: readonly Situation[] = [
   {
     title: "a saved live object without its owners",
     change: ({ live }) => (live.state === "live" ? { live: { ...live, state: "ownersUnknown" } } : undefined),
-    speak: [...ofText, ...ofValues, "first-apply"],
+    speak: [...ofText, ...ofValues, ...ofTracking, "first-apply"],
     unsure: ["first-apply"],
   },
   {
@@ -115,6 +117,7 @@ const situations: readonly Situation[] = [
     change: ({ kind }) => ({ kind: { ...kind, type: deducedType, schemaSource: "deduced", typeAt: () => undefined } }),
     speak: [
       ...ofOthers,
+      ...ofTracking,
       // Of these kinds the text alone tells, or a table that names them.
       ...["crd-list-type", "generate-name", "immutable-field", "injected-placeholder", "same-object-twice", "server-set-field"],
       ...["text-after-document-end", "write-only-field", "yaml-duplicate-key", "yaml-problem"],

@@ -24,6 +24,8 @@ kind: Deployment
 metadata:
   name: store
   namespace: shop
+  labels: { app.kubernetes.io/managed-by: Helm }
+  annotations: { meta.helm.sh/release-name: store, meta.helm.sh/release-namespace: shop }
   managedFields:
     - { manager: kube-controller-manager, operation: Update, subresource: scale, apiVersion: apps/v1, fieldsType: FieldsV1, fieldsV1: { "f:spec": { "f:replicas": {} } } }
     - { manager: kubectl-edit, operation: Update, apiVersion: apps/v1, fieldsType: FieldsV1, fieldsV1: { "f:spec": { "f:minReadySeconds": {} } } }

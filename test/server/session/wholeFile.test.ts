@@ -38,7 +38,7 @@ test("the second of two equal names is marked and points at the first, as long a
   session.dispose();
 });
 
-test("a line that goes while somebody edits is a removal; a field that the file never had is somebody else's part", async () => {
+test("a line that goes while somebody edits is a removal; a field that the file never had is a conditional one", async () => {
   const { session, open } = startSession({ "live/web.json": live("web", "a", "b", "c", "d") });
   const codes = async (): Promise<string[]> => (await session.diagnosticsOf("web.yaml")).map(({ code }) => code);
   const whole = configMap("web", "  a: x\n  b: x\n  c: x\n  d: x\n");
@@ -51,6 +51,6 @@ test("a line that goes while somebody edits is a removal; a field that the file 
   session.close("web.yaml");
   // Who opens it now cannot tell whether it is a part of what is applied.
   open("web.yaml", whole.replace("  b: x\n", ""));
-  expect(await codes()).toEqual([]);
+  expect(await session.diagnosticsOf("web.yaml")).toMatchObject([{ code: "removes-field", verdict: "note" }]);
   session.dispose();
 });

@@ -1,0 +1,104 @@
+/** Locates the findings about removed objects, which have no text of their own. */
+import type { Range } from "../../shared/manifest/model.ts";
+import type { RemovedObject } from "../../shared/ownership/applyPolicy.ts";
+import { composeHeadline } from "../../shared/ownership/finding.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
+import type { LiveSource } from "../../shared/ownership/snapshot.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import type { SourceLocation } from "../deployers/applyUnit.ts";
+import type { MissingObject, RenderedKey } from "../deployers/inventory.ts";
+import type { DocumentCache } from "../documents/documentCache.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import { escaped } from "../features/markdown.ts";
+import { readObjectKey } from "../live/liveStore.ts";
+import type { LocatedFinding, LocatedHover } from "../model/session.ts";
+import { createDisablingValueFinder } from "../render/helm/disablingValue.ts";
+import { foundInText } from "../rules/check.ts";
+import { describeRemoval, explainRemoval, removesObject } from "../rules/removesObject.ts";
+
+/** Without a range, the finding stands at the head of the file. */
+type RemovalLocation = Pick<SourceLocation, "file"> & Partial<SourceLocation>;
+
+export interface Removal extends MissingObject, RemovedObject, RemovalLocation {
+  readonly source: LiveSource;
+}
+
+export interface UnitSummary {
+  readonly objects: readonly RenderedKey[];
+  /** Stands for the whole unit. */
+  readonly home: RemovalLocation;
+  /** The value that keeps a chart from rendering an object. */
+  readonly findCause: ((key: ObjectKey) => SourceLocation | undefined) | undefined;
+}
+
+/** `applied`: the file itself, or the rendering that it is an input of. */
+export interface RemovalFindings {
+  /** An object that another one replaces is reported at that one instead, by the rule. */
+  findingsIn(file: OpenFile, applied: OpenFile): readonly LocatedFinding[];
+  hoverAt(file: OpenFile, applied: OpenFile, offset: number): LocatedHover | undefined;
+  /** How many objects are deleted, and in words. */
+  deletedOf(applied: OpenFile): { readonly count: number; readonly reason: string } | undefined;
+}
+
+export function summarizeUnit({ path, rendering, release, unit }: RenderedUnit): UnitSummary {
+  const { files } = rendering;
+  const objects = rendering.objects.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file }));
+  const file = files.has(path) ? path : release === undefined ? objects[0]?.file : undefined;
+  // The templates are read only once an object is missing.
+  const finderOf = memoize((chart: NonNullable<typeof release>) => createDisablingValueFinder(chart, files));
+  return { objects, home: file === undefined ? unit.declaredAt : { file }, findCause: release && ((key) => finderOf(release)(key)) };
+}
+
+export function createRemovalFindings(
+  documentCache: DocumentCache,
+  removalsOf: (applied: OpenFile) => readonly Removal[],
+): RemovalFindings {
+  /** Whether the user may just have removed the object by editing this file. */
+  function wasRemovedIn(file: OpenFile, { key, range }: Removal): boolean {
+    const [opened = []] = file.earlierParts;
+    if (opened === file.parts || range !== undefined) return false;
+    // An overlay may put a prefix or suffix around the name.
+    const isMatch = ({ key: own }: { readonly key: ObjectKey }): boolean => own.kind === key.kind && key.name.includes(own.name);
+    const countIn = (parts: OpenFile["parts"]): number =>
+      parts.flatMap((part) => documentCache.summary(part).objects).filter(isMatch).length;
+    return ["kustomization", "values", "template"].includes(file.role.kind) || countIn(opened) > countIn(file.parts);
+  }
+
+  function findingsIn(file: OpenFile, applied: OpenFile): readonly LocatedFinding[] {
+    const isHere = (one: Removal): boolean =>
+      one.successor === undefined
+        ? one.file === file.path || wasRemovedIn(file, one)
+        : one.successor.file !== file.path && wasRemovedIn(file, one);
+    return removalsOf(applied).flatMap((removal) => (isHere(removal) ? (locateRemoval(file, removal) ?? []) : []));
+  }
+
+  return {
+    findingsIn,
+    hoverAt(file, applied, offset) {
+      const finding = findingsIn(file, applied).find(({ range }) => range.start <= offset && offset <= range.end);
+      const removal = removalsOf(applied).find(({ key }) => key === finding?.object);
+      if (finding === undefined || removal === undefined) return undefined;
+      return { markdown: explainRemoval(removal).map(escaped).join("  \n"), range: finding.range, actions: [], fixes: [], linksAt: offset };
+    },
+    deletedOf(applied) {
+      const deleted = removalsOf(applied).filter(({ keptBecause }) => keptBecause === undefined);
+      return deleted.length === 0 ? undefined : { count: deleted.length, reason: composeHeadline(describeRemoval(deleted, undefined)) };
+    },
+  };
+}
+
+/** Undefined where the user ignores the finding. */
+export function locateRemoval(file: OpenFile, removal: Removal): LocatedFinding | undefined {
+  const finding = foundInText(file, removesObject, {
+    ...describeRemoval([removal], removal.source),
+    range: removal.range ?? findHead(file),
+  });
+  return finding && { ...finding, object: removal.key, document: 0, item: 0 };
+}
+
+/** The key `resources` of a kustomization, else the first key of the file. */
+function findHead({ text, role }: OpenFile): Range {
+  const found = (role.kind === "kustomization" ? /^resources/m.exec(text) : null) ?? /^\w+/m.exec(text);
+  return found === null ? { start: 0, end: 0 } : { start: found.index, end: found.index + found[0].length };
+}

@@ -1,0 +1,49 @@
+import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { stringAt } from "../../shared/fieldpath/value.ts";
+import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
+import { kubectl, type LiveTarget, resourceArgument } from "../../shared/ownership/kubectlCommands.ts";
+import { findOwnershipErrors, type MetadataEntry } from "../../shared/ownership/releaseOwnership.ts";
+import type { Rule } from "./rule.ts";
+
+/**
+ * The chart adds an object that exists already and does not belong to this release. Helm stops with "invalid ownership metadata" before it
+ * applies anything. An object belongs to a release if it has the label `app.kubernetes.io/managed-by: Helm` and the annotations
+ * `meta.helm.sh/release-name` and `meta.helm.sh/release-namespace`. Flux skips this check unless `disableTakeOwnership` is set.
+ *
+ * What to do: adopt the object with the commands in the message, or pass `--take-ownership` to Helm (3.17 or newer) and to the check. If
+ * another release has the object, rename it in one of them. To move it instead, annotate it with `helm.sh/resource-policy: keep` and remove
+ * it from the other release first, which would delete it otherwise.
+ *
+ * If you pipe `helm template` into kubectl, there is no release: pass `--apply-with client-side` or `--field-manager kubectl`.
+ */
+export const releaseOwnership: Rule = {
+  code: "release-ownership",
+  severity: "error",
+  check(snapshot, _prediction, report) {
+    const { live, policy, object } = snapshot;
+    const errors = findOwnershipErrors(snapshot);
+    if (errors.length === 0 || !("live" in live)) return;
+    const other = errors.some(({ map }) => map === "annotations") ? readReleaseAnnotations(live.live.object) : undefined;
+    const state =
+      other === undefined
+        ? `exists and is not part of release ${policy?.release?.name}`
+        : `belongs to release ${other.name} in namespace ${other.namespace}`;
+    const command = composeAdoption({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, errors);
+    const adopt = `${policy?.advice?.takeOwnership}${command === undefined ? "" : `, or adopt it with \`${command}\``}`;
+    report({
+      path: fieldPath("kind"),
+      verdict: "fails",
+      detail: `${object.kind} ${object.name} ${state} (invalid ownership metadata)`,
+      advice: other === undefined ? adopt : `Rename it, unless it is to move to this release. ${adopt}`,
+    });
+  },
+};
+
+/** Undefined where a name cannot be put on a command line safely. */
+function composeAdoption(target: LiveTarget, entries: readonly MetadataEntry[]): string | undefined {
+  const commands = Object.entries({ labels: "label", annotations: "annotate" }).flatMap(([map, verb]) => {
+    const pairs = entries.filter((entry) => entry.map === map).map(({ key, value }) => `${key}=${value}`);
+    return pairs.length === 0 ? [] : [kubectl(target, [verb, "--overwrite", resourceArgument(target), ...pairs])?.trimEnd()];
+  });
+  return commands.includes(undefined) ? undefined : commands.join(" && ");
+}

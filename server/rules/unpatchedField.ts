@@ -1,0 +1,35 @@
+import { changeText } from "../../shared/ownership/changeText.ts";
+import { ownersAt } from "../../shared/ownership/owners.ts";
+import { findUnpatchedFields } from "../../shared/ownership/unpatchedFields.ts";
+import { shortPath } from "../../shared/ownership/words.ts";
+import type { Rule } from "./rule.ts";
+
+/**
+ * This field of a custom resource was changed in the cluster, and the upgrade does not put the chart's value back. Helm 3 compares a custom
+ * resource only with its last release, never with the live object. So does Helm 4 for a release that is applied client-side.
+ *
+ * Until the last release is read, it is not known whether the chart's value is new, and this is information.
+ *
+ * What to do: correct the live object with `kubectl edit`, or move the release to server-side apply.
+ */
+export const unpatchedField: Rule = {
+  code: "unpatched-field",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    const { live, kind, released } = snapshot;
+    if (live.state !== "live" || kind.schemaSource === "deduced") return;
+    for (const field of findUnpatchedFields(snapshot)) {
+      const { path } = field;
+      const values = field.live === undefined ? "removed in the cluster" : changeText(snapshot, field);
+      const condition = released === undefined ? " unless the chart's value is new" : "";
+      report({
+        path,
+        verdict: "keeps",
+        detail: `restore ${shortPath(path)} (${values})${condition}: Helm 3 ignores drift in custom resources`,
+        advice: "Correct it with `kubectl edit`",
+        managers: ownersAt(live.live, path, kind.type).owners.map(({ entry }) => entry),
+        ...(released === undefined && { severity: "information" }),
+      });
+    }
+  },
+};
