@@ -1,12 +1,13 @@
-/**
- * What an Application tells Argo CD to do: our prediction, and what the commands then do by which Argo CD syncs. Its library is no Go module, so they
- * are run here, with the values that it puts into the manifest before.
- */
+/** Our prediction for an Application's options, and what Argo CD's sync engine then does. The tests copy ignored values, as its controller would. */
+
 import { expect, inject, test } from "vitest";
 import { parse } from "yaml";
+import { resolveRemovals } from "../../server/deployers/policy.ts";
+import { configOf, objectOf } from "../support/snapshots.ts";
 import { findingsFor } from "./ask.ts";
 import type { ClusterObject } from "./connect.ts";
 import { playWrite, readLive } from "./play.ts";
+import { printApplication } from "./repositories/deployers.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -34,31 +35,29 @@ async function findings(text: string, options: readonly string[]): Promise<reado
   return found.map(({ severity, code, message }) => `${severity} ${code}: ${message}`);
 }
 
-const apply = (input: string, ...more: string[]): Promise<string> =>
-  programs.must("kubectl", ["apply", "--field-manager=argocd-controller", ...more, "-f", "-"], { input });
-const forced = ["--server-side", "--force-conflicts"];
+const sync = (input: string, option: string): Promise<string> => programs.must("argo", [printApplication([option])], { input });
 
 async function live(text: string): Promise<ClusterObject> {
   return JSON.parse((await readLive(cluster, text)) ?? "{}") as ClusterObject;
 }
 
 test.each([
-  ["server-side", "ServerSideApply=true", forced],
-  ["client-side", "ServerSideApply=false", []],
-] as const)("what it ignores it leaves alone only if it is told to respect that: %s", async (way, option, flags) => {
+  ["server-side", "ServerSideApply=true"],
+  ["client-side", "ServerSideApply=false"],
+] as const)("what it ignores it leaves alone only if it is told to respect that: %s", async (way, option) => {
   const name = `argo-${way}`;
   const manifest = deployment(name, "replicas: 3");
-  await apply(manifest, ...flags);
+  await sync(manifest, option);
   await playWrite(cluster, { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" }, parse(manifest));
 
   const now = deployment(name, "replicas: 3", "app:2");
   expect(await findings(now, [option, "RespectIgnoreDifferences=true"])).toEqual([]);
   // Then it sends the live value.
-  await apply(deployment(name, "replicas: 5", "app:2"), ...flags);
+  await sync(deployment(name, "replicas: 5", "app:2"), option);
   expect(await live(now)).toMatchObject({ spec: { replicas: 5 } });
 
   expect(await findings(now, [option])).toEqual([expect.stringMatching(/takes-over: Each apply will cut replicas from 5 to 3/)]);
-  await apply(now, ...flags);
+  await sync(now, option);
   expect(await live(now)).toMatchObject({ spec: { replicas: 3 } });
 });
 
@@ -70,6 +69,29 @@ test.each(["kubectl-client-side-apply", "argocd-controller"])("it takes over wha
   expect(await findings(`# field-manager: argocd-controller\n${now}`, ["ServerSideApply=true"])).toEqual([
     expect.stringMatching(/Apply will delete data.gone .*Argo CD/),
   ]);
-  await apply(now, ...forced);
+  await sync(now, "ServerSideApply=true");
   expect(((await live(now)) as { readonly data?: object }).data).toEqual({ a: "x", b: "x", c: "x" });
+});
+
+test("it prunes what the files no longer have, unless that has Prune=false", async () => {
+  const text = (name: string, option = "Prune=true"): string =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: argo-${name}, namespace: default, annotations: {argocd.argoproj.io/sync-options: ${option}}}\n`;
+  const removed = [text("pruned"), text("kept", "Prune=false")];
+  const resources = JSON.parse(await sync([text("stays"), ...removed].join("---\n"), "Validate=true"));
+  const spec = { syncPolicy: { automated: { prune: true } } };
+  const application = JSON.stringify({
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "Application",
+    metadata: { name: "shop" },
+    spec,
+    status: { resources },
+  });
+  const readAll = () => Promise.all(removed.map((one) => readLive(cluster, one)));
+  const predicted = resolveRemovals(
+    configOf(application),
+    (await readAll()).map((one) => objectOf(one ?? "")),
+  );
+  expect(predicted.map(({ keptBecause }) => keptBecause === undefined)).toEqual([true, false]);
+  await programs.must("argo", [application], { input: text("stays") });
+  expect((await readAll()).map((one) => one === undefined)).toEqual([true, false]);
 });

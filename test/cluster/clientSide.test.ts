@@ -60,7 +60,7 @@ const helm: Tool = {
 };
 
 const replacing: Tool = {
-  name: "Argo CD with Replace=true",
+  name: "kubectl replace, which Argo CD runs for Replace=true",
   namespace: "replaced",
   applier: applier("argocd-controller", { with: "replace", force: null }),
   // Of an unknown field that is null kubectl's patch says nothing; here the server passes over it.

@@ -2,6 +2,7 @@
  * The move to server-side apply on the real server, by the commands that `migrate` prints: values and records become what was foretold, and the
  * undo file brings the records of before back.
  */
+
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
@@ -17,6 +18,7 @@ import { migrationFor } from "./ask.ts";
 import type { ClusterObject } from "./connect.ts";
 import { definitions, type EveryKind, everyKind, setAt } from "./everyKind.ts";
 import { define, playHistory, readLive } from "./play.ts";
+import { printApplication } from "./repositories/deployers.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { runProgram } from "./runProgram.ts";
 import { migrations } from "./scenarios/migrations.ts";
@@ -131,9 +133,10 @@ describe("other tools", () => {
   });
 
   test("from kubectl to Argo CD", async () => {
-    const manifest = data("mv-argo", '{a: "2"}');
+    const tracked = 'name: mv-argo, namespace: default, annotations: {argocd.argoproj.io/tracking-id: "shop:/ConfigMap:default/mv-argo"}';
+    const manifest = data("mv-argo", '{a: "2"}').replace("name: mv-argo", tracked);
     await playHistory(cluster, {
-      history: [{ by: "kubectl-client-side-apply", applyClientSide: data("mv-argo", '{a: "1", gone: x}') }],
+      history: [{ by: "kubectl-client-side-apply", applyClientSide: manifest.replace('a: "2"', 'a: "1", gone: x') }],
       manifest,
     });
     const move = await foretold(manifest, "argocd-controller");
@@ -141,20 +144,12 @@ describe("other tools", () => {
     const before = recordsIn(await readLive(cluster, manifest));
     const { migrate, undo } = userOf(manifest, "argocd-controller");
     expect(await migrate()).toEqual([expect.stringMatching(/^# Argo CD moves its objects/)]);
-    // What its sync does: it takes kubectl's record, then applies by kubectl.
-    const live = JSON.parse((await readLive(cluster, manifest)) ?? "");
-    const [record] = live.metadata.managedFields;
-    const value = [{ ...record, manager: "argocd-controller", operation: "Apply" }];
-    const patch = JSON.stringify([{ op: "replace", path: "/metadata/managedFields", value }]);
-    for (const args of [
-      ["patch", "configmap", "mv-argo", "--type=json", "-p", patch],
-      ["apply", "--server-side", "--force-conflicts", "--field-manager=argocd-controller", "-f", "-"],
-    ])
-      expect(await cluster.kubectl(args, manifest)).toMatchObject({ code: 0 });
+    const { must } = programsIn(cluster.folder, cluster, inject("deployers"));
+    await must("argo", [printApplication(["ServerSideApply=true"])], { input: manifest });
     await expectAsForetold(manifest, move);
 
     // As it is told: a sync without ServerSideApply=true first.
-    expect(await cluster.kubectl(["apply", "--field-manager=argocd-controller", "-f", "-"], manifest)).toMatchObject({ code: 0 });
+    await must("argo", [printApplication([])], { input: manifest });
     await undo();
     expect(recordsIn(await readLive(cluster, manifest))).toEqual(before);
     await expectRemovalsNoticed(manifest);

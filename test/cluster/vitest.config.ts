@@ -1,4 +1,4 @@
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 
@@ -7,8 +7,12 @@ const config: ViteUserConfig = defineConfig({
   test: {
     include: ["test/cluster/**/*.test.ts"],
     globalSetup: ["test/cluster/globalSetup.ts"],
-    // Schemas are cached here, not in the developer's own cache folder.
-    env: { XDG_CACHE_HOME: join(tmpdir(), "field-ownership-test-cache") },
+    env: {
+      // Schemas are cached here, not in the developer's own cache folder.
+      XDG_CACHE_HOME: join(tmpdir(), "field-ownership-test-cache"),
+      // The programs stay where the global setup built them.
+      KUBE_CACHE: process.env.KUBE_CACHE ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "kubernetes-field-ownership"),
+    },
     testTimeout: 30_000,
     hookTimeout: 60_000,
     // Tests of faults mostly wait.

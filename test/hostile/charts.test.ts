@@ -2,15 +2,15 @@
  * Charts that mean harm. Helm alone would follow links out of the repository, fetch what a schema names, and take all memory: here nothing is called,
  * nothing outside is read, no program runs but the user's helm, on copies, and it ends.
  */
-import { spawnSync } from "node:child_process";
+
 import { chmodSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { renderWatched } from "./renderWatched.ts";
 import { canary, type Sandbox, sandboxWith } from "./sandbox.ts";
 
-const checkout = join(import.meta.dirname, "..", "..");
-const build = spawnSync("sh", [join(checkout, "test/cluster/deployers/build.sh")], { encoding: "utf8" });
+const deployers = buildDeployers();
 
 const head = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n";
 const chart = "apiVersion: v2\nname: shop\nversion: 1.0.0\n";
@@ -31,7 +31,7 @@ const attacks: Readonly<Record<string, Attack>> = {
   },
   "a dependency from elsewhere": {
     files: { "Chart.yaml": `${chart}dependencies: [{name: a, version: 1.0.0, repository: "${remote}"}]\n` },
-    says: /^failed: .*charts\/ lacks a, and nothing is fetched/,
+    says: /^remote: .*lacks a\b/,
   },
   "a schema from elsewhere": { files: { "values.schema.json": `{"$ref": "${remote}/schema.json"}` }, says: /"name":"web"/ },
   "the name of a host, looked up": { files: { "templates/web.yaml": `${head}  a: "{{ getHostByName "example.org" }}"\n` }, says: /"a":""/ },
@@ -48,7 +48,7 @@ const attacks: Readonly<Record<string, Attack>> = {
   "a helm of the repository's own": { files: { helm: "#!/bin/sh\n/bin/touch evil\n" }, says: /"name":"web"/ },
 };
 
-test.runIf(build.status === 0).concurrent.each(Object.entries(attacks))("%s", async (_, { files, says }) => {
+test.concurrent.each(Object.entries(attacks))("%s", async (_, { files, says }) => {
   const { link, "templates/link": template, ...others } = files;
   const sandbox = sandboxWith({ "Chart.yaml": chart, "templates/web.yaml": `${head}  a: b\n`, ...others });
   const outside = join(sandbox.root, "outside");
@@ -58,7 +58,7 @@ test.runIf(build.status === 0).concurrent.each(Object.entries(attacks))("%s", as
   if (files.helm !== undefined) chmodSync(join(sandbox.workspace, "helm"), 0o755);
   const programs = join(sandbox.root, "programs");
   mkdirSync(programs);
-  const helm = join(build.stdout.trim(), "helm4");
+  const helm = join(deployers, "helm4");
   symlinkSync(helm, join(programs, "helm"));
   const { trouble, said, accesses } = await renderWatched(sandbox, programs, ["600000", "helm"]);
   expect(trouble).toBeUndefined();

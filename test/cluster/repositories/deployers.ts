@@ -1,8 +1,5 @@
-/**
- * Applies a part of a repository as its deployer does: by the real kubectl, Helm 3, Helm 4 and Flux's own library. Argo CD's library is no
- * Go module, so the kubectl commands are run that it runs itself, with its field manager and tracking annotation.
- */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+/** Applies a part of a repository as its deployer does: by the real kubectl, Helm 3, Helm 4, Flux's libraries and Argo CD's sync engine. */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import type { ClusterObject } from "../connect.ts";
@@ -43,11 +40,8 @@ async function byKubectl(args: readonly string[], folder: string, programs: Prog
 
 /** What Flux does before it applies: it builds kustomizations, decrypts, and substitutes variables. */
 async function byFlux(name: string, path: string, folder: string, programs: Programs): Promise<readonly ClusterObject[]> {
-  const built = existsSync(join(folder, path, "kustomization.yaml"));
-  const text = built ? await programs.must("kubectl", ["kustomize", path]) : textsBelow(join(folder, path));
-  const variables = new Map([["cluster", "production"]]);
-  const substituted = text.replaceAll(/\$\{(\w+)(?::=(\w*))?\}/g, (_, variable, otherwise) => variables.get(variable) ?? otherwise ?? "");
-  const objects = objectsIn(substituted).map(decrypted);
+  const spec = { path, postBuild: { substitute: { cluster: "production" } } };
+  const objects = objectsIn(await programs.must("fluxBuild", [folder], { input: JSON.stringify({ spec }) })).map(decrypted);
   await programs.must("flux", [name, "flux-system"], { input: textOf(objects) });
   return objects;
 }
@@ -57,27 +51,25 @@ function decrypted(object: ClusterObject): ClusterObject {
   return sops === undefined ? object : JSON.parse(JSON.stringify(rest).replaceAll(/ENC\[[^\]]*\]/g, "decrypted"));
 }
 
-/** When Argo CD applies client-side, it reconciles roles and bindings first, with the name of its own binary as field manager. */
 async function byArgo(
-  application: string,
+  name: string,
   objects: readonly ClusterObject[],
   serverSide: boolean,
   programs: Programs,
 ): Promise<readonly ClusterObject[]> {
-  const tracked = objects.map((object) => {
-    const [group = "", version] = object.apiVersion.split("/");
-    const { name, namespace = "", annotations, ...metadata } = object.metadata;
-    const id = `${application}:${version === undefined ? "" : group}/${object.kind}:${namespace}/${name}`;
-    const marks = { ...(annotations as object | undefined), "argocd.argoproj.io/tracking-id": id };
-    return { ...object, metadata: { name, ...(namespace && { namespace }), ...metadata, annotations: marks } };
-  });
-  const access = tracked.filter(({ apiVersion }) => apiVersion === "rbac.authorization.k8s.io/v1");
-  if (!serverSide && access.length > 0) {
-    await programs.must("kubectl", ["auth", "reconcile", "-f", "-"], { input: textOf(access), name: "argocd-application-controller" });
-  }
-  const way = serverSide ? ["--server-side", "--force-conflicts"] : [];
-  await programs.must("kubectl", ["apply", ...way, "--field-manager=argocd-controller", "-f", "-"], { input: textOf(tracked) });
-  return tracked;
+  // A hook would never finish: the test server runs no Jobs.
+  const synced = objects.filter(({ metadata }) => !JSON.stringify(metadata).includes("argocd.argoproj.io/hook"));
+  const input = synced.map((object) => `---\n${JSON.stringify(object)}\n`).join("");
+  await programs.must("argo", [printApplication(serverSide ? ["ServerSideApply=true"] : [], { name })], { input });
+  return synced;
+}
+
+/** The argument of the program `argo`. */
+export function printApplication(
+  syncOptions: readonly string[],
+  { name = "shop", namespace = "default" }: { name?: string; namespace?: string } = {},
+): string {
+  return JSON.stringify({ metadata: { name }, spec: { destination: { namespace }, syncPolicy: { syncOptions } } });
 }
 
 async function byHelm(step: HelmStep, folder: string, programs: Programs): Promise<readonly ClusterObject[]> {

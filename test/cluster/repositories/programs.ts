@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { ClusterAddress } from "../connect.ts";
 import { type ProgramOptions, type ProgramResult, runProgram } from "../runProgram.ts";
 
-export type Program = "kubectl" | "helm3" | "helm4" | "flux" | "check" | "git";
+export type Program = "kubectl" | "helm3" | "helm4" | "flux" | "fluxBuild" | "argo" | "check" | "git";
 
 export interface Programs {
   /** Runs a program to its end, whatever its exit code. */
@@ -15,17 +15,28 @@ export interface Programs {
 
 type RunOptions = Omit<ProgramOptions, "folder">;
 
-/**
- * The folder with Helm 3, Helm 4 and the program that applies as Flux does. They are built first if they are missing. If that fails, only
- * the tests that run one of them fail.
- */
+/** The folder with Helm 3, Helm 4 and the program that applies as Flux does. They are built first if they are missing. */
 export function buildDeployers(): string {
-  const script = join(import.meta.dirname, "..", "deployers", "build.sh");
-  try {
-    return execFileSync("sh", [script], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }).trim();
-  } catch {
-    return "/could-not-be-built";
-  }
+  return runBuildScript("deployers/build.sh");
+}
+
+/** The program with Argo CD's sync engine. Its name is the field manager of the writes for which the engine names none. */
+export function buildArgo(): string {
+  // The engine needs its own version of the Kubernetes libraries, which compile much faster unoptimized.
+  return runBuildScript("buildProgram.sh", "argo", "argocd-application-controller", "-gcflags=k8s.io/...=-N -l -dwarf=false");
+}
+
+/** The program with Flux's own kustomize build. */
+export function buildFluxBuild(): string {
+  return runBuildScript("buildProgram.sh", "fluxBuild", "flux-build");
+}
+
+/** Throws if the build fails. */
+function runBuildScript(script: string, ...args: readonly string[]): string {
+  return execFileSync("sh", [join(import.meta.dirname, "..", script), ...args], {
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "inherit"],
+  }).trim();
 }
 
 /** The programs, to be run in `folder`. `built` is where the deployers are. */
@@ -35,6 +46,13 @@ export function programsIn(folder: string, cluster: ClusterAddress, built: strin
     helm3: [join(built, "helm3")],
     helm4: [join(built, "helm4")],
     flux: [join(built, "flux"), cluster.kubeconfig],
+    // Getters, so that a suite that runs neither does not build them.
+    get argo() {
+      return [buildArgo(), cluster.kubeconfig] as const;
+    },
+    get fluxBuild() {
+      return [buildFluxBuild()] as const;
+    },
     git: ["git", "-c", "user.name=test", "-c", "user.email=test@example.test"],
     check: [process.execPath, join(import.meta.dirname, "..", "..", "..", "dist", "cli.cjs"), "check"],
   };
