@@ -2,6 +2,7 @@
  * A plan says what one apply will do to each object. Every report, diff and view reads it.
  * Invariants: every rendered object is listed, every finding has a location, and no value of a Secret is in it.
  */
+
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
@@ -16,6 +17,7 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotChecked, SourceLocation } from "../deployers/applyUnit.ts";
+import type { LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
   readonly unit: ApplyUnit;
@@ -30,6 +32,8 @@ export interface Plan {
   /** Assumptions that the rendering rests on, such as the version that a range resolved to. */
   readonly notes?: readonly string[];
   readonly texts: SourceTexts;
+  /** Empty unless `PlanOptions.rewrite` asks for them. */
+  readonly rewrites?: readonly FileRewrite[];
   /** The plan has only those objects of the unit that one open file contributes to. */
   readonly isPartial?: boolean;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */
@@ -153,11 +157,24 @@ export interface PlannedFix {
   readonly copies?: string;
 }
 
+/** `preferred`: "Fix all". `unowned`: "Remove Fields I Don't Own". */
+export type RewriteKind = "preferred" | "unowned";
+
+/** The proposed edits of one file. `text` is not redacted, since it is written back: print it only through `printRewrite`. */
+export interface FileRewrite {
+  readonly file: string;
+  readonly text: string;
+  readonly edits: readonly TextEdit[];
+  readonly fields: readonly LocatedUnownedField[];
+  readonly resolved: readonly Finding[];
+}
+
 /** The parts of a plan that cost time or memory, which only some readers need. */
 export interface PlanOptions {
   readonly states?: boolean;
   readonly fixes?: boolean;
   readonly snapshots?: boolean;
+  readonly rewrite?: RewriteKind;
   /** Limits states, fixes and snapshots to some objects. */
   readonly detailsFor?: (object: PlannedObject) => boolean;
   /** Traces every field for `ObjectStates.locate`, also in units without findings. */

@@ -1,4 +1,5 @@
 /** The plans of open files. They are assembled from cached per-document results, so a keystroke still costs one document. */
+
 import { fixesOf } from "../analysis/fileFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { createFilesUnit } from "../deployers/applyUnit.ts";
@@ -12,6 +13,7 @@ import { planFile } from "../plan/planFile.ts";
 import type { Build } from "../units/builds.ts";
 import type { QueryContext } from "./context.ts";
 import { builtFixes, isUnitSaved } from "./fixes.ts";
+import { planRewrites } from "./rewrites.ts";
 import { failed } from "./verifications.ts";
 
 export type PlanQueries = Pick<Session, "plansOf" | "objectKeyAt" | "planUnit">;
@@ -36,6 +38,8 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
           dryRunOf: ({ part, item }: LocatedObject) => reports.get(`${part.start}/${item}`),
         };
         const build = builds.pinnedAs(file);
+        if (options.rewrite !== undefined)
+          fragments.push({ rewrites: planRewrites({ ...context, fileAt: planning.fileAt }, file, build, options.rewrite) });
         fragments.push(...(build === undefined ? [planFile(planning, file, options)] : planRendered(planning, build, options)));
       }
       return assemblePlan(unit, fragments);

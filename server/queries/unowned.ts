@@ -28,7 +28,9 @@ export function createUnownedQueries(context: QueryContext): UnownedQueries {
       // Editors ask about the object at the cursor while the user is still typing.
       const isWholeFile = options.offset === undefined;
       if (isWholeFile) await context.ofFile(uri, undefined, (file) => readRemainingObjects(context, file));
-      return context.ofFile(uri, undefined, (file) => planFile(context, file, options), isWholeFile);
+      const buildOf = (file: OpenFile): Build | undefined =>
+        options.offset === undefined ? context.builds.of(file) : context.buildAt(file, options.offset);
+      return context.ofFile(uri, undefined, (file) => planUnownedRemoval(context, file, buildOf(file), options), isWholeFile);
     },
   };
 }
@@ -42,10 +44,14 @@ async function readRemainingObjects({ analysis, builds, sources: { live } }: Que
   await Promise.all(unread.map(({ summary }) => live.ask(applied.target, summary.key, true)));
 }
 
-function planFile(context: QueryContext, file: OpenFile, { offset, ticked }: UnownedOptions): UnownedRemoval {
+export function planUnownedRemoval(
+  context: QueryContext,
+  file: OpenFile,
+  build: Build | undefined,
+  { offset, ticked }: UnownedOptions,
+): UnownedRemoval {
   const { analysis, builds, sources } = context;
   const refuse = (problem: string): UnownedRemoval => ({ ...nothing, problems: [problem], version: file.version });
-  const build = offset === undefined ? builds.of(file) : context.buildAt(file, offset);
   const parts = offset === undefined ? file.parts : [partAt(file, offset) ?? []].flat();
   const isBroken =
     build === undefined && parts.some((part) => part.lastValidParse != null || sources.documentCache.summary(part).kind === "broken");

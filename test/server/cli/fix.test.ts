@@ -1,0 +1,135 @@
+import fs from "node:fs";
+import path from "node:path";
+import { applyPatch } from "diff";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { writeRewrite } from "../../../server/cli/rewrites.ts";
+import { cli } from "../../support/cli.ts";
+import { folderWith } from "../../support/folder.ts";
+
+const data = (name: string): string => fs.readFileSync(path.resolve(import.meta.dirname, "../../data", name), "utf8");
+const manifest = data("fixes/editedArgs/manifest.yaml");
+const fixed = manifest.replace("  replicas: 2 # baseline\n", "");
+const live = data("changedFiles/export/live.yaml");
+
+function setUp(files: Readonly<Record<string, string>> = {}) {
+  const { root } = folderWith({ "live.yaml": live, "api.yaml": manifest, ...files });
+  return {
+    root,
+    file: path.join(root, "api.yaml"),
+    fix: (flags: string, stdin = "") => cli(`fix ${flags} --live live.yaml`, { cwd: root, stdin }),
+    read: (name = "api.yaml") => fs.readFileSync(path.join(root, name), "utf8"),
+  };
+}
+
+test("prints a diff, and changes the file only with --write", async () => {
+  const { fix, read } = setUp();
+  const { code, stdout, stderr } = await fix("-f api.yaml");
+  expect([code, applyPatch(manifest, stdout), read()]).toEqual([0, fixed, manifest]);
+  expect(stderr).toContain("No safe fix for 3 errors");
+  expect(await fix("-f api.yaml --write")).toMatchObject({ code: 0, stdout });
+  expect(read()).toBe(fixed);
+  expect((await fix("-f api.yaml")).stdout).toBe("");
+});
+
+test("--unowned turns an export into a manifest, and says what stays and what a new cluster would lack", async () => {
+  const { fix, read } = setUp({ "api.yaml": data("changedFiles/export/manifest.yaml") });
+  const { stderr } = await fix("-f api.yaml --unowned --write");
+  expect(read()).toBe(data("fixes/editedArgs/fromExport.yaml").replace(/ {2}# Wait.*\n.*\n/, ""));
+  expect(stderr).toContain("api.yaml: kept containers[app].args of Deployment shop/api: set by kubectl edit");
+  expect(stderr).toContain("api.yaml: A new cluster would lack replicas (defaults to 1) and env[DEBUG]");
+});
+
+test("stdin gets a diff, but cannot be written", async () => {
+  const { fix } = setUp();
+  expect(applyPatch(manifest, (await fix("-f -", manifest)).stdout)).toBe(fixed);
+  expect(await fix("-f - --write", manifest)).toMatchObject({ code: 2, stdout: "" });
+});
+
+test.each<[string, (text: string) => Buffer]>([
+  ["UTF-8 with a byte order mark", (text) => Buffer.from(`\ufeff${text}`)],
+  ["UTF-16 with CRLF", (text) => Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le")],
+])("keeps %s", async (_, encode) => {
+  const { fix, file } = setUp();
+  fs.writeFileSync(file, encode(manifest));
+  await fix("-f api.yaml --write");
+  expect(fs.readFileSync(file)).toEqual(encode(fixed));
+});
+
+test.skipIf(process.platform === "win32")("keeps the mode and a symbolic link", async () => {
+  const { fix, file, root, read } = setUp();
+  fs.chmodSync(file, 0o640);
+  fs.symlinkSync(file, path.join(root, "link.yaml"));
+  await fix("-f link.yaml --write");
+  expect([read(), fs.statSync(file).mode & 0o777, fs.readlinkSync(path.join(root, "link.yaml"))]).toEqual([fixed, 0o640, file]);
+});
+
+test("a write that stops halfway leaves the old file and no other", async () => {
+  const { fix, root, read } = setUp();
+  const during: string[] = [];
+  const write = vi.spyOn(fs, "writeFileSync").mockImplementationOnce((descriptor) => {
+    fs.writeSync(Number(descriptor), "apiVer");
+    during.push(read());
+    throw Object.assign(new Error("full"), { code: "ENOSPC" });
+  });
+  onTestFinished(() => write.mockRestore());
+  expect(await fix("-f api.yaml --write")).toMatchObject({ code: 74, stderr: expect.stringContaining("cannot write api.yaml: ENOSPC") });
+  expect([...during, read(), fs.readdirSync(root).sort()]).toEqual([manifest, manifest, ["api.yaml", "live.yaml"]]);
+});
+
+test("a file that was edited meanwhile is not overwritten", async () => {
+  const { file, read } = setUp();
+  expect(await writeRewrite({ file, text: fixed, edits: [], fields: [], resolved: [] })).toContain("has changed");
+  expect(read()).toBe(manifest);
+});
+
+test("a syntax error stops all writing", async () => {
+  const { fix, read } = setUp({ "broken.yaml": "apiVersion: v1\nkind: [\n" });
+  expect(await fix("-f api.yaml -f broken.yaml --write")).toMatchObject({ code: 2, stderr: expect.stringContaining("broken.yaml") });
+  expect(read()).toBe(manifest);
+});
+
+const overlay = "resources: [../base]\nnamespace: shop\n";
+const overlays = { "base/kustomization.yaml": "resources: [api.yaml]\n", "base/api.yaml": manifest, "prod/kustomization.yaml": overlay };
+
+test.each(["--write", "--write --unowned"])("%s edits a base that one overlay uses", async (flags) => {
+  const { fix, read } = setUp(overlays);
+  await fix(`-k prod ${flags}`);
+  expect([read("base/api.yaml"), read("prod/kustomization.yaml")]).toEqual([fixed, overlay]);
+});
+
+test("a shared base stays as it is, and the overlay gets a patch", async () => {
+  const { fix, read } = setUp({ ...overlays, "dev/kustomization.yaml": overlay.replace("shop", "dev") });
+  expect((await fix("-k prod --write --unowned")).stderr).toContain("the file also serves dev");
+  await fix("-k prod --write");
+  expect(read("base/api.yaml")).toBe(manifest);
+  expect(read("prod/kustomization.yaml")).toMatch(/^patches:\n.*name: api\n.*replicas: null\n$/ms);
+});
+
+test.each(["--write", "--write --unowned"])("%s prints no value of a Secret or of a chart", async (flags) => {
+  const { fix, read } = setUp({
+    "api.yaml": `apiVersion: v1
+kind: Secret
+metadata:
+  name: db
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '{"stringData":{"old":"planted-1"}}'
+  generation: 1
+stringData:
+  pin: 987654321
+  word: planted-2 # was planted-3
+---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata:
+  name: db
+  generation: 1
+spec:
+  values:
+    password: planted-4
+`,
+  });
+  const { stdout, stderr } = await fix(`-f api.yaml ${flags}`);
+  expect(stdout.match(/^- {2}generation/gm)).toHaveLength(2);
+  expect(stdout + stderr).not.toMatch(/planted|987654321/);
+  expect(read()).toContain("word: planted-2 # was planted-3");
+});
