@@ -10,12 +10,13 @@ import { findImmutableChanges } from "./immutable.ts";
 import { invalidFields, invalidMessage } from "./invalidFields.ts";
 import { memoize } from "./memoize.ts";
 import { snapshotsByPossibleApplier } from "./possibleAppliers.ts";
-import { type Prediction, predict } from "./predict.ts";
+import { type Prediction, predict, refusedPlaces } from "./predict.ts";
 import { findOwnershipErrors } from "./releaseOwnership.ts";
 import { findFatalValidationErrors, isServerSide, schemaCertainty } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { clearsResourceVersion, findLateFinalizers, findRemovedStoredVersions } from "./stateRefusals.ts";
 import { failsForUnkept, unkeptFields } from "./unkeptFields.ts";
+import { qualifyOutcome } from "./unknownInputs.ts";
 import { findUnpatchedFields, needsLastRelease } from "./unpatchedFields.ts";
 
 /** The verdict on which hover, status, squiggles and the command line rest, so that they agree. */
@@ -23,7 +24,8 @@ export type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain"
 
 export const outcomeOf: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
   const caveat = findVersionCaveat(snapshot);
-  return caveat === undefined ? computeOutcome(snapshot) : { verdict: "undecided", serverMessage: undefined, uncertain: [caveat] };
+  if (caveat !== undefined) return { verdict: "undecided", serverMessage: undefined, uncertain: [caveat] };
+  return qualifyOutcome(snapshot, computeOutcome(snapshot), () => [...refusedFields(snapshot), ...refusedPlaces(snapshot)]);
 });
 
 /** Says so where the apply fails only with some versions of the deployer. */
