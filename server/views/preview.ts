@@ -111,9 +111,10 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
 }
 
 /** Where a dry run contradicts the prediction, the cluster is right. */
-function reconcileVerdict(predicted: string, { action, verified }: PlannedObject): string {
-  if (verified?.accepted === false && action !== "fail") return "✖ Apply will fail: the cluster rejected the dry run";
-  if (verified?.accepted === true && (action === "fail" || action === "notChecked"))
+function reconcileVerdict(predicted: string, { action, verdict, verified }: PlannedObject): string {
+  const predictsFailure = verdict === "conflict" || verdict === "refused";
+  if (verified?.accepted === false && !predictsFailure) return "✖ Apply will fail: the cluster rejected the dry run";
+  if (verified?.accepted === true && (predictsFailure || verdict === "undecided"))
     return "Apply would succeed: the cluster accepted the dry run";
   return action === "fail" ? `✖ ${predicted}` : predicted;
 }

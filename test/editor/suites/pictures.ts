@@ -27,7 +27,8 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await eventually("the conflicts", () => findings(document).length === conflicts);
   await hover(document, "replicas:", "kube-controller-manager");
   putCaret(document, "replicas:");
-  await vscode.commands.executeCommand("revealLine", { lineNumber: 9, at: "top" });
+  await vscode.commands.executeCommand("revealLine", { lineNumber: 5, at: "top" });
+  await shows(".squiggly-error", "");
   await picture(`sample-${name}`);
 
   await insist(async () => {
@@ -49,7 +50,7 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await vscode.commands.executeCommand("workbench.action.editorLayoutSingle");
   await vscode.commands.executeCommand("fieldOwnership.toggleOwners");
   putCaret(document, "selector:");
-  await vscode.commands.executeCommand("revealLine", { lineNumber: 12, at: "top" });
+  await vscode.commands.executeCommand("revealLine", { lineNumber: 6, at: "top" });
   await showsDecoration(/▎the autoscaler/);
   await picture(`owners-${name}`);
   await vscode.commands.executeCommand("fieldOwnership.toggleOwners");
