@@ -1,7 +1,9 @@
 /** The options that the shared flags stand for. */
 
 import type { ways } from "../../shared/manifest/pathRules.ts";
+import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Capabilities } from "../cluster/ports.ts";
+import type { UnitFilter } from "../model/plan.ts";
 import type { FetchPolicy } from "../sources/policy.ts";
 
 /** Where live objects and schemas come from. */
@@ -46,7 +48,11 @@ export interface CheckOptions extends ClusterOptions {
   readonly verify: boolean;
   /** An object that could not be judged counts as a finding. */
   readonly strict: boolean;
-  readonly output: "text" | "json";
+  readonly changedSince?: string | undefined;
+  readonly shard?: UnitFilter["shard"];
+  /** The lowest severity that fails the command; default error. */
+  readonly failOn?: Severity | "never" | undefined;
+  readonly output: "text" | "json" | "markdown" | "github" | "gitlab" | "sarif";
   readonly color: "auto" | "always" | "never";
 }
 

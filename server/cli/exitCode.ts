@@ -7,8 +7,8 @@ import { exitCodes, type PlanRun } from "./model.ts";
 /** `fails`: the apply, or whatever else the command predicts, will fail. */
 export function chooseExitCode(
   { plans, isComplete }: PlanRun,
-  options: Pick<CheckOptions, "strict" | "live">,
-  fails: boolean = hasErrors(plans),
+  options: Pick<CheckOptions, "strict" | "live" | "failOn">,
+  fails: boolean = reachesSeverity(plans, options.failOn ?? "error"),
 ): number {
   if (!isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken))) return exitCodes.usage;
   if (fails || (options.strict && countActions(plans).notChecked > 0)) return exitCodes.findings;
@@ -20,9 +20,12 @@ export function chooseExitCode(
   return unanswered || verified.some(({ unreachable }) => unreachable) ? exitCodes.unreachable : exitCodes.clean;
 }
 
-function hasErrors(plans: readonly Plan[]): boolean {
+const severities = ["error", "warning", "information", "hint"];
+
+function reachesSeverity(plans: readonly Plan[], lowest: NonNullable<CheckOptions["failOn"]>): boolean {
+  if (lowest === "never") return false;
   const fails = plans.some(({ objects }) => objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived));
-  return fails || listFindings(plans).some(({ severity }) => severity === "error");
+  return fails || listFindings(plans).some(({ severity }) => severities.indexOf(severity) <= severities.indexOf(lowest));
 }
 
 function isUnanswered({ state }: LiveStatus): boolean {

@@ -31,6 +31,8 @@ export const exitCodes = {
   usage: 2,
   /** The cluster gave no answer for some object. */
   unreachable: 3,
+  /** Of `diff`, where 1 means differences: the apply will fail, or no difference was found and not all was checked. */
+  diffTrouble: 4,
   /** A fault of ours; must not look like a finding (sysexits' EX_SOFTWARE). */
   bug: 70,
   /** The output could not be written: a closed pipe, a full disk (EX_IOERR). */
@@ -52,6 +54,7 @@ export interface PlanRun {
   readonly plans: readonly Plan[];
   /** A file's name in messages: as it was given, or relative to the current folder. */
   nameOf(file: string): string;
+  readonly repositoryRoots?: readonly string[];
   readonly fileCount: number;
   /** False where some input could not be read. */
   readonly isComplete: boolean;

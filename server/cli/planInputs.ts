@@ -1,19 +1,24 @@
 /** From the flags that name inputs to their plans. Every command that takes `-f`, `-k` or `--helm` starts here. */
+
 import path from "node:path";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import { counted } from "../../shared/ownership/words.ts";
 import { definitionsIn } from "../files/customKinds.ts";
 import { nameWithin } from "../files/findFiles.ts";
+import { listChangedFiles } from "../files/gitChanges.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import { openService } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { findOtherRelease, noteMissingRelease } from "./chart.ts";
-import { cannotRead, cannotReadAll, givenDefinitions, type Input, readInputs } from "./inputs.ts";
+import { cannotRead, cannotReadAll, givenDefinitions, type Input, type Inputs, readInputs } from "./inputs.ts";
 import type { Environment, PlanRun } from "./model.ts";
 import { notes } from "./notes.ts";
 import { printLine } from "./printable.ts";
 import { createProgress } from "./progress.ts";
+import { isSavedCluster, parseSavedCluster } from "./saved/format.ts";
+import { createMaskedValueFilter, replayCluster } from "./saved/replay.ts";
 import { readSubject } from "./subject.ts";
 import { findRepositoryRoots, savedFiles, toWorkspaceOptions } from "./workspaceOptions.ts";
 
@@ -26,6 +31,29 @@ export interface PlanRequest extends PlanOptions {
 
 /** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
 export async function planInputs(options: CheckOptions, environment: Environment, request: PlanRequest = {}): Promise<PlanRun | undefined> {
+  const saved = await readInputs(options.live === undefined ? [] : [options.live], { ...environment, recursive: options.recursive });
+  const [recording, ...others] = saved.inputs;
+  if (recording === undefined || others.length > 0 || !isSavedCluster(recording.text))
+    return planWith(saved, options, environment, request);
+  const cluster = parseSavedCluster(recording.text);
+  if ("problem" in cluster) return void printLine(environment.stderr, `error: ${cannotRead(recording.name, cluster.problem)}`);
+  const withoutMasked = createMaskedValueFilter(cluster);
+  const { reduce = (plan) => plan } = request;
+  return planWith(
+    { inputs: [], problems: saved.problems },
+    { ...options, live: undefined, useFileContext: true },
+    { ...environment, cluster: async () => replayCluster(cluster, recording.name) },
+    { ...request, reduce: (plan, nameOf) => reduce(withoutMasked(plan), nameOf) },
+  );
+}
+
+/** `saved`: the files of `--live`. */
+async function planWith(
+  saved: Inputs,
+  options: CheckOptions,
+  environment: Environment,
+  request: PlanRequest,
+): Promise<PlanRun | undefined> {
   const { cwd } = environment;
   const progress = createProgress(environment);
   const say = (line: string): void => {
@@ -34,18 +62,20 @@ export async function planInputs(options: CheckOptions, environment: Environment
   };
   const reading = { ...environment, recursive: options.recursive };
   const subject = await readSubject(options, environment);
-  const saved = await readInputs(options.live === undefined ? [] : [options.live], reading);
   const crds = await givenDefinitions(options.crds, reading);
   const released = await readInputs(options.released === undefined ? [] : [options.released], reading);
   const fatal = [...saved.problems, ...crds.problems, ...released.problems];
   for (const problem of [...subject.problems, ...fatal]) say(`error: ${problem}`);
-  const { inputs, unit } = subject;
+  const { unit } = subject;
+  const inputs = subject.inputs.filter(({ text }) => !isSavedCluster(text));
   if (fatal.length > 0 || (inputs.length === 0 && unit === undefined)) return undefined;
 
   const repositoryRoots = findRepositoryRoots(
     unit ? [path.resolve(cwd, unit.declaredAt.file)] : inputs.map((input) => input.path ?? subject.anchor),
     cwd,
   );
+  const changed = await findChanges(options, repositoryRoots, environment);
+  if ("problem" in changed) return void say(`error: --changed-since: ${changed.problem}`);
   // A custom resource that is applied together with its CRD is judged by it.
   const own = inputs.flatMap(({ text, name, path = name }) => definitionsIn(text, nameWithin(path, repositoryRoots)).definitions);
   const disk = { ...(await savedFiles(options, cwd)), repositoryRoots, definitions: [...crds.definitions, ...own] };
@@ -58,7 +88,13 @@ export async function planInputs(options: CheckOptions, environment: Environment
 
   const plans: Plan[] = [];
   try {
-    const units = await service.findUnits(inputs, { only: unit, whole: request.whole === true });
+    const units = await service.findUnits(inputs, {
+      only: unit,
+      whole: request.whole === true,
+      changed: changed.files,
+      shard: options.shard,
+    });
+    if (changed.files !== undefined) say(`the changes since ${options.changedSince} affect ${counted(units.length, "apply unit")}`);
     const planOptions = { ...request, ...toClusterOptions(options, say), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
       const isSubject = plan.unit.id === unit?.id && options.chart !== undefined;
@@ -67,7 +103,7 @@ export async function planInputs(options: CheckOptions, environment: Environment
         return void say(`error: ${cannotRead(options.chart?.folder ?? "", [gap.reason, gap.nextStep ?? []].flat().join(". "))}`);
       const release = isSubject && subject.isReleaseGuessed ? findOtherRelease(plan) : undefined;
       if (release !== undefined && options.chart !== undefined)
-        return await planInputs({ ...options, chart: { ...options.chart, release } }, environment, request);
+        return await planWith(saved, { ...options, chart: { ...options.chart, release } }, environment, request);
       if (isSubject && subject.isReleaseGuessed) noteMissingRelease(plan).forEach(say);
       plans.push(request.reduce?.(plan, nameOf) ?? plan);
     }
@@ -77,9 +113,20 @@ export async function planInputs(options: CheckOptions, environment: Environment
   }
   const malformed = findMalformedSaved(plans, saved.inputs);
   const fileCount = new Set([...names.keys(), ...plans.flatMap(({ objects }) => objects.map(({ file }) => file))]).size;
-  const run = { plans, nameOf, fileCount, isComplete: subject.problems.length + malformed.length === 0 };
+  const run = { plans, nameOf, repositoryRoots, fileCount, isComplete: subject.problems.length + malformed.length === 0 };
   for (const line of [...malformed, ...notes(run, options.live)]) say(line);
   return run;
+}
+
+async function findChanges(
+  { changedSince }: CheckOptions,
+  repositoryRoots: readonly string[],
+  { variables }: Environment,
+): Promise<{ readonly files?: readonly string[] } | { readonly problem: string }> {
+  if (changedSince === undefined) return {};
+  const [root, ...others] = repositoryRoots;
+  if (root === undefined || others.length > 0) return { problem: "the inputs must be files of one Git repository" };
+  return listChangedFiles(root, changedSince, { ...process.env, ...variables });
 }
 
 /** `--verify` and `--read-release` announce each request before it is sent. */

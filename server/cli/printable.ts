@@ -1,9 +1,11 @@
 import { visible } from "../../shared/ownership/words.ts";
 import { withoutInvisible } from "../common/invisible.ts";
 
-/** Text that came from outside, made fit for a line of a terminal. */
+/** Text that came from outside, made fit for a line of a terminal. CI runners take `##[` anywhere, and a leading `::`, for a command. */
 export function printable(text: string): string {
-  return visible(text.replaceAll("\t", "  "));
+  return visible(text.replaceAll("\t", "  "))
+    .replaceAll("##[", "#\ufffd[")
+    .replace(/^(\s*):(?=:[a-z])/i, "$1\ufffd");
 }
 
 /** Prints one line. Every sentence for stderr goes through here, since names of files and flags may hold anything. */

@@ -74,6 +74,10 @@ function formatLocation({ nameOf }: PlanRun, { texts }: Plan, { file, range }: S
   return `${printable(nameOf(file))}:${line + 1}:${column + 1}`;
 }
 
+export function summarizeRun(run: PlanRun): string {
+  return formatSummary(run, paintFor(false));
+}
+
 /** "no findings" is said only where there are objects, none fails and all were checked. */
 function formatSummary(run: PlanRun, paint: Paint): string {
   const { files, errors, warnings, information } = tally(run);

@@ -199,6 +199,13 @@ export interface NamedText {
   readonly text: string;
 }
 
+export interface UnitFilter {
+  /** Keeps the units that these files affect; deleted files count too. */
+  readonly changed?: readonly string[] | undefined;
+  /** Keeps one share of the units. `index` counts from 1. */
+  readonly shard?: { readonly index: number; readonly count: number } | undefined;
+}
+
 /** Plans whole units, whether their files are open or not. */
 export interface OwnershipService {
   /**
@@ -207,7 +214,7 @@ export interface OwnershipService {
    */
   findUnits(
     files: readonly NamedText[],
-    options?: { readonly only?: ApplyUnit | undefined; readonly whole?: boolean },
+    options?: UnitFilter & { readonly only?: ApplyUnit | undefined; readonly whole?: boolean },
   ): Promise<readonly ApplyUnit[]>;
   /** Plans the units on all cores, and the units that they declare in turn. */
   analyze(units: readonly ApplyUnit[], options?: PlanOptions): AsyncIterable<Plan>;

@@ -12,6 +12,7 @@ import { createClusters } from "../live/clusters.ts";
 import type { NamedText, OwnershipService } from "../model/plan.ts";
 import type { SessionOptions } from "../model/session.ts";
 import { createSharedCreationCheck } from "../plan/sharedCreations.ts";
+import { filterUnits } from "./affectedUnits.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
 import { type Planner, planSelection } from "./planSelection.ts";
 import { type Selection, selectUnits, type Workspace } from "./selectUnits.ts";
@@ -78,12 +79,12 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   }
 
   return {
-    async findUnits(named, { only, whole = false } = {}) {
+    async findUnits(named, { only, whole = false, ...filter } = {}) {
       for (const input of named) {
         inputs.push(input);
         texts.set(input.path ?? input.name, input.text);
       }
-      await index([...texts.keys(), ...(only === undefined ? [] : entryFilesOf(only))]);
+      await index([...texts.keys(), ...(filter.changed ?? []), ...(only === undefined ? [] : entryFilesOf(only))]);
       if (only === undefined) await discoverUnits();
       const selected = only
         ? [{ unit: only, inputs: named, isWhole: true }]
@@ -91,7 +92,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       await index(selected.flatMap(({ unit }) => entryFilesOf(unit)));
       const narrowed = await narrowByCluster(planner, selected);
       for (const selection of narrowed) selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
-      return narrowed.map(({ unit }) => unit);
+      return filterUnits({ ...planner, index: (units) => index(units.flatMap(entryFilesOf)) }, selections, filter);
     },
     async *analyze(units, planOptions = {}) {
       const { signal, onProgress } = planOptions;

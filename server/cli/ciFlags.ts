@@ -1,0 +1,34 @@
+/** The flags by which a pipeline selects units, and all flags that `check` and `diff` share. */
+import type { CheckOptions } from "./arguments.ts";
+import { applyMethodFlags, clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "./flagGroups.ts";
+import { combineFlags, type FlagGroup, UsageError } from "./flags.ts";
+
+const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "shard" | "failOn">> = {
+  flags: [
+    { name: "changed-since", value: "REF", description: "only the units that the changes since this Git revision affect" },
+    { name: "shard", value: "I/N", description: "only the I-th of N shares of the units, counted from 1" },
+    { name: "fail-on", value: "SEVERITY", description: "error, warning, information, hint, never (default: error)" },
+  ],
+  read: (given) => ({
+    changedSince: given.string("changed-since"),
+    shard: given.list("shard").map(parseShard).at(-1),
+    failOn: given.choice("fail-on", ["error", "warning", "information", "hint", "never"]),
+  }),
+};
+
+function parseShard(text: string): CheckOptions["shard"] {
+  const [, index = 0, count = 0] = /^(\d{1,6})\/(\d{1,6})$/.exec(text)?.map(Number) ?? [];
+  if (index < 1 || index > count) throw new UsageError(`invalid value "${text}" for --shard: write I/N with I from 1 to N, such as 2/4`);
+  return { index, count };
+}
+
+export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(
+  inputFlags,
+  clusterFlags,
+  managerFlags,
+  applyMethodFlags,
+  createOutputFlags("text", "json", "markdown", "github", "gitlab", "sarif"),
+  colorFlags,
+  strictFlags,
+  ciFlags,
+);

@@ -1,0 +1,26 @@
+/** `lsp --stdio`: the language server for other editors. It is a bundle of its own, so that the other commands do not load it. */
+import { realpathSync } from "node:fs";
+import { createRequire } from "node:module";
+import type { CliCommand } from "../command.ts";
+import { UsageError } from "../flags.ts";
+
+export const lspCommand: CliCommand<object> = {
+  name: "lsp",
+  summary: "Run the language server for an editor",
+  usage: "--stdio",
+  examples: { "The command to give your editor": "--stdio" },
+  flags: [
+    { name: "stdio", description: "speak the Language Server Protocol on stdin and stdout" },
+    { name: "clientProcessId", value: "PID", description: "exit when this process ends" },
+  ],
+  read(given) {
+    if (!given.boolean("stdio")) throw new UsageError("the language server speaks on stdin and stdout: add --stdio");
+    return {};
+  },
+  run() {
+    const entry = realpathSync(process.argv[1] ?? ".");
+    createRequire(entry)(entry.endsWith(".ts") ? "../lsp/main.ts" : "./server.cjs");
+    // The server ends the process when the editor closes the connection.
+    return new Promise<number>(() => undefined);
+  },
+};

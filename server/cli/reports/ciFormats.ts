@@ -1,0 +1,54 @@
+/** Annotations in the formats of GitHub Actions, GitLab code quality and SARIF 2.1.0. */
+import { printable, printableJson } from "../printable.ts";
+import type { Annotation } from "./annotations.ts";
+
+export function printGithub(annotations: readonly Annotation[], summary: string): string {
+  const commands = { error: "error", warning: "warning", information: "notice" } as const;
+  const lines = annotations.map(({ severity, code, message, file, start, end }) => {
+    const columns = start.line === end.line ? `,col=${start.column},endColumn=${end.column}` : "";
+    return `::${commands[severity]} file=${escapeProperty(file)},line=${start.line},endLine=${end.line}${columns},title=${code}::${escapeData(message)}`;
+  });
+  return `${[...lines, printable(summary)].join("\n")}\n`;
+}
+
+function escapeData(text: string): string {
+  return printable(text).replaceAll("%", "%25");
+}
+
+function escapeProperty(text: string): string {
+  return escapeData(text).replace(/[:,]/g, encodeURIComponent);
+}
+
+export function printGitlab(annotations: readonly Annotation[]): string {
+  const severities = { error: "critical", warning: "major", information: "info" } as const;
+  const issues = annotations.map(({ code, severity, message, file, start, fingerprint }) => ({
+    description: message,
+    check_name: code,
+    fingerprint,
+    severity: severities[severity],
+    location: { path: file, lines: { begin: start.line } },
+  }));
+  return `${printableJson(issues)}\n`;
+}
+
+export function printSarif(annotations: readonly Annotation[], version: string): string {
+  const levels = { error: "error", warning: "warning", information: "note" } as const;
+  const rules = [...new Set(annotations.map(({ code }) => code))].sort().map((id) => ({ id }));
+  const results = annotations.map(({ code, severity, message, file, start, end, fingerprint }) => ({
+    ruleId: code,
+    level: levels[severity],
+    // In SARIF's plain text, brackets make links and braces placeholders.
+    message: { text: message.replace(/[\\[\]]/g, "\\$&").replace(/[{}]/g, "$&$&") },
+    locations: [
+      {
+        physicalLocation: {
+          artifactLocation: { uri: file.toWellFormed().split("/").map(encodeURIComponent).join("/") },
+          region: { startLine: start.line, startColumn: start.column, endLine: end.line, endColumn: end.column },
+        },
+      },
+    ],
+    partialFingerprints: { "fieldOwnership/v1": fingerprint },
+  }));
+  const run = { tool: { driver: { name: "kubectl-ownership", version, rules } }, columnKind: "utf16CodeUnits", results };
+  return `${printableJson({ $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [run] })}\n`;
+}
