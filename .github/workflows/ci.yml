@@ -84,5 +84,8 @@ jobs:
             ~/.cache/kubernetes-field-ownership
             ~/.cache/go-build
             ~/go/pkg/mod
-          key: everything-${{ hashFiles('test/cluster/build.sh', 'test/cluster/deployers/go.sum', 'test/editor/package-lock.json', 'test/oracle/go.sum') }}
+          key: everything-${{ hashFiles('test/cluster/build.sh', 'test/cluster/*/go.sum', 'test/editor/package-lock.json', 'test/oracle/go.sum') }}
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: bash .ci/run

@@ -102,9 +102,10 @@ async function deploymentRows({ write, time }: Bench): Promise<readonly Row[]> {
   await time("plain", ["kubectl", "apply", "--server-side", "-f", "."], /web499/);
   writeAll("main:2");
   const kubectlDiff = (input: string) => () => time("plain", ["kubectl", "diff", "--server-side", "-f", input], /main:2/);
-  const [all = 0, kubectlAll = 0] = await measureInTurns(
+  const [all = 0, diff = 0, kubectlAll = 0] = await measureInTurns(
     3,
     () => time("plain", [...cli, "check", "-f", "."], /500 to update/),
+    () => time("plain", [...cli, "diff", "-f", "."], /web499/),
     kubectlDiff("."),
   );
   const [one = 0, kubectlOne = 0] = await measureInTurns(
@@ -114,6 +115,7 @@ async function deploymentRows({ write, time }: Bench): Promise<readonly Row[]> {
   );
   return [
     ratioRow("check 500 changed Deployments / kubectl diff", all, kubectlAll, 0.5),
+    ratioRow("diff 500 changed Deployments / kubectl diff", diff, kubectlAll, 0.6),
     ratioRow("check one file / kubectl diff", one, kubectlOne, 3),
   ];
 }
@@ -145,9 +147,20 @@ async function overlayRows({ write, time }: Bench, withLarge: boolean): Promise<
   const rows = [ratioRow("check 200 overlays / a loop of kubectl kustomize", ours.ms, loop.ms, 0.8)];
   if (!withLarge) return rows;
   const large = await check(2000);
+  await time(
+    "repository2000",
+    [
+      "sh",
+      "-c",
+      `git add . && git -c user.name=bench -c user.email=bench@example.org -c gc.auto=0 commit -m all && echo "  paused: true" >>apps/app7/prod/size.yaml`,
+    ],
+    /files changed/,
+  );
+  const changed = await time("repository2000", [...cli, "check", "-f", "apps", "-R", "--changed-since", "HEAD"], /: 6 to create/);
   return [
     ...rows,
     ratioRow("check 2,000 overlays / 200", large.ms, ours.ms, 11),
+    ratioRow("one changed overlay / all 2,000", changed.ms, large.ms, 0.03),
     { name: "peak memory for 2,000 overlays", figures: { ours: large.megabytes }, target: "≤ 800 MB", ok: large.megabytes <= 800 },
   ];
 }

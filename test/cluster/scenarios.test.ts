@@ -2,10 +2,14 @@
  * Each scenario is played on a real server. Then the session, the language server and the server are asked about the same manifest: we must
  * predict the answer that kubectl gets, and after our fix an apply must not change any other owner's field.
  */
+
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { createBatchCluster } from "../../server/cluster/main.ts";
 import type { Prediction } from "../../shared/ownership/predict.ts";
+import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { leavingFix, predictionOf, type Shown, show } from "./ask.ts";
+import { countChangedLines, runInProcess } from "./commandsInProcess.ts";
 import type { ClusterObject } from "./connect.ts";
 import { startLanguageServer } from "./languageServer.ts";
 import { othersFields } from "./othersFields.ts";
@@ -27,6 +31,8 @@ beforeAll(async () => {
   editor = await startLanguageServer({ settings: { cluster: { connect: "auto", kubeconfig: cluster.kubeconfig } } });
 });
 afterAll(() => editor.stop());
+const connection = createBatchCluster(undefined);
+afterAll(() => connection.dispose());
 
 describe.each(scenarios)("$title", (scenario) => {
   const { manager, expected } = scenario;
@@ -44,6 +50,25 @@ describe.each(scenarios)("$title", (scenario) => {
     shown = await show(editor, text);
   });
   afterAll(() => editor.close(shown.uri));
+
+  const command = (...args: string[]) =>
+    runInProcess(connection, [...args, "-f", "-", "--kubeconfig", cluster.kubeconfig, "--context", "getter"], text);
+
+  test("with read access only, diff shows the values that an administrator's kubectl diff shows", async () => {
+    const theirs = await cluster.kubectl(["diff", "--server-side", "--force-conflicts", `--field-manager=${manager}`, "-f", "-"], text);
+    const ours = await command("diff", "--force-conflicts");
+    expect(Math.min(ours.code, 2), ours.stderr).toBe(Math.min(theirs.code, 2));
+    // The two mask Secrets differently, and only the server adds defaults to a new object.
+    if (theirs.code < 2 && before !== undefined && !text.includes("kind: Secret"))
+      expect(countChangedLines(ours.stdout)).toEqual(countChangedLines(theirs.stdout));
+  });
+
+  test("what save wrote gives the same report offline, except for Secrets", async () => {
+    const saved = folderWith().write("saved.json", (await command("save")).stdout);
+    const offline = await command("check", "-o", "json", "--live", saved);
+    if (before !== undefined && text.includes("kind: Secret")) expect(offline.stdout).toContain("Secret values are not saved");
+    else expect(offline).toEqual(await command("check", "-o", "json"));
+  });
 
   test("the server answers as the scenario says", () => {
     if (expected.answer === "accepted") expect(verdict.message).toBe("");

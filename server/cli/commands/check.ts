@@ -1,5 +1,8 @@
 /** `check`: what an apply of these files would be refused for, and where. */
 
+import path from "node:path";
+import { codeOf } from "../../files/regularFile.ts";
+import { writeAtomically } from "../../files/writeAtomically.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { planFlags } from "../ciFlags.ts";
 import type { CliCommand } from "../command.ts";
@@ -7,10 +10,16 @@ import { chooseExitCode } from "../exitCode.ts";
 import { UsageError } from "../flags.ts";
 import { type Environment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
+import { printLine } from "../printable.ts";
+import { printMarkdown } from "../reports/markdown.ts";
 import { type ObjectDiff, requestDiffs } from "../reports/objectDiffs.ts";
 import { printReport } from "../reports/report.ts";
 
-export const checkCommand: CliCommand<CheckOptions> = {
+interface CheckCommandOptions extends CheckOptions {
+  readonly markdownFile: string | undefined;
+}
+
+export const checkCommand: CliCommand<CheckCommandOptions> = {
   name: "check",
   summary: "Report conflicts, removals and other problems before you apply",
   usage: "(-f PATH | -k FOLDER | --helm CHART) [flags]",
@@ -20,21 +29,33 @@ export const checkCommand: CliCommand<CheckOptions> = {
     "Check a Helm upgrade": "--helm charts/web --release web --values prod.yaml -n shop",
   },
   notes: "Exit codes: 0 no errors, 1 an apply will fail or a finding is an error, 2 bad usage or input, 3 cluster unreachable.",
-  flags: [...planFlags.flags, { name: "verify", description: "also run a server-side dry run (needs the patch permission)" }],
+  flags: [
+    ...planFlags.flags,
+    { name: "verify", description: "also run a server-side dry run (needs the patch permission)" },
+    { name: "markdown-file", value: "FILE", description: "also write the Markdown report to this file" },
+  ],
   read(given) {
     const verify = given.boolean("verify");
     if (verify && given.string("live") !== undefined)
       throw new UsageError("--verify asks the cluster, --live compares with saved objects: say one of them");
-    return { ...planFlags.read(given), verify };
+    return { ...planFlags.read(given), verify, markdownFile: given.string("markdown-file") };
   },
   run: check,
 };
 
 /** Checks, prints and returns the exit code. */
-async function check(options: CheckOptions, environment: Environment): Promise<number> {
+async function check(options: CheckCommandOptions, environment: Environment): Promise<number> {
+  const { markdownFile, output } = options;
+  const needsDiffs = output === "markdown" || markdownFile !== undefined;
   const diffs: ObjectDiff[] = [];
-  const run = await planInputs(options, environment, options.output === "markdown" ? requestDiffs(false, (diff) => diffs.push(diff)) : {});
+  const run = await planInputs(options, environment, needsDiffs ? requestDiffs(false, (diff) => diffs.push(diff)) : {});
   if (run === undefined) return exitCodes.usage;
   environment.stdout(printReport(run, diffs, options, environment));
+  try {
+    if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(run, diffs));
+  } catch (error) {
+    printLine(environment.stderr, `error: cannot write ${markdownFile} (${codeOf(error)})`);
+    return exitCodes.unwritten;
+  }
   return chooseExitCode(run, options);
 }

@@ -1,0 +1,40 @@
+name: Kubernetes Field Ownership
+description: Predicts what applying a change will do to the cluster, with read access only.
+inputs:
+  path:
+    description: The folder or file to check, with its subfolders.
+    default: .
+  changed-since:
+    description: A Git revision. Only the units that the changes since then affect are checked.
+    default: ${{ github.event.pull_request.base.sha }}
+  fail-on:
+    description: The lowest severity that fails the step (error, warning, information, hint or never).
+    default: error
+  args:
+    description: Further arguments of kubectl ownership check, one per line.
+    default: ""
+  github-token:
+    description: With a token that may write pull requests, the report is posted as a comment.
+    default: ""
+outputs:
+  report:
+    description: The path of the Markdown report.
+    value: ${{ steps.check.outputs.report }}
+runs:
+  using: composite
+  steps:
+    - name: Build kubectl-ownership
+      shell: bash
+      working-directory: ${{ github.action_path }}
+      run: npm ci --no-audit --no-fund
+    - name: Check
+      id: check
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/scripts/githubAction.sh"
+      env:
+        INPUT_PATH: ${{ inputs.path }}
+        INPUT_CHANGED_SINCE: ${{ inputs.changed-since }}
+        INPUT_FAIL_ON: ${{ inputs.fail-on }}
+        INPUT_ARGS: ${{ inputs.args }}
+        INPUT_TOKEN: ${{ inputs.github-token }}
+        PULL_REQUEST: ${{ github.event.pull_request.number }}
