@@ -1,8 +1,10 @@
 /** Every fix on the real server: the text that it leaves is applied, or its command is run in a shell. */
+
 import { execFileSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { recordPartial } from "../../server/fixes/applyAs.ts";
 import { fixes } from "../../server/fixes/fixes.ts";
 import { isFix } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
@@ -22,7 +24,7 @@ const programs = folderWith().root;
 symlinkSync(cluster.kubectlPath, `${programs}/kubectl`);
 
 test("none is left out", () => {
-  const tried = new Set(fixScenarios.map(({ fix }) => fix.split(" ", 1)[0]));
+  const tried = new Set(fixScenarios.map(({ fix }) => fix.split(" ", 1)[0])).add(recordPartial.id);
   expect(fixes.map(({ id }) => id).filter((id) => !tried.has(id))).toEqual([]);
 });
 
@@ -66,6 +68,19 @@ test("what a release applied under another name before is taken without force un
   expect(first?.copies).toBe("--field-manager=helm\n");
   expect(await applyNow(cluster, manifest, "agent", false)).toContain('"Conflict"');
   expect(await applyNow(cluster, manifest, "helm", false)).not.toContain('"Failure"');
+});
+
+test("a file that is marked as partial has no removals, and one that is marked as complete has those of the real apply", async () => {
+  const manifest = deployment("fi-partial", {});
+  await playHistory(cluster, { history: [{ by: "ci", apply: deployment("fi-partial", { spec: "minReadySeconds: 9" }) }], manifest });
+  const apply = { force: "off" } as const;
+  const offered = await fixesFor(cluster.kubeconfig, manifest, { apply, code: "removes-field" });
+  const [partial = manifest, complete = manifest] = offered.filter(({ id }) => id === recordPartial.id).map(({ text }) => text);
+  expect(await findingsFor(cluster.kubeconfig, partial, apply)).toEqual([]);
+  expect(await findingsFor(cluster.kubeconfig, complete, apply)).toMatchObject([
+    { message: expect.stringMatching(/^Apply will .*minReadySeconds/) },
+  ]);
+  expect(await applyNow(cluster, complete, "ci", false)).not.toMatch(/"Failure"|minReadySeconds/);
 });
 
 /** Runs a command as a user who pasted it. Its cluster must be in the command, so the environment names none. */

@@ -46,14 +46,18 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
     {
       kubectl: "set image deployment/dev-store cache=registry.example.org/cache:8",
       at: "base/store.yaml: image: registry.example.org/cache:7",
-      fixes: ["Use the live value …:8, also for 2 others"],
+      fixes: ["Use the live containers[cache].image in overlays/dev only", "Use the live value …:8, also for 2 others"],
     },
     // The annotation is that of all objects.
     { kubectl: "annotate service/dev-store contact=me --overwrite", at: "overlays/dev/kustomization.yaml: contact: team-store", fixes: [] },
     {
       kubectl: `patch promotion/dev-autumn --type=merge -p {"spec":{"percent":50}}`,
       at: "base/access.yaml: percent: 15",
-      fixes: ["Use the live value 50, also for 2 others", "Remove percent from the file (50 stays), also for 2 others"],
+      fixes: [
+        "Use the live percent in overlays/dev only",
+        "Use the live value 50, also for 2 others",
+        "Remove percent from the file (50 stays), also for 2 others",
+      ],
     },
   ],
   prod: [
@@ -211,7 +215,9 @@ describe.each(Object.keys(overlays))(
       const refused = await apply(overlay, "--dry-run=server");
       const found = await findings(overlay);
       expect(found.map(lineOf)).toEqual([at]);
-      const offered = found.flatMap((one) => one.fixes.flatMap((fix) => (fix.edits.length === 0 ? [] : { ...fix, file: one.file })));
+      const offered = found.flatMap((one) =>
+        one.fixes.flatMap((fix) => (fix.edits.length === 0 ? [] : { ...fix, file: fix.otherFile?.path ?? one.file })),
+      );
       expect.soft(offered.map(({ title }) => title)).toEqual(fixes);
       expect(refused.stderr).toContain("conflict");
       for (const { file, edits, title } of offered) {
