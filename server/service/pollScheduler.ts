@@ -125,7 +125,9 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
     async settle(file) {
       const ageMs = scheduled.get(file)?.ageMs ?? Number.POSITIVE_INFINITY;
       cancel(file);
-      await Promise.all([begun.get(file), ask(file, ageMs)]);
+      // In turn: side by side, the slower one would read again what the other has just read.
+      await begun.get(file);
+      await ask(file, ageMs);
       const flights = file.parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.flight(file.target, key)));
       await Promise.all(flights);
     },

@@ -94,7 +94,7 @@ function listTools(facts: Evidence): readonly DecidedApplier[] {
   for (const candidate of facts.candidates) {
     const { manager, operation } = candidate.entry;
     if (operation === "Apply") methods.set(manager, switchedToHelm3(candidate, facts) ? "helm3" : "server-side");
-    else if (candidate.helm && !methods.has(manager)) methods.set(manager, "helm3");
+    else if ((candidate.helm || manager === "helm") && !methods.has(manager)) methods.set(manager, "helm3");
   }
   const isMigrated = methods.has(facts.lastAppliedOwner) || methods.has(kubectlManager) || (methods.size > 0 && !facts.hasClientSideEntry);
   if (facts.lastApplied !== undefined && !isMigrated) methods.set(facts.lastAppliedOwner, "client-side");

@@ -167,13 +167,13 @@ export const sentences: readonly Sentence[] = [
   [
     "C26a",
     "the hover and the status say that no ownership is recorded",
-    "//- hover |interval\nNothing is recorded yet",
+    "//- hover |interval\nThe live object has no managedFields yet",
     "//- status\n1 apply conflict · test",
   ],
   ["C26a", "the prediction is that of before-first-apply", 'conflict with "before-first-apply" using example.dev/v1: .spec.interval'],
   ["C26b", "the same of an empty list of records", 'conflict with "before-first-apply"'],
   ["C26c", "a record without fields blanks nothing", "No field manager owns it", "//- status\n1 field would change · test"],
-  ["C26d", "nor does one of an unknown type", "error unreadable-owners", "The cluster cannot read its records", "!Nothing is recorded"],
+  ["C26d", "nor does one of an unknown type", "error unreadable-owners", "managedFields are invalid", "!has no managedFields"],
   ["C26e", "nor one without a time", "`widget-operator` (Update)\n"],
   [
     "C30a",
@@ -187,7 +187,7 @@ export const sentences: readonly Sentence[] = [
     "13 [image]: registry.example.test/two:1\nerror apply-conflict",
     "image: registry.example.test/two:2",
   ],
-  ["C30a", "the rest of the file has its hovers", "//- hover name: |two\nNobody is on record", "the same key appears again below"],
+  ["C30a", "the rest of the file has its hovers", "//- hover name: |two\nNo field manager owns it", "the same key appears again below"],
   ["C30b", "JSON too", "warning yaml-duplicate-key", '"other" sets containers[two].image'],
   [
     "C32a",

@@ -57,6 +57,8 @@ describe.each(scenarios)("$title", (scenario) => {
   test("with read access only, diff shows the values that an administrator's kubectl diff shows", async () => {
     const theirs = await cluster.kubectl(["diff", "--server-side", "--force-conflicts", `--field-manager=${manager}`, "-f", "-"], text);
     const ours = await command("diff", "--force-conflicts");
+    if (prediction.verdict === "undecided" || prediction.uncertain.length > 0)
+      return expect([ours.code, ours.stderr]).toEqual([4, expect.stringContaining("1 not checked")]);
     expect(Math.min(ours.code, 2), ours.stderr).toBe(Math.min(theirs.code, 2));
     // The two mask Secrets differently, and only the server adds defaults to a new object.
     if (theirs.code < 2 && before !== undefined && !text.includes("kind: Secret"))

@@ -61,7 +61,7 @@ test("a finding stands at the value, and names the template's line; values that 
   expect(said).toContain(
     "shop/values.yaml:3:1: error: Apply of store will fail: the autoscaler sets replicas (live 5, file 3) [apply-conflict]",
   );
-  expect(said).toContain('> 3 | "replicas": 3,');
+  expect(said).toContain('> 3 | "replicas": 3');
   expect(said).toContain("shop/templates/web.yaml:6:3: note: it is filled in here");
   expect(said).not.toContain("hunter");
   expect(code).toBe(1);
@@ -70,7 +70,7 @@ test("a finding stands at the value, and names the template's line; values that 
 test("no value of a Secret is printed either where .field-ownership.yaml names the release", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const { said } = await check("--live live.yaml --field-manager ci", "-f shop/values.yaml");
-  expect(said).toContain('> 3 | "replicas": 3,');
+  expect(said).toContain('> 3 | "replicas": 3');
   expect(said).not.toContain("hunter");
 });
 

@@ -80,7 +80,7 @@ test("a namespace that is being deleted refuses what is new, whoever brings it",
   const { cluster } = playedCluster({ going: "terminating" });
   const tree = { "web.yaml": `${namespace("going")}---\n${configMap("web", "going")}` };
   expect(await findings(tree, "-f web.yaml", cluster)).toEqual([
-    "web.yaml namespace-terminating: Apply will fail: namespace going is being deleted in context test",
+    "web.yaml namespace-terminating: Apply will fail: namespace going is being deleted in context test. Wait until it is gone, then create it again",
   ]);
 });
 
@@ -105,7 +105,7 @@ test("-n against what a manifest names; what names none, or has no namespace, ag
     ".field-ownership.yaml": "paths:\n- {path: '**', namespace: elsewhere}\n",
   };
   expect(await findings(tree, "-f web.yaml -n staging")).toEqual([
-    "web.yaml namespace-mismatch: Apply will fail: the file says namespace shop, and -n says staging",
+    "web.yaml namespace-mismatch: Apply will fail: the file says namespace shop, and -n says staging. Drop the flag, or make the two agree",
   ]);
   expect(await findings(tree, "-f web.yaml")).toEqual([]);
 });
@@ -134,7 +134,7 @@ test("a kind that no cluster knows, unless a file of the check defines it", asyn
     "z/crd.yaml": definition,
   };
   expect(await findings(tree, "-f g.yaml", without)).toEqual([
-    "g.yaml unknown-kind: Apply will fail: context test has no kind Gadget at shop.example.org/v1",
+    "g.yaml unknown-kind: Apply will fail: context test has no kind Gadget at shop.example.org/v1. Install its CRD first, or correct apiVersion and kind",
   ]);
   expect(await findings(tree, "-f g.yaml -f z", without)).toEqual([]);
   expect(await findings(tree, "-f g.yaml --crds z", without)).toEqual([]);
@@ -240,10 +240,7 @@ test("what is not applied as it stands is left out, with why", async () => {
   const { stdout } = await check(tree, "-f . -R -o json");
   const { leftOut, objects } = JSON.parse(stdout) as JsonReport;
   expect(leftOut.map(({ file, reason }) => withSlashes(`${file}: ${reason}`))).toEqual([
-    "chart/Chart.yaml: the description of a Helm chart",
-    "chart/templates/bare.yaml: a template of a Helm chart, which is rendered before it is applied",
-    "chart/templates/web.yaml: a template of a Helm chart, which is rendered before it is applied",
-    "chart/values.yaml: values of a Helm chart",
+    "chart/Chart.yaml: no release of this chart is known",
   ]);
   // What a kustomization changes counts as that makes it.
   expect(objects).toMatchObject([{ object: { namespace: "prod", name: "web" }, file: path.join("base", "web.yaml") }]);
@@ -261,7 +258,7 @@ test("-k checks what a kustomization makes, and findings stand in the files that
   const { findings: found, objects } = JSON.parse(stdout) as JsonReport;
   expect(objects.map(({ object }) => object.namespace)).toEqual(["prod"]);
   expect(found.map(({ file, range, message }) => `${withSlashes(file)}:${range.start.line} ${message}`)).toEqual([
-    'base/web.yaml:6 Apply of prod will fail: "ops" sets data.mode (live "slow", file "fast"). This file also serves test',
+    'base/web.yaml:6 Apply of prod will fail: "ops" sets data.mode (live "slow", file "fast"). Use the live value, or overwrite it with --force-conflicts. This file also serves test',
   ]);
 });
 

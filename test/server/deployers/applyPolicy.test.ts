@@ -143,7 +143,7 @@ chartTest.each<[string, string, string | RegExp, ...Edit[]]>([
   [
     "helmrelease-ssa-enabled",
     "where drift is only reported",
-    /^helm3 unchanged$/,
+    /^helm3 notChecked$/,
     clientSide,
     ["flux/hr.yaml", "mode: enabled", "mode: warn"],
   ],

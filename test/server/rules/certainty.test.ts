@@ -118,6 +118,7 @@ const situations: readonly Situation[] = [
     speak: [
       ...ofOthers,
       ...ofTracking,
+      "deployer-option",
       // Of these kinds the text alone tells, or a table that names them.
       ...["crd-list-type", "generate-name", "immutable-field", "injected-placeholder", "same-object-twice", "server-set-field"],
       ...["text-after-document-end", "write-only-field", "yaml-duplicate-key", "yaml-problem"],

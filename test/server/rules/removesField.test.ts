@@ -193,7 +193,6 @@ describe("nothing to say", () => {
   test.each([
     ["still in the file", "", "a: x         # @ci"],
     ["never ours", "", "b: x         # @other"],
-    ["client-side", "with=client-side", "b: x         # @ci"],
     ["Helm 3", "with=helm3", "b: x         # @ci"],
     ["recorded at another version", "", "b: x         # @ci=Apply@v1beta1"],
   ])("%s", (_, options, live) =>
@@ -332,4 +331,16 @@ spec:
 spec:
   replicas: 3    # @ci
   paused: true   # @ci
+`));
+
+test("a client-side apply removes nothing that a server-side apply of the same manager sent: it is left behind", () =>
+  checkDiagnostics(`
+//- manifest with=client-side
+kind: ConfigMap
+data:
+^^^^ warning left-behind 💡
+  a: x
+//- live
+data:
+  b: x         # @ci
 `));
