@@ -16,6 +16,7 @@ import {
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import { createComparison } from "./comparison.ts";
 import type { Connections } from "./connections.ts";
+import { isServed } from "./documents.ts";
 import { explainWrite } from "./explainWrite.ts";
 import type { LiveObjects } from "./liveObjects.ts";
 import { showMenu } from "./menu.ts";
@@ -48,7 +49,7 @@ export function registerCommands({ log, connections, liveObjects, diffView, serv
   return vscode.Disposable.from(
     registerCommand(connectCommand, (link?: VerifyParams) => connect(server(), connections, link)),
     registerCommand("fieldOwnership.disconnect", () => disconnect(connections)),
-    registerCommand(openLiveObjectCommand, (link?: VerifyParams) => liveObjects.open(link ?? atCursor())),
+    registerCommand(openLiveObjectCommand, (link?: VerifyParams) => liveObjects.open(link ?? (isInManifest() ? atCursor() : undefined))),
     comparison,
     moves,
     registerCommand(previewMoveCommand, preview),
@@ -109,6 +110,11 @@ async function verify(server: Server | undefined, agreed: Set<string>, params: V
   // A user who went on to another file meanwhile stays there.
   if (isWaiting) await vscode.commands.executeCommand(previewApplyCommand, place);
   if (!isWaiting || severity === "warning") void notify(summary, { warns: severity === "warning" });
+}
+
+function isInManifest(): boolean {
+  const document = vscode.window.activeTextEditor?.document;
+  return document !== undefined && isServed(document);
 }
 
 function atCursor(): VerifyParams | undefined {

@@ -8,6 +8,8 @@ import { type CheckProgress, plannedLiveObjectRequest } from "../shared/protocol
 import { registerCommands } from "./commands.ts";
 import { openConnections } from "./connections.ts";
 import { isManifest, mayBeValues } from "./documents.ts";
+import { registerExplainError } from "./explain/applyError.ts";
+import { registerNamedObjects } from "./explain/namedObject.ts";
 import type { FeatureHost } from "./feature.ts";
 import { registerFetchConsent } from "./fetchConsent.ts";
 import { registerFixes } from "./fixes/removeUnowned.ts";
@@ -75,6 +77,8 @@ export function activate(context: vscode.ExtensionContext): void {
     checkProgressed,
     previews,
     registerChoices(host, previews),
+    registerExplainError(host),
+    registerNamedObjects(host, liveObjects),
     registerUnitView(host, { colors, previews, liveObjects, connections }),
     registerFixes(host),
     registerOwnerDecorations(host, colors),

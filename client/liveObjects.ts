@@ -2,8 +2,10 @@
 import * as vscode from "vscode";
 import { connectCommand, type LiveObjectAnswer, type LiveObjectParams, type NoLiveObject, type VerifyParams } from "../shared/messages.ts";
 import type { PlannedLiveObjectParams } from "../shared/protocol/units.ts";
-import { askForManifest, notify } from "./plainText.ts";
+import { notify } from "./plainText.ts";
 import { readOnlyTexts } from "./readOnlyTexts.ts";
+
+export const openByNameCommand = "fieldOwnership.openLiveObjectByName";
 
 const scheme = "field-ownership";
 const language = "kubernetes-live-object";
@@ -15,6 +17,8 @@ export interface LiveObjects extends vscode.Disposable {
   open(place: VerifyParams | undefined): Promise<void>;
   /** The same for an object of the Field Ownership view, whose files may be closed. */
   openPlanned(params: PlannedLiveObjectParams): Promise<void>;
+  /** Reads the object of a live document again, or one manager's manifest of it. Undefined for other documents. */
+  read(document: vscode.Uri, manager?: string): ReturnType<Ask>;
 }
 
 /** Asks the server, if there is one. */
@@ -54,9 +58,11 @@ export function showLiveObjects(ask: Ask): LiveObjects {
 
   return {
     refresh,
+    read: (document, manager) =>
+      manifestOf(document) && ask({ ...(JSON.parse(document.query) as Parameters<Ask>[0]), ...(manager !== undefined && { manager }) }),
     async open(place) {
       const found = place && (await ask(place));
-      if (place === undefined || found === undefined) return void askForManifest();
+      if (place === undefined || found === undefined) return vscode.commands.executeCommand(openByNameCommand);
       if ("problem" in found) return offerNextStep(found, place);
       const params: LiveObjectParams = { uri: place.uri, id: found.id };
       await show(found, params);

@@ -220,7 +220,10 @@ export const openLiveObjectCommand = "fieldOwnership.openLiveObject";
 
 /** Client to server: the whole live object as a document to read, of the object at a position or of the id that an earlier answer gave. */
 export const liveObjectRequest = "fieldOwnership/liveObject";
-export type LiveObjectParams = VerifyParams | { readonly uri: string; readonly id: string };
+export type LiveObjectParams = (VerifyParams | { readonly uri: string; readonly id: string }) & {
+  /** Asks for a manifest of this manager's fields instead. */
+  readonly manager?: string;
+};
 export type LiveObjectAnswer =
   | {
       readonly id: string;
@@ -230,6 +233,8 @@ export type LiveObjectAnswer =
       readonly text: string;
       /** The line of the field at the position, from 0. */
       readonly line: number;
+      /** The managers whose fields can be extracted. */
+      readonly managers?: readonly string[];
       /** Lines to be folded at first. */
       readonly folded: readonly number[];
     }

@@ -5,6 +5,17 @@ import type { FeatureHost } from "../feature.ts";
 
 const maxFiles = 20_000;
 
+/** The URIs of all files that may be part of a unit. */
+export async function findWorkspaceFiles(token: vscode.CancellationToken): Promise<readonly string[]> {
+  const files = await vscode.workspace.findFiles(
+    "**/{*.yaml,*.yml,*.json,*.gotmpl,Kustomization}",
+    "**/{node_modules,.git,.vscode}/**",
+    maxFiles,
+    token,
+  );
+  return files.map(String).sort();
+}
+
 /** Returns the summary. `onPlanned` is called as results arrive. */
 export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): Promise<string> {
   const options = { location: vscode.ProgressLocation.Notification, title: "Checking the workspace", cancellable: true };
@@ -17,14 +28,9 @@ export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): 
       onPlanned();
     });
     try {
-      const files = await vscode.workspace.findFiles(
-        "**/{*.yaml,*.yml,*.json,*.gotmpl,Kustomization}",
-        "**/{node_modules,.git,.vscode}/**",
-        maxFiles,
-        token,
-      );
+      const files = await findWorkspaceFiles(token);
       if (token.isCancellationRequested) return "cancelled";
-      const summary = await host.request(checkWorkspaceRequest, { uris: files.map(String).sort() }, token);
+      const summary = await host.request(checkWorkspaceRequest, { uris: files }, token);
       return files.length < maxFiles ? summary : `${summary}. Only the first ${maxFiles} files were read`;
     } finally {
       listening.dispose();

@@ -36,14 +36,19 @@ export interface KnownLiveObject extends Pick<Snapshot, "kind" | "names"> {
   readonly live: Extract<LiveAnswer, { readonly live: LiveObject }>;
 }
 
-/** `asked`: the field to show first. Undefined of an object so large that nobody would read it, and that would keep others waiting. */
-export function liveDocument(known: KnownLiveObject, asked: FieldPath): LiveDocument | undefined {
+/** `asked`: the field to show first. `isBlame`: every field gets its own note, with the recorded names.
+ * Undefined of an object so large that nobody would read it, and that would keep others waiting. */
+export function liveDocument(
+  known: KnownLiveObject,
+  asked: FieldPath,
+  { isBlame = false }: { readonly isBlame?: boolean } = {},
+): LiveDocument | undefined {
   const object = inReadingOrder(known.live.live.object);
   const max = Math.floor(maxLookups / (known.live.live.managedFields.length + 10));
   if (sizeOf(object, max) > max) return undefined;
   const yaml = printYaml(withWords(object), layout);
   const { positionAt } = lineIndex(yaml);
-  const noteOn = noteFor(known);
+  const noteOn = noteFor(known, isBlame);
   const notes = new Map<number, string>();
   const folded: number[] = [];
   let line = 0;
@@ -61,7 +66,7 @@ export function liveDocument(known: KnownLiveObject, asked: FieldPath): LiveDocu
       return { at, note: look(entry?.value, below) };
     });
     const [first] = found;
-    if (found.every(({ note }) => note === first?.note)) return first?.note;
+    if (!isBlame && found.every(({ note }) => note === first?.note)) return first?.note;
     for (const { at, note = "" } of found) if (note !== "") notes.set(at, note);
     return undefined;
   }
@@ -129,11 +134,15 @@ const aboutNotes = "Each comment names the manager of its line and of everything
 
 /** "- the autoscaler: kube-controller-manager (Update, scale), last write 2026-11-28 17:40 UTC" */
 function recordText(entry: ManagedFieldsEntry, names: Names): string {
-  const { manager, operation, subresource, time } = entry;
+  const { manager, time } = entry;
   const name = plainName(entry, names);
-  const details = [operation, subresource].filter((part) => part !== "").join(", ");
+  const details = describeOperation(entry);
   const written = time === undefined ? "" : `, last write ${timeText(Date.parse(time))}`;
   return `- ${name === `"${manager}"` ? name : `${name}: ${manager}`} (${details})${written}`;
+}
+
+function describeOperation({ operation, subresource }: ManagedFieldsEntry): string {
+  return subresource === "" ? operation : `${operation}, ${subresource}`;
 }
 
 /** A time that stays right for as long as the document is open. */
@@ -142,7 +151,7 @@ function timeText(time: number): string {
 }
 
 /** Tells who set a value; nothing of what is never recorded. */
-function noteFor({ live: { live }, object, kind, names }: KnownLiveObject) {
+function noteFor({ live: { live }, object, kind, names }: KnownLiveObject, isBlame: boolean) {
   // Whoever set stringData set what became of it.
   const isSecret = object.kind === "Secret";
   const managedFields = live.managedFields.map((entry) => (isSecret ? { ...entry, fields: stringDataAsData(entry.fields) } : entry));
@@ -150,6 +159,7 @@ function noteFor({ live: { live }, object, kind, names }: KnownLiveObject) {
   return (path: FieldPath, value: Value, siblings: ValueMap): string => {
     if (managedFields.length === 0 || isEmpty(stripMeta(setOf(path)))) return "";
     const { owners } = ownersAt(recorded, path, kind.type);
+    if (isBlame && owners.length > 0) return owners.map(({ entry }) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
     if (owners.length > 0) return listed([...new Set(owners.map(({ entry }) => plainName(entry, names)))], owners.length);
     return isFilledIn(defaultAt({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
   };
@@ -162,7 +172,7 @@ function isFilledIn(found: Default, value: Value, { schemaSource }: KindInfo): b
 }
 
 /** What names something stands first, the status last. The records of owners are left out: the notes say it. */
-function inReadingOrder(object: Value): Value {
+export function inReadingOrder(object: Value): Value {
   if (!isMap(object)) return object;
   const metadata = object.get("metadata");
   const known = isMap(metadata) ? ordered(metadata, ["name", "namespace", "labels", "annotations"]) : new Map<string, Value>();

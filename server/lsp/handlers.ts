@@ -212,7 +212,7 @@ export function handle(
   connection.onRequest<LiveObjectAnswer, void>(liveObjectRequest, (params: LiveObjectParams, token: CancellationToken) =>
     answer<LiveObjectAnswer>(token, { problem: noAnswer }, (session) => {
       follow(params.uri);
-      return session.liveObjectOf(params.uri, "id" in params ? params.id : offsetOf(params));
+      return session.liveObjectOf(params.uri, "id" in params ? params.id : offsetOf(params), params.manager);
     }),
   );
   connection.onRequest<ComparedStates, void>(migrationRequest, (params: VerifyParams, token: CancellationToken) =>

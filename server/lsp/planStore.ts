@@ -16,6 +16,8 @@ import type { FeatureContext } from "./feature.ts";
 export interface PlanStore {
   /** Replaces the results of the last check. Each plan is available as soon as it is made. */
   check(files: readonly string[], options: PlanOptions): Promise<readonly Plan[]>;
+  /** Plans the units of these files without keeping the results. */
+  scan(files: readonly string[], options: PlanOptions): AsyncIterable<Plan>;
   /** The checked units and the units of these open files. */
   listResults(uris: readonly string[]): Promise<readonly UnitResult[]>;
   /** Fresh plans of a target. `chooseOptions` gets plans without details, and says which details are needed. */
@@ -63,6 +65,14 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
     }
   }
 
+  async function* scan(files: readonly string[], options: PlanOptions): AsyncIterable<Plan> {
+    for await (const plan of files.length === 0 ? [] : analyze(files, undefined, options)) {
+      yield plan;
+      // Lets a cancellation and the editor's other requests in.
+      await setImmediate();
+    }
+  }
+
   async function replan({ unit, texts }: Plan, options: PlanOptions): Promise<readonly Plan[]> {
     const open = indexOpen();
     const files = unit.source.kind === "files" ? unit.source.files : texts.files.filter((file) => open.has(file));
@@ -88,16 +98,13 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
   }
 
   return {
+    scan,
     readText,
     findOpen: (file) => indexOpen().get(file),
     async check(files, options) {
       const results = new Map<string, Plan>();
       checked = results;
-      for await (const plan of files.length === 0 ? [] : analyze(files, undefined, options)) {
-        results.set(plan.unit.id, plan);
-        // Lets a cancellation and the editor's other requests in.
-        await setImmediate();
-      }
+      for await (const plan of scan(files, options)) results.set(plan.unit.id, plan);
       return [...results.values()];
     },
     async listResults(uris) {

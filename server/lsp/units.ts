@@ -12,13 +12,13 @@ import {
   type TreeNode,
   type UnitProblem,
 } from "../../shared/protocol/units.ts";
-import { liveDocument } from "../features/liveObject.ts";
 import { printStates } from "../features/stateDiff.ts";
 import type { PlannedFinding } from "../model/plan.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
 import { countActions, describeActions } from "../plan/summary.ts";
 import { listShownFindings } from "../views/findings.ts";
 import { identifyFinding, identifyObject, toFileLocation } from "../views/identity.ts";
+import { presentLiveObject } from "../views/liveObject.ts";
 import { buildManagerTree } from "../views/managerTree.ts";
 import { type PreviewedObject, requestDetails, selectObjects } from "../views/preview.ts";
 import { buildUnitTree } from "../views/unitTree.ts";
@@ -64,17 +64,16 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
             }),
         );
     },
-    async printLiveObject({ path: data = [], ...target }) {
+    async printLiveObject({ path: data = [], manager, ...target }) {
       const planned = (await planObject(target))?.planned;
       if (planned?.states?.before === undefined) return { problem: "The live object is not available" };
       const { snapshot, states, object } = planned;
       const [path, title] = [pathFromData(data) ?? [], oneLine(`${object.kind} ${object.name}`)];
+      if (snapshot !== undefined && "live" in snapshot.live)
+        return presentLiveObject({ ...snapshot, live: snapshot.live }, identifyObject(object), path, manager);
       // An object that the unit deletes has no manifest, and so no snapshot.
-      const plain = snapshot === undefined ? printStates(states)?.before : undefined;
-      const shown =
-        snapshot !== undefined && "live" in snapshot.live
-          ? liveDocument({ ...snapshot, live: snapshot.live }, path)
-          : plain && { text: plain.text, line: plain.lineOf(path), folded: [] };
+      const plain = printStates(states)?.before;
+      const shown = plain && { text: plain.text, line: plain.lineOf(path), folded: [] };
       return shown === undefined ? { problem: `${title} is too large to show` } : { id: identifyObject(object), title, ...shown };
     },
     async checkWorkspace(uris, token) {

@@ -2,6 +2,7 @@
 
 import type { CancellationToken } from "vscode-languageserver";
 import { type LiveObjectsParams, liveObjectsNotification } from "../../shared/messages.ts";
+import { explainErrorRequest, namedObjectRequest } from "../../shared/protocol/explain.ts";
 import { chooseRequest, previewRequest } from "../../shared/protocol/preview.ts";
 import type { RequestType } from "../../shared/protocol/request.ts";
 import {
@@ -12,12 +13,13 @@ import {
   unitTreeRequest,
 } from "../../shared/protocol/units.ts";
 import type { Session } from "../model/session.ts";
+import type { ExplainHandlers } from "./explain.ts";
 import { type FeatureContext, handleRequest } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";
 import type { PreviewHandlers } from "./preview.ts";
 import type { UnitHandlers } from "./units.ts";
 
-type Views = PreviewHandlers & UnitHandlers & Pick<PlanStore, "invalidate">;
+type Views = ExplainHandlers & PreviewHandlers & UnitHandlers & Pick<PlanStore, "invalidate">;
 
 const failure = { problem: 'The request failed. Run "Field Ownership: Show Log" for details' };
 
@@ -37,6 +39,8 @@ export function handleViews(context: FeatureContext): { filesChanged(files: read
 
   route(previewRequest, failure, (views, params) => views.preview(params));
   route(chooseRequest, failure, (views, params) => views.choose(params));
+  route(explainErrorRequest, failure, (views, { text, uris }, token) => views.explainError(text, uris, token));
+  route(namedObjectRequest, failure, (views, params) => views.openNamedObject(params));
   route(unitTreeRequest, [], (views, params) => views.listUnits(params));
   route(managerTreeRequest, [], (views, params) => views.listManagers(params));
   route(unitProblemsRequest, [], (views, params) => views.listProblems(params));
@@ -54,15 +58,17 @@ export function handleViews(context: FeatureContext): { filesChanged(files: read
 }
 
 async function loadViews(session: Session, context: FeatureContext): Promise<Views> {
-  const [{ createPlanStore }, { createPreviewHandlers }, { createUnitHandlers }] = await Promise.all([
+  const [{ createPlanStore }, { createPreviewHandlers }, { createUnitHandlers }, { createExplainHandlers }] = await Promise.all([
     import("./planStore.ts"),
     import("./preview.ts"),
     import("./units.ts"),
+    import("./explain.ts"),
   ]);
   const store = createPlanStore(session, context);
   return {
     ...createPreviewHandlers(session, store, context),
     ...createUnitHandlers(session, store, context),
+    ...createExplainHandlers(session, store, context),
     invalidate: store.invalidate,
   };
 }

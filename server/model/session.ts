@@ -230,7 +230,9 @@ export interface Session {
   /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
   verifyAt(uri: string, offset: number, agreed: PlannedDryRun): Promise<VerifyReport>;
   /** The whole live object, to be read: of the object at an offset, or of the id that an earlier answer gave. */
-  liveObjectOf(uri: string, which: number | string): Promise<LiveObjectAnswer>;
+  liveObjectOf(uri: string, which: number | string, extractFor?: string): Promise<LiveObjectAnswer>;
+  /** The kind that kubectl would take for a name such as "deploy", in the file's cluster. */
+  findKind(uri: string, type: string): Promise<Pick<ObjectKey, "apiVersion" | "kind"> | undefined>;
   /** What the move to server-side apply does to the object at an offset. */
   migrationAt(uri: string, offset: number): Promise<ComparedStates>;
   /** The releases of Helm in the cluster with which a file is compared. */

@@ -1,5 +1,6 @@
 /** Queries about the cluster's side of an object: its live state, its Helm release, dry runs and predicted writes. */
 
+import { bundledKindCalled } from "../../shared/schema/kindNames.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { findReadableRelease } from "../live/releases.ts";
 import type { Session } from "../model/session.ts";
@@ -11,6 +12,7 @@ import { explainGivenWrite } from "./writes.ts";
 export type ClusterQueries = Pick<
   Session,
   | "liveObjectOf"
+  | "findKind"
   | "migrationAt"
   | "helmReleasesFor"
   | "readReleaseAt"
@@ -25,14 +27,21 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
   const { open, analysis, builds, sources, releases, verifications, clusters, ofFile, placeAt, ofObjectAt } = context;
 
   return {
-    liveObjectOf: (uri, which) =>
+    liveObjectOf: (uri, which, manager) =>
       ofFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) => {
         const place = typeof which === "number" ? placeAt(file, which) : undefined;
         const whole = builds.of(file)?.file ?? file;
         const object = place?.object ?? listObjects(analysis, whole).find(({ summary }) => summary.id === which);
         if (object === undefined) return { problem: noObjectHere };
-        return liveDocumentOf(analysis, sources, object, place && place.offset - object.part.start);
+        return liveDocumentOf(analysis, sources, object, place && place.offset - object.part.start, manager);
       }),
+    findKind: (uri, type) =>
+      ofFile(
+        uri,
+        undefined,
+        async ({ target }) =>
+          bundledKindCalled(type) ?? (await clusters.loadAllowed())?.kindCalled(target, type, new AbortController().signal),
+      ),
     migrationAt: (uri, offset) =>
       ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),
     helmReleasesFor: (uri) => ofFile(uri, [], (file) => releases.all(file.target)),

@@ -12,11 +12,12 @@ import type { SnapshotSources } from "../analysis/snapshots.ts";
 import { orAborted } from "../common/orAborted.ts";
 import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
-import { type KnownLiveObject, liveDocument } from "../features/liveObject.ts";
+import type { KnownLiveObject } from "../features/liveObject.ts";
 import { moveDocuments } from "../features/migration.ts";
 import { showsOwnManagedFields } from "../live/dumps.ts";
 import { savedAnswer, type WithObject } from "../live/liveAnswers.ts";
 import { notChecked, roleReason } from "../plan/skipping.ts";
+import { presentLiveObject } from "../views/liveObject.ts";
 
 /** A command reports a slow cluster instead of appearing to hang. The read continues. */
 const maxWaitMs = 3_000;
@@ -27,16 +28,13 @@ export async function liveDocumentOf(
   sources: SnapshotSources,
   placed: LocatedObject,
   offset = 0,
+  manager?: string,
 ): Promise<LiveObjectAnswer> {
   const { file, part, item, summary } = placed;
   const { key, id } = summary;
   const object = sources.documentCache.document(part).objects[item];
   const path = object && pathAt(object, offset, sources.kinds.info(file.target, key.apiVersion, key.kind).type)?.path;
-  const title = titleOf(placed);
-  const answer = (known: KnownLiveObject): LiveObjectAnswer => {
-    const shown = liveDocument(known, path ?? []);
-    return shown === undefined ? { problem: `${title} is too large to show: read it with kubectl get` } : { id, title, ...shown };
-  };
+  const answer = (known: KnownLiveObject): LiveObjectAnswer => presentLiveObject(known, id, path ?? [], manager);
 
   if (object !== undefined && showsOwnManagedFields(sources.live, file, summary)) {
     const kind = sources.kinds.info(file.target, object.apiVersion, object.kind);

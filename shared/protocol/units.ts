@@ -63,4 +63,5 @@ export const plannedLiveObjectRequest: RequestType<PlannedLiveObjectParams, Live
 
 export interface PlannedLiveObjectParams extends PreviewTarget {
   readonly path?: readonly string[];
+  readonly manager?: string;
 }

@@ -1,7 +1,10 @@
 import type { CliCommand } from "../command.ts";
+import { blameCommand } from "./blame.ts";
 import { checkCommand } from "./check.ts";
 import { diffCommand } from "./diff.ts";
+import { explainCommand } from "./explain.ts";
 import { explainWriteCommand } from "./explainWrite.ts";
+import { extractCommand } from "./extract.ts";
 import { fixCommand } from "./fix.ts";
 import { lspCommand } from "./lsp.ts";
 import { migrateCommand } from "./migrate.ts";
@@ -12,6 +15,9 @@ export const commands: readonly CliCommand[] = [
   checkCommand,
   diffCommand,
   fixCommand,
+  blameCommand,
+  extractCommand,
+  explainCommand,
   migrateCommand,
   explainWriteCommand,
   saveCommand,

@@ -61,3 +61,7 @@ export function adviseOptOut(snapshot: Snapshot, owners: readonly Pick<ManagerId
   const once = force === undefined ? "" : ` and apply once with ${force}`;
   return `To stop ${optOut.platform} from rewriting it, add the annotation ${key}: "${value}"${once} (${optOut.caveat})`;
 }
+
+export function isPlatformManager(manager: string): boolean {
+  return addOnAdvice.has(manager) || optOuts.some(({ managers }) => managers.includes(manager));
+}

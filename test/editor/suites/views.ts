@@ -4,7 +4,7 @@ import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
 import { agreeToConnect, open, pictures, placeOf, putCaret, row, statusItem, typeInMenu, workspaceFile } from "./editor.ts";
-import { click, hides, insist, picture, press, shows, statusBar, textsOf } from "./page.ts";
+import { click, hides, insist, picture, press, shows, statusBar, textsOf, type } from "./page.ts";
 import { lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -106,11 +106,42 @@ export const run: () => Promise<void> = suite({
     await eventually("the live object", () => assert.equal(vscode.window.activeTextEditor?.document.languageId, "kubernetes-live-object"));
   },
 
+  "a live object opens by kind and name after consent, follows the cluster, and gives a manager's manifest": async () => {
+    const activeText = (): string => vscode.window.activeTextEditor?.document.getText() ?? "";
+    void executeCommand("fieldOwnership.openLiveObject");
+    await shows(".quick-input-widget", "as for kubectl get");
+    await type("kustomizations/orders -n shop");
+    await press("Enter");
+    await agreeToConnect("admin");
+    await eventually("the live object", () => assert.match(activeText(), /^# Kustomization shop\/orders/));
+    await cluster.kubectl(["label", "kustomizations/orders", "-n", "shop", "team=blue"]);
+    await eventually("the new label", () => assert.match(activeText(), /team: blue/));
+    await click(titleButton("Extract Manager"), "");
+    await typeInMenu("kubectl-label");
+    await eventually("the manifest", () => assert.match(activeText(), /^apiVersion: [^#]*labels:\n {4}team: blue\n$/));
+    await picture("extracted");
+    await executeCommand("workbench.action.revertAndCloseActiveEditor");
+  },
+
+  "an apply error in the clipboard leads to its line in an overlay's base, a chart or a plain file": async () => {
+    const { stderr } = await cluster.kubectl(["apply", "--server-side", "--field-manager=ci", "-k", workspaceFile("prod").fsPath]);
+    const others = ['"$(zap)[x](command:a)" using v1: .data.level', '"pool-operator": .spec.template.spec.tolerations'];
+    await vscode.env.clipboard.writeText([stderr, ...others.map((one) => `Apply failed with 1 conflict: conflict with ${one}`)].join("\n"));
+    void executeCommand("fieldOwnership.explainError");
+    for (const place of ["base/api.yaml:6", "chart/values.yaml:1", "shop/storefront.yaml:23", "(zap)"]) await shows(row, place);
+    await picture("explain-list");
+    await press("Enter");
+    await showsLine(/replicas: 3/);
+    await shows(".notification-toast", "owned by kubectl scale");
+    await pictures("explain");
+    await vscode.env.clipboard.writeText("connection refused");
+    await executeCommand("fieldOwnership.explainError");
+    await shows(".notification-toast", "No apply error was recognized");
+    await executeCommand("notifications.clearAll");
+  },
+
   "a base shows each overlay's verdict, and its preview follows the cluster": async () => {
     const document = await open("base/api.yaml");
-    await eventually("a status", async () => (await statusBar()) !== "");
-    void executeCommand("fieldOwnership.connect");
-    await agreeToConnect("admin");
     await eventually("both verdicts", async () => assert.equal(await statusBar(), "prod: 1 apply conflict · dev: no change"));
     await shows(lens, "Apply of dev would change nothing");
     await click(node, "will fail (1 error)");

@@ -1,6 +1,7 @@
 /** A Secret with planted values and a manager with a hostile name, through every request of the views. */
 import { expect, test } from "vitest";
 import { InlayHintRequest } from "vscode-languageserver";
+import { explainErrorRequest, namedObjectRequest } from "../../../shared/protocol/explain.ts";
 import { lineOwnersRequest } from "../../../shared/protocol/owners.ts";
 import { previewRequest } from "../../../shared/protocol/preview.ts";
 import {
@@ -34,6 +35,9 @@ test("no view shows a Secret's value, a control character or a line that a name 
     await request(previewRequest, target),
     await request(managerTreeRequest, target),
     await request(plannedLiveObjectRequest, target),
+    await request(namedObjectRequest, { uri: "object:s", type: "secrets", name: "s", namespace: "shop" }),
+    await request(plannedLiveObjectRequest, { ...target, manager }),
+    await request(explainErrorRequest, { text: `conflict with "${manager}": .data.a`, uris: [uri] }),
     await request(lineOwnersRequest, { uri, firstLine: 0, lastLine: 99 }),
     await editor.connection.sendRequest(InlayHintRequest.type, { textDocument: { uri }, range }),
   ].map((answer) => JSON.stringify(answer));

@@ -1,0 +1,56 @@
+/** Explain Apply Error: from a failed pipeline's output to the other manager, the advice and the source line. */
+import * as vscode from "vscode";
+import { type ErrorSource, type ExplainedError, explainErrorRequest } from "../../shared/protocol/explain.ts";
+import { revealSource } from "../documents.ts";
+import type { FeatureHost } from "../feature.ts";
+import { notify, plainText } from "../plainText.ts";
+import { findWorkspaceFiles } from "../units/checkWorkspace.ts";
+
+interface ErrorRow extends vscode.QuickPickItem {
+  readonly error: ExplainedError;
+  readonly source?: ErrorSource;
+}
+
+export function registerExplainError(host: FeatureHost): vscode.Disposable {
+  const explain = (text: string) =>
+    vscode.window.withProgress(
+      { location: vscode.ProgressLocation.Notification, title: "Looking for the source lines", cancellable: true },
+      async (_, token) => {
+        const uris = await findWorkspaceFiles(token);
+        // Cancelling skips the search, and still explains the text.
+        return token.isCancellationRequested
+          ? host.request(explainErrorRequest, { text, uris: [] })
+          : host.request(explainErrorRequest, { text, uris }, token);
+      },
+    );
+
+  return vscode.commands.registerCommand("fieldOwnership.explainError", async () => {
+    const editor = vscode.window.activeTextEditor;
+    const selected = editor?.document.getText(editor.selection).trim();
+    const ofSelection = selected ? await explain(selected) : undefined;
+    const answer = ofSelection && "errors" in ofSelection ? ofSelection : await explain(await vscode.env.clipboard.readText());
+    if ("problem" in answer) return void notify(`${answer.problem}. Select or copy it, then run this command again.`);
+    const rows = answer.errors.flatMap(toRows);
+    const options = { title: "Why the apply failed", placeHolder: "Choose an error to go to its line", matchOnDetail: true };
+    const picked = rows.length === 1 && rows[0]?.source?.isCertain !== false ? rows[0] : await vscode.window.showQuickPick(rows, options);
+    if (picked === undefined) return;
+    if (picked.source !== undefined) await revealSource(picked.source);
+    // A button makes VS Code show the whole text instead of its first line.
+    void notify(`${picked.error.summary}. ${picked.error.advice}.`, { button: "Close" });
+  });
+}
+
+/** The path and the manager are both long, so each gets a line. */
+function toRows(error: ExplainedError): readonly ErrorRow[] {
+  const { path, manager, summary, advice, sources } = error;
+  const row = {
+    error,
+    label: plainText(path?.replace(/^\.(?:spec\.template\.spec\.)?/, "") ?? summary),
+    detail: plainText(manager === undefined ? advice : `Owned by "${manager}". ${advice}`),
+  };
+  if (sources.length === 0) return [{ ...row, description: "no source line found" }];
+  return sources.map((source) => {
+    const place = `${vscode.workspace.asRelativePath(vscode.Uri.parse(source.uri))}:${source.range.start.line + 1}`;
+    return { ...row, source, description: plainText(`${source.isCertain ? "" : "possibly "}${place} · ${source.object}`) };
+  });
+}

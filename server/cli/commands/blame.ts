@@ -1,0 +1,52 @@
+/** `blame`: every field of a live object with its managers. */
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { listFieldOwners } from "../../features/fieldOwners.ts";
+import { type KnownLiveObject, liveDocument } from "../../features/liveObject.ts";
+import type { CliCommand } from "../command.ts";
+import { createOutputFlags } from "../flagGroups.ts";
+import { combineFlags } from "../flags.ts";
+import { type ObjectOptions, objectFlags, readLiveObjects } from "../liveObjects.ts";
+import { printable, printableJson, printLine } from "../printable.ts";
+
+export const blameCommand: CliCommand<ObjectOptions & { readonly output: "text" | "json" }> = {
+  name: "blame",
+  summary: "Show who owns each field of a live object",
+  usage: "(TYPE/NAME | -f FILE) [flags]",
+  examples: { "Show the managers of a Deployment": "deployment/web -n shop", "List them for a manifest's objects": "-f web.yaml -o json" },
+  notes: "Exit codes: 0 done, 1 an object was not found, 2 bad usage or input, 3 cluster unreachable.",
+  ...combineFlags(objectFlags, createOutputFlags("text", "json")),
+  async run(options, environment) {
+    const { objects, exitCode } = await readLiveObjects(options, environment);
+    for (const { object } of objects.filter(({ kind }) => kind.schemaSource === "deduced"))
+      printLine(
+        environment.stderr,
+        `warning: no schema for ${object.kind}, so the owners of list items are missing: give its CRD with --crds`,
+      );
+    environment.stdout(
+      options.output === "json" ? `${printableJson({ objects: objects.map(toJson) })}\n` : objects.map(toText).join("---\n"),
+    );
+    return exitCode;
+  },
+};
+
+function toText(known: KnownLiveObject): string {
+  const text = liveDocument(known, [], { isBlame: true })?.text ?? `# ${known.object.name} is too large to print: use -o json\n`;
+  return text.split("\n").map(printable).join("\n");
+}
+
+function toJson({ object: { apiVersion, kind, name }, live: { live }, kind: { type } }: KnownLiveObject): object {
+  const fields = [...listFieldOwners(live, type)]
+    .map(({ path, managers }) => ({
+      path: printPath(path),
+      managers: managers.map(({ manager, operation, subresource, apiVersion, time }) => ({
+        manager,
+        operation,
+        subresource,
+        apiVersion,
+        time,
+      })),
+    }))
+    .filter(({ path }) => path !== ".metadata.managedFields");
+  return { apiVersion, kind, namespace: stringAt(live.object, "metadata", "namespace"), name, fields };
+}

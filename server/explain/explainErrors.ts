@@ -1,0 +1,82 @@
+/** Explains the errors in a tool's output: who the other manager is, what to do, and which source lines are meant. */
+import type { ManagerIdentity } from "../../shared/apply/model.ts";
+import { knownManager, type ManagerKind, plainName } from "../../shared/ownership/managers.ts";
+import { oneLine } from "../../shared/ownership/words.ts";
+import type { ExplainedError } from "../../shared/protocol/explain.ts";
+import type { Plan, PlanOptions } from "../model/plan.ts";
+import { isPlatformManager } from "../rules/advice/platforms.ts";
+import { type ErrorMatch, matchError, mayBeObject } from "./matchSources.ts";
+import { type ApplyError, parseErrors } from "./parseErrors.ts";
+
+export const notUnderstood =
+  "No apply error was recognized in this text. Use the whole error from kubectl, Helm, Flux, Argo CD, Terraform or Pulumi";
+
+export interface ErrorExplainer {
+  /** What `addPlan` needs of a plan. */
+  readonly planOptions: PlanOptions;
+  addPlan(plan: Plan): void;
+  explain(): readonly ExplainedError[];
+}
+
+const maxSources = 10;
+
+/** Undefined if the text has no error that is understood. */
+export function createExplainer(text: string): ErrorExplainer | undefined {
+  const errors = parseErrors(text).map((error) => ({ error, matches: [] as ErrorMatch[] }));
+  if (errors.length === 0) return undefined;
+  const force = forceOptions.find(([pattern]) => pattern.test(text))?.[1] ?? "--force-conflicts";
+  return {
+    planOptions: {
+      states: true,
+      snapshots: true,
+      locations: true,
+      detailsFor: ({ object }) => errors.some(({ error }) => mayBeObject(error.object, object)),
+    },
+    addPlan(plan) {
+      for (const { error, matches } of errors) matches.push(...matchError(error, plan));
+    },
+    explain: () => errors.map(({ error, matches }) => explainError(error, matches, force)),
+  };
+}
+
+const forceOptions: readonly (readonly [RegExp, string])[] = [
+  [/conflict occurred while applying object/, "--server-side=true --force-conflicts (affects the whole release)"],
+  [/pulumi\.com/, 'the annotation pulumi.com/patchForce: "true"'],
+  [/field Terraform tried to update/, "force = true"],
+  [/kubernetes_manifest/, "force_conflicts = true in the field_manager block"],
+  [/failed to run apply/, "force_conflicts = true"],
+];
+
+function explainError({ object, path, cause }: ApplyError, matches: readonly ErrorMatch[], force: string): ExplainedError {
+  const name = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
+  const best = Math.max(0, ...new Set(matches.map(({ rank }) => rank)));
+  const chosen = matches.filter(({ rank }) => rank === best).slice(0, maxSources);
+  const { reason, advice } = "manager" in cause ? explainConflict(cause, force) : cause;
+  const subject = [name, path ?? ""].filter((part) => part !== "").join(": ");
+  return {
+    summary: oneLine(`${subject} ${reason}`.trim()),
+    // A finding has checked its advice against the live object.
+    advice: oneLine((chosen.length === 1 ? chosen[0]?.advice : undefined) ?? advice),
+    ...(path !== undefined && { path: oneLine(path) }),
+    ...("manager" in cause && { manager: oneLine(cause.manager) }),
+    sources: chosen.map(({ source }) => source),
+  };
+}
+
+function explainConflict(owner: ManagerIdentity, force: string): { readonly reason: string; readonly advice: string } {
+  const name = plainName(owner, { aliases: {} });
+  const reason = `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
+  const rewrites = "Leave the field out of the manifest, or use the live value. After a forced apply it would be written again";
+  if (isPlatformManager(owner.manager)) return { reason, advice: rewrites };
+  const migrate = `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${force}`;
+  const twoTools = `Deploy this field from one place only. If that deployment is retired, take the field over with ${force}`;
+  const byKind: Partial<Record<ManagerKind, string>> = {
+    autoscaler: "Remove the field from the manifest and let the autoscaler set it",
+    controller: rewrites,
+    injector: rewrites,
+    clientSide: migrate,
+    deployer: twoTools,
+    release: twoTools,
+  };
+  return { reason, advice: byKind[knownManager(owner)?.kind ?? "program"] ?? `Use the live value, or overwrite it with ${force}` };
+}

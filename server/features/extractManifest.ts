@@ -1,0 +1,67 @@
+/** A manifest of the fields that one manager owns in a live object. */
+import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
+import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { childAt, difference, emptySet, type FieldSet, has, pathsOf, setOf, union } from "../../shared/fieldpath/set.ts";
+import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { printYaml } from "../../shared/manifest/printYaml.ts";
+import { mergeKind } from "../../shared/ownership/owners.ts";
+import { stringDataAsData } from "../../shared/ownership/secrets.ts";
+import { listed, oneLine } from "../../shared/ownership/words.ts";
+import { type Part, partsOf } from "../../shared/typed/atPath.ts";
+import { inReadingOrder, isTooLargeToPrint, type KnownLiveObject, wordsForHidden } from "./liveObject.ts";
+
+const identity = setOf(fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace"));
+const clientSideOnly = setOf(fieldPath("metadata", "annotations"), fieldPath("metadata", "annotations", lastAppliedAnnotation));
+
+/** A manifest cannot write through a subresource. */
+export function listExtractableManagers({ live }: KnownLiveObject): readonly string[] {
+  return [...new Set(live.live.managedFields.filter(({ subresource }) => subresource === "").map(({ manager }) => manager))];
+}
+
+export function extractManifest(known: KnownLiveObject, manager: string): { readonly text: string } | { readonly problem: string } {
+  const { object, managedFields } = known.live.live;
+  const own = managedFields.filter((entry) => entry.manager === manager && entry.subresource === "");
+  // Applying a manager's Update fields too would change who owns them.
+  const applied = own.find(({ operation }) => operation === "Apply");
+  const entries = applied === undefined ? own : [applied];
+  const owned = entries.map(({ fields }) => fields).reduce(union, emptySet);
+  const otherVersion = entries.find(({ apiVersion }) => apiVersion !== stringAt(object, "apiVersion"));
+  const refuse = (problem: string) => ({ problem: oneLine(problem) });
+  if (entries.length === 0)
+    return refuse(`"${manager}" owns no field that a manifest can set. Managers: ${listed(listExtractableManagers(known), 20) || "none"}`);
+  if (otherVersion !== undefined) return refuse(`"${manager}" wrote the object as ${otherVersion.apiVersion}: read it in that version`);
+  if (isTooLargeToPrint(object)) return refuse("The object is too large to extract");
+  if (known.kind.schemaSource === "deduced" && [...pathsOf(owned)].some((path) => path.some(({ kind }) => kind !== "field")))
+    return refuse(`The lists of ${known.object.kind} cannot be extracted without its CRD`);
+
+  const stored = known.object.kind === "Secret" ? stringDataAsData(owned) : owned;
+  const fields = union(applied === undefined ? difference(stored, clientSideOnly) : stored, identity);
+  let hasHidden = false;
+  // A map where a string belongs makes the server reject the manifest, instead of storing the placeholder.
+  function redact(value: Value): Value {
+    if (isList(value)) return value.map(redact);
+    if (isMap(value)) return new Map([...value].map(([key, child]) => [key, redact(child)]));
+    if (typeof value !== "string" || wordsForHidden(value) === value) return value;
+    hasHidden = true;
+    return new Map([["REPLACE", wordsForHidden(value)]]);
+  }
+  const manifest = redact(inReadingOrder(select({ value: object, type: known.kind.type }, fields, applied === undefined)));
+  const note = hasHidden ? "# Secret values are hidden. Fill in each REPLACE before you apply this.\n" : "";
+  return { text: note + printYaml(manifest, { indent: 2, indentSeq: true }) };
+}
+
+/**
+ * Unlike client-go's extraction, this keeps an owned empty map as `{}` instead of null, and covers Update entries. Those need
+ * `addsKeys`, since they can own a field of a list item without its key.
+ */
+function select({ value, type }: Pick<Part, "value" | "type">, fields: FieldSet, addsKeys: boolean): Value {
+  if (!(isMap(value) || isList(value)) || mergeKind(type, value)?.startsWith("atomic")) return value;
+  const kept = partsOf(value, type).flatMap((part): (readonly [string, Value])[] => {
+    const { element } = part;
+    const below = childAt(fields, element);
+    if (below === undefined && !has(fields, [element])) return [];
+    const keys = addsKeys && element.kind === "key" ? element.keys.map(({ name }) => fieldPath(name)) : [];
+    return [[element.kind === "field" ? element.name : "", select(part, union(below ?? emptySet, setOf(...keys)), addsKeys)]];
+  });
+  return isMap(value) ? new Map(kept) : kept.map(([, item]) => item);
+}
