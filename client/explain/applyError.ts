@@ -46,7 +46,7 @@ function toRows(error: ExplainedError): readonly ErrorRow[] {
   const row = {
     error,
     label: plainText(path?.replace(/^\.(?:spec\.template\.spec\.)?/, "") ?? summary),
-    detail: plainText(manager === undefined ? advice : `Owned by "${manager}". ${advice}`),
+    detail: plainText(manager === undefined ? advice : `Owned by ${manager}. ${advice}`),
   };
   if (sources.length === 0) return [{ ...row, description: "no source line found" }];
   return sources.map((source) => {

@@ -58,7 +58,7 @@ function explainError({ object, path, cause }: ApplyError, matches: readonly Err
     // A finding has checked its advice against the live object.
     advice: oneLine((chosen.length === 1 ? chosen[0]?.advice : undefined) ?? advice),
     ...(path !== undefined && { path: oneLine(path) }),
-    ...("manager" in cause && { manager: oneLine(cause.manager) }),
+    ...("manager" in cause && { manager: oneLine(plainName(cause, { aliases: {} })) }),
     sources: chosen.map(({ source }) => source),
   };
 }
