@@ -1,0 +1,29 @@
+/** What users stored with format version 1 (commit 0465ae49) keeps its meaning. That version wrote the expected values: do not update them. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { readKubeconfig } from "../server/cluster/kubeconfig.ts";
+import { termsOf } from "../server/cluster/reach.ts";
+import { createConsent } from "../server/live/consent.ts";
+import { cli } from "./support/cli.ts";
+
+const folder = path.join(import.meta.dirname, "data/formatV1");
+
+test("a project config and saved live objects give a report with the same keys and values", async () => {
+  const { code, stdout, stderr } = await cli("check -f shop/storefront.yaml --live live.yaml -o json", { cwd: folder });
+  expect(JSON.parse(stdout)).toMatchObject(JSON.parse(readFileSync(path.join(folder, "report.json"), "utf8")));
+  expect(stderr).not.toMatch(/warning|error/);
+  expect(code).toBe(1);
+});
+
+test("a remembered connection is still connected", () => {
+  const remembered = '["prod","28a04b570de62fd030fc20ff686336ec182283d5bcc70183048b3216f711a3b6",""]';
+  const read = readKubeconfig([path.join(folder, "kubeconfig.txt")]);
+  if ("problem" in read) throw new Error(read.problem);
+  const atHome = <Entry>(entry: Entry | undefined) => ({ ...(entry as Entry), file: "/home/me/.kube/config" });
+  const { contexts, clusters, users } = read.value;
+  const terms = termsOf({ context: atHome(contexts.get("prod")), cluster: atHome(clusters.get("prod")), user: atHome(users.get("me")) }, {});
+  const consent = createConsent({ connected: [remembered], mode: "ask", folders: [], onAsk: () => undefined });
+  const described = { ...terms, context: "prod", cluster: "prod", server: "", namespace: "default", namespaceFrom: "default", contexts: 1 } as const;
+  expect(consent.of({ kubeconfig: undefined, context: undefined, namespace: undefined }, described).allowed).toBe(true);
+});
