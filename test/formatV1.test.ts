@@ -22,8 +22,19 @@ test("a remembered connection is still connected", () => {
   if ("problem" in read) throw new Error(read.problem);
   const atHome = <Entry>(entry: Entry | undefined) => ({ ...(entry as Entry), file: "/home/me/.kube/config" });
   const { contexts, clusters, users } = read.value;
-  const terms = termsOf({ context: atHome(contexts.get("prod")), cluster: atHome(clusters.get("prod")), user: atHome(users.get("me")) }, {});
+  const terms = termsOf(
+    { context: atHome(contexts.get("prod")), cluster: atHome(clusters.get("prod")), user: atHome(users.get("me")) },
+    {},
+  );
   const consent = createConsent({ connected: [remembered], mode: "ask", folders: [], onAsk: () => undefined });
-  const described = { ...terms, context: "prod", cluster: "prod", server: "", namespace: "default", namespaceFrom: "default", contexts: 1 } as const;
+  const described = {
+    ...terms,
+    context: "prod",
+    cluster: "prod",
+    server: "",
+    namespace: "default",
+    namespaceFrom: "default",
+    contexts: 1,
+  } as const;
   expect(consent.of({ kubeconfig: undefined, context: undefined, namespace: undefined }, described).allowed).toBe(true);
 });

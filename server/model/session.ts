@@ -25,7 +25,7 @@ import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
 import type { Files } from "../files/files.ts";
 import type { RenderedObject } from "../render/model.ts";
-import type { DecidingRelease, ObjectOutcome, OwnershipService, Plan, PlanOptions, ReadableRelease, VerifyReport } from "./plan.ts";
+import type { ObjectOutcome, OwnershipService, Plan, PlanOptions, ReadableRelease, VerifyReport } from "./plan.ts";
 import type { UnownedOptions, UnownedRemoval } from "./unowned.ts";
 
 /** A file as it is opened: its text is taken for saved. */
@@ -117,7 +117,7 @@ export interface ObjectReport extends ObjectOutcome {
   readonly live: LiveAnswer;
 }
 
-export type { DecidingRelease, VerifyReport };
+export type { VerifyReport };
 
 /** A document that is not checked, and why, in one sentence. */
 export interface SkippedDocument {

@@ -131,19 +131,21 @@ describe.each([kubectl, helm, replacing])("$name", (tool) => {
     const { answer } = scenario;
     const refused = typeof answer === "object" ? answer.refused : undefined;
 
-    test.skipIf(tool === replacing)("the predicted patch is sent", () => {
-      const { before, patch, complaint } = played.get(scenario) as Played;
-      expect(complaint).toContain(refused ?? "");
-      expect(complaint === "").toBe(refused === undefined);
-      const predicted = clientPatch(...snapshotOf(tool, scenario, before));
-      if ("problem" in predicted) {
-        expect(patch).toBeUndefined();
-        expect(predicted.problem.message).toBe(refused);
-      } else {
-        expect(JSON.parse(printJson(predicted.value))).toEqual(patch ?? {});
-        if (tool === kubectl) expect(patch === undefined).toBe(answer === "nothing");
-      }
-    });
+    // A replace sends the whole object, so it has no patch to compare.
+    if (tool !== replacing)
+      test("the predicted patch is sent", () => {
+        const { before, patch, complaint } = played.get(scenario) as Played;
+        expect(complaint).toContain(refused ?? "");
+        expect(complaint === "").toBe(refused === undefined);
+        const predicted = clientPatch(...snapshotOf(tool, scenario, before));
+        if ("problem" in predicted) {
+          expect(patch).toBeUndefined();
+          expect(predicted.problem.message).toBe(refused);
+        } else {
+          expect(JSON.parse(printJson(predicted.value))).toEqual(patch ?? {});
+          if (tool === kubectl) expect(patch === undefined).toBe(answer === "nothing");
+        }
+      });
 
     test("the server makes the predicted object of it", () => {
       const { before, complaint, after } = played.get(scenario) as Played;

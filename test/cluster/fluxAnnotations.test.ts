@@ -78,7 +78,12 @@ test("make it anew", async () => {
 
 describe("its Kustomization", () => {
   const findings = async (text: string, spec: object) => {
-    const object = { apiVersion: `${key}/v1`, kind: "Kustomization", metadata: { name: "apps", namespace: "flux-system" }, spec };
+    const object = {
+      apiVersion: `${key}/v1`,
+      kind: "Kustomization",
+      metadata: { name: "apps", namespace: "flux-system" },
+      spec: { sourceRef: { kind: "GitRepository", name: "flux-system" }, ...spec },
+    };
     const found = await findingsFor(cluster.kubeconfig, text, { force: "on" }, { "clusters/apps.yaml": JSON.stringify(object) });
     return found.map(({ severity, code, message }) => `${severity} ${code}: ${message}`);
   };
