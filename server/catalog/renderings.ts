@@ -62,12 +62,14 @@ export function reasonOf({ message }: Refusal): string {
 export async function filesOfKustomization(
   folder: string,
   top: string,
-): Promise<{ readonly files: readonly string[] } | { readonly problem: string }> {
+): Promise<{ readonly files: readonly string[] } | { readonly problem: string; readonly code: Refusal["code"] }> {
   try {
     const { root, files, leftOut } = await readLayers(folder, { top });
-    return leftOut === undefined || standsAlone(root) ? { files: [...files.keys()] } : { problem: reasonOf(leftOut.refusal) };
+    return leftOut === undefined || standsAlone(root)
+      ? { files: [...files.keys()] }
+      : { problem: reasonOf(leftOut.refusal), code: "remote" };
   } catch (error) {
-    if (error instanceof Refused) return { problem: reasonOf(error.refusal) };
+    if (error instanceof Refused) return { problem: reasonOf(error.refusal), code: error.refusal.code };
     throw error;
   }
 }

@@ -92,7 +92,12 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
     findUnitsUsing: (file) =>
       cached(cachesAt(files.revision()).users, file, () => {
         const users = findUsers(file, true);
-        return users.length > 0 ? users : findUnreleasedChart(file, files);
+        const chart = users.length > 0 ? [] : findUnreleasedChart(file, files);
+        // A kustomization that inflates a chart is indexed under its Chart.yaml.
+        const inflating = chart.flatMap(({ declaredAt }) =>
+          files.index.isFragment(declaredAt.file) ? findUsers(declaredAt.file, true) : [],
+        );
+        return [users, inflating].find(({ length }) => length > 0) ?? chart;
       }),
     findAllUnitsUsing: (file) => cached(cachesAt(files.revision()).allUsers, file, () => findUsers(file, false)),
     findReleasesUsing,

@@ -43,6 +43,8 @@ export const exitCodes = {
 export interface Subject extends Inputs {
   /** The unit that `-k` or `--helm` names. */
   readonly unit?: ApplyUnit;
+  /** Only rendering shows whether the kustomization can be read: it needs charts or remote bases. */
+  readonly mustRender?: boolean;
   /** A path in the repository that stdin refers to. */
   readonly anchor?: string;
   /** The release is named after its chart's folder, for lack of a flag or a configuration. */

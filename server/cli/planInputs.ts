@@ -97,10 +97,12 @@ async function planWith(
     if (changed.files !== undefined) say(`the changes since ${options.changedSince} affect ${counted(units.length, "apply unit")}`);
     const planOptions = { ...request, ...toClusterOptions(options, say), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
-      const isSubject = plan.unit.id === unit?.id && options.chart !== undefined;
+      const isSubject = plan.unit.id === unit?.id && (options.chart !== undefined || subject.mustRender === true);
       const [gap] = isSubject && plan.objects.length === 0 ? plan.gaps : [];
       if (gap !== undefined)
-        return void say(`error: ${cannotRead(options.chart?.folder ?? "", [gap.reason, gap.nextStep ?? []].flat().join(". "))}`);
+        return void say(
+          `error: ${cannotRead(options.chart?.folder ?? options.kustomize ?? "", [gap.reason, gap.nextStep ?? []].flat().join(". "))}`,
+        );
       const release = isSubject && subject.isReleaseGuessed ? findOtherRelease(plan) : undefined;
       if (release !== undefined && options.chart !== undefined)
         return await planWith(saved, { ...options, chart: { ...options.chart, release } }, environment, request);

@@ -21,9 +21,11 @@ async function readKustomization(name: string, reading: Reading): Promise<Subjec
   const folder = path.resolve(reading.cwd, name);
   const [root = folder] = findRepositoryRoots([path.join(folder, "kustomization.yaml")], reading.cwd);
   const found = await filesOfKustomization(folder, root);
+  const unit = createKustomizationUnit(folder, [root]);
+  if ("problem" in found && (found.code === "remote" || found.code === "helm")) return { inputs: [], problems: [], unit, mustRender: true };
   if ("problem" in found) return { inputs: [], problems: [cannotRead(name, found.problem)] };
   const names = found.files.map((file) => path.relative(reading.cwd, file));
-  return { ...(await readInputs(names, reading)), unit: createKustomizationUnit(folder, [root]) };
+  return { ...(await readInputs(names, reading)), unit };
 }
 
 async function readHelmfile(name: string, reading: Reading): Promise<Subject> {

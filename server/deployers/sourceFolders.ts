@@ -6,8 +6,9 @@ import { isWithin, toSlashes } from "../files/findFiles.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
 import { inTime } from "../files/regularFile.ts";
 import { isSameRepository, joinWithin, pathExists } from "../files/repository.ts";
-import { type LocatedValue, placeOf } from "../render/locatedValues.ts";
-import type { Rendering, Source } from "../render/model.ts";
+import { relocateInto } from "../render/kustomize/remoteEntries.ts";
+import type { LocatedValue } from "../render/locatedValues.ts";
+import type { Rendering } from "../render/model.ts";
 import { refuseAt } from "../render/refusals.ts";
 import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
 
@@ -87,13 +88,5 @@ export async function walkFolder(
 
 /** Moves locations in a fetched checkout to the line that names it, so that no finding or fix points into the cache. */
 export function relocateFetched(rendering: Rendering, { top, remote }: SourceFolder, at: LocatedValue): Rendering {
-  if (remote === undefined) return rendering;
-  const place = placeOf(at);
-  const relocate = (source: Source): Source =>
-    isWithin(source.file, top) ? { ...place, isText: false, around: undefined, isDeclaration: true, writtenBy: source } : source;
-  const objects = rendering.objects.map((object) => ({
-    ...object,
-    sources: new Map([...object.sources].map(([field, source]) => [field, relocate(source)])),
-  }));
-  return { ...rendering, objects };
+  return remote === undefined ? rendering : relocateInto(rendering, top, at);
 }

@@ -138,6 +138,7 @@ function namedIn(text: string, file: string): readonly Named[] {
   return [
     ...named(["resources", "bases"], isChanging),
     ...named(inputLists, true),
+    ...chartInputsOf(kustomization).map((name) => ({ path: path.resolve(path.dirname(file), name), changes: true, isResource: false })),
     // "key=path" or the path alone.
     ...sources.map((source) => ({
       path: path.resolve(path.dirname(file), source.replace(/^[^=]*=/, "")),
@@ -145,6 +146,16 @@ function namedIn(text: string, file: string): readonly Named[] {
       isResource: false,
     })),
   ];
+}
+
+/** The values files of `helmCharts`, and where each chart's Chart.yaml is if it is local. */
+function chartInputsOf(kustomization: Value): readonly string[] {
+  const home = stringAt(kustomization, "helmGlobals", "chartHome") || "charts";
+  return listAt(kustomization, "helmCharts").flatMap((chart) => {
+    const [name = "", version] = [stringAt(chart, "name"), stringAt(chart, "repo") && stringAt(chart, "version")];
+    const values = entriesOf([valueAt(chart, "valuesFile") ?? null, ...listAt(chart, "additionalValuesFiles")]);
+    return [...values, path.join(home, version ? `${name}-${version}` : "", name, "Chart.yaml")];
+  });
 }
 
 /** Paths, and the `path` of patches. An inline patch is several lines of text, never a file's name. */

@@ -74,7 +74,7 @@ const attacks: Readonly<Record<string, Attack>> = {
     },
     says: /"name":"(?:a-)?web"/,
   },
-  "a chart": { files: { "kustomization.yaml": `${harmless}helmCharts: [{name: a, repo: '${remote}'}]\n` }, says: /^helm: / },
+  "a chart": { files: { "kustomization.yaml": `${harmless}helmCharts: [{name: a, repo: '${remote}'}]\n` }, says: /^remote: / },
   "a link to a file outside": { files: { "kustomization.yaml": "namePrefix: a-\nresources: [link.yaml]\n" }, says: /^outside: / },
   "a link to a folder outside": { files: { "kustomization.yaml": "resources: [link/secret.yaml]\n" }, says: /^outside: / },
   "a generator that reads outside": {

@@ -40,7 +40,7 @@ export async function renderKustomizeSource({ application, source, workspace }: 
         : addEntries(fields, "commonLabels", labels)),
       ...addEntries(fields, "commonAnnotations", isOn("commonAnnotationsEnvsubst") ? expandAll(annotations) : annotations),
     ]);
-  const rendering = await workspace.buildKustomization(folder, { at: fieldAt(source, "path") ?? source, edit });
+  const rendering = await workspace.buildKustomization(folder, { at: fieldAt(source, "path") ?? source, edit, inflatesCharts: true });
   return options === undefined ? rendering : markUnknownStrings(rendering, unknownVariableOrigin, (text) => text.includes(unknownVariable));
 }
 

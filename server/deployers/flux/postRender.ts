@@ -1,10 +1,10 @@
 /** The patches and metadata that Flux adds to what it renders. Counterpart in Go: helm-controller's internal/postrender. */
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
+import { createGeneratedFile } from "../../render/kustomize/generatedFile.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
-import { locateFields } from "../../render/kustomize/sources.ts";
-import { documentsIn, fieldsAt, fieldsOf, inPlaceOf, type LocatedValue, mapOf, wholeFile } from "../../render/locatedValues.ts";
-import type { RenderedObject, Rendering, Source } from "../../render/model.ts";
+import { fieldsAt, fieldsOf, inPlaceOf, type LocatedValue, mapOf } from "../../render/locatedValues.ts";
+import type { Rendering } from "../../render/model.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { appendItems, mergeImage, mergeItems } from "../kustomizationEdits.ts";
 import { itemsAt } from "../locatedFields.ts";
@@ -39,43 +39,11 @@ export function commonMetadataEdits(spec: LocatedValue): readonly FieldEdit[] {
 export async function runPostRenderer(rendering: Rendering, options: LocatedValue, workspace: UnitWorkspace): Promise<Rendering> {
   if (rendering.objects.length === 0) return rendering;
   const { top } = workspace.repository;
-  const file = path.join(top, ".postRenderers", "the chart's output");
-  const text = rendering.objects.map(({ value }) => `${printJson(value)}\n`).join("---\n");
+  const { file, text, restore } = createGeneratedFile(path.join(top, ".postRenderers", "the chart's output"), rendering.objects);
   const built = await workspace.buildKustomization(
     { folder: path.dirname(file), top },
     { at: options, edit: (fields) => addPatchesAndImages(fields, options), listResources: async () => [path.basename(file)] },
     new Map([[file, text]]),
   );
-  // In JSON no two values start at the same offset.
-  const origins = new Map<number, Origin>();
-  for (const [index, document] of documentsIn(text, wholeFile(file, text)).entries()) {
-    for (const [field, { value }] of locateFields(document)) origins.set(value.start, { object: rendering.objects[index], field });
-  }
-  return { ...rendering, objects: built.objects.map((object) => restoreSources(object, file, origins)) };
-}
-
-/** A field of an object before post-rendering. */
-interface Origin {
-  readonly object: RenderedObject | undefined;
-  readonly field: string;
-}
-
-function restoreSources({ value, sources }: RenderedObject, file: string, origins: ReadonlyMap<number, Origin>): RenderedObject {
-  const restored = new Map<string, Source>();
-  const movedTo = new Map<string, string>();
-  let original: RenderedObject | undefined;
-  for (const [field, source] of sources) {
-    const origin = source.file === file ? origins.get(source.value.start) : undefined;
-    const before = source.file === file ? origin?.object?.sources.get(origin.field) : source;
-    if (before !== undefined) restored.set(field, source.around === undefined ? { ...before, around: undefined } : before);
-    if (origin !== undefined) movedTo.set(origin.field, field);
-    original ??= origin?.object;
-  }
-  const move = (field: string): string => movedTo.get(field) ?? field;
-  const unknownInputs = original?.unknownInputs?.map((input) => ({
-    ...input,
-    fields: input.fields.map(move),
-    incomplete: input.incomplete.map(move),
-  }));
-  return { ...original, value, sources: restored, ...(unknownInputs && { unknownInputs }) };
+  return { ...rendering, objects: built.objects.map(restore) };
 }

@@ -16,6 +16,8 @@ export interface InputFiles {
   readonly texts: ReadonlyMap<string, string>;
   /** `by`: the entry that names the file. Throws `Refused`. */
   read(file: string, isYaml: boolean, by: LocatedValue | undefined): Promise<NamedFile>;
+  /** Adds a file that exists only in memory. */
+  add(file: string, text: string): NamedFile;
   nextId(): number;
 }
 
@@ -23,7 +25,11 @@ const maxFiles = 10_000;
 export const maxBytes: number = 32 * 1024 * 1024;
 const maxValues = 1_000_000;
 
-export async function createInputFiles({ top, open = new Map<string, string>() }: ReadOptions): Promise<InputFiles> {
+/** `fetchedRootOf`: the checkout that a fetched file must not leave. */
+export async function createInputFiles(
+  { top, open = new Map<string, string>() }: ReadOptions,
+  fetchedRootOf: (file: string) => string | undefined,
+): Promise<InputFiles> {
   const realTop = await inTime(() => realpath(top)).catch(() => top);
   const texts = new Map<string, string>();
   const known = new Map<string, Promise<NamedFile>>();
@@ -39,7 +45,9 @@ export async function createInputFiles({ top, open = new Map<string, string>() }
       unsaved === undefined ? Promise.reject(error) : realFolderOf(file),
     );
     const real = await there.catch((error: unknown) => refuse("broken", `${name} ${unreadWords(error)}`, by, file));
-    if (!isWithin(real, realTop)) refuse("outside", `${name} lies outside of the repository`, by, file);
+    const root = fetchedRootOf(file);
+    if (!isWithin(real, root === undefined ? realTop : await inTime(() => realpath(root)).catch(() => root)))
+      refuse("outside", `${name} lies outside of the repository`, by, file);
     const content =
       unsaved === undefined
         ? await readRegularFile(file, maxBytes).catch((error: unknown) => refuse("broken", `${name} ${unreadWords(error)}`, by, file))
@@ -58,6 +66,10 @@ export async function createInputFiles({ top, open = new Map<string, string>() }
   return {
     texts,
     read: (file, isYaml, by) => cached(known, `${isYaml} ${file}`, () => reads.run(() => read(file, isYaml, by))),
+    add(file, text) {
+      texts.set(file, text);
+      return { file, id: ids++, content: Buffer.from(text), text, documents: documentsIn(text, wholeFile(file, text)) };
+    },
     nextId: () => ids++,
   };
 }

@@ -26,8 +26,6 @@ export function isRemote(name: string): boolean {
 const refusedKeys: ReadonlyMap<string, readonly [Refusal["code"], string]> = new Map([
   ["generators", ["plugin", "generators are plugins, which are never run"]],
   ["validators", ["plugin", "validators are plugins, which are never run"]],
-  ["helmCharts", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
-  ["helmGlobals", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
   ["helmChartInflationGenerator", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
 ]);
 
@@ -51,6 +49,10 @@ const transformerKeys: readonly string[] = [
   ...["unsetOnly", "setRoleBindingSubjects"],
 ];
 const generatorKeys: readonly string[] = ["name", "namespace", "behavior", "type", "literals", "files", "envs", "env", "options"];
+const chartKeys: readonly string[] = [
+  ...["name", "version", "repo", "releaseName", "nameTemplate", "namespace", "includeCRDs", "skipHooks", "skipTests", "debug", "devel"],
+  ...["valuesFile", "additionalValuesFiles", "valuesInline", "valuesMerge", "apiVersions", "kubeVersion"],
+];
 const patchKeys: readonly string[] = ["path", "patch", "target", "options"];
 
 /**
@@ -61,6 +63,8 @@ const knownKeys: ReadonlyMap<string, readonly string[] | undefined> = new Map([
   ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions", "buildMetadata"].map(plain),
   ...["resources", "bases", "components", "crds", "configurations", "patchesStrategicMerge", "transformers"].map(plain),
   ...["commonLabels", "commonAnnotations", "labels", "images", "imageTags", "replicas", "vars", "generatorOptions"].map(plain),
+  ["helmGlobals", ["chartHome", "configHome"]],
+  ["helmCharts", chartKeys],
   ["openapi", ["path", "version"]],
   ["patches", patchKeys],
   ["patchesJson6902", patchKeys],

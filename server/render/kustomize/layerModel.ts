@@ -45,6 +45,8 @@ export interface BuildOverrides {
   listResources?(): Promise<readonly string[]>;
   /** A kustomization may name files outside its own folder, as with `--load-restrictor=LoadRestrictionsNone`. */
   readonly loadsOutsideRoot?: boolean;
+  /** It can build with `--enable-helm`. */
+  readonly inflatesCharts?: boolean;
 }
 
 export function isLayer(one: Layer | NamedFile): one is Layer {

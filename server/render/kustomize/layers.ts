@@ -1,16 +1,18 @@
-/** Reads the tree of kustomizations below a folder, with all files that they name. Nothing is run or fetched. */
+/** Reads the tree of kustomizations below a folder, with all files that they name. Remote entries and charts become ordinary resources. */
 import { stat } from "node:fs/promises";
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isMap } from "../../../shared/fieldpath/value.ts";
+import { isMap, stringAt } from "../../../shared/fieldpath/value.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
 import { inTime } from "../../files/regularFile.ts";
-import { documentsIn, fieldsOf, inPlaceOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
+import { documentsIn, fieldsOf, inPlaceOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
+import type { ChartInflater } from "./helmCharts.ts";
 import { createInputFiles, isFile, maxBytes, refuse, unreadWords } from "./inputFiles.ts";
 import { isHarmlessTransformer, isInline, isRemote, type Named, namedIn, refuseUnknown } from "./kustomizationFields.ts";
 import { type BuildOverrides, isLayer, type Layer, type NamedFile, type ReadOptions } from "./layerModel.ts";
+import { createRemoteEntries, type RemoteEntries } from "./remoteEntries.ts";
 
 const maxLayers = 1_000;
 /** What a layer takes besides the files that it lists. */
@@ -23,16 +25,23 @@ interface ReadLayer extends Omit<Layer, "resources" | "components"> {
   readonly components: readonly string[];
 }
 
+/** Supplies what is not in the repository. */
+export interface ExternalInputs {
+  readonly remotes: RemoteEntries;
+  readonly charts?: ChartInflater;
+}
+
 /** Throws `Refused`. */
 export async function readLayers(
   folder: string,
   options: ReadOptions,
+  external: ExternalInputs = { remotes: createRemoteEntries({}) },
 ): Promise<{
   readonly root: Layer;
   readonly files: ReadonlyMap<string, string>;
   readonly leftOut: Refused | undefined;
 }> {
-  const reader = await createReader(options);
+  const reader = await createReader(options, external);
   const read = new Map<string, ReadLayer>();
   for (let next = new Map<string, LocatedValue | undefined>([[folder, undefined]]); next.size > 0; ) {
     const found = await Promise.all(
@@ -84,28 +93,61 @@ interface Reader {
   ): Promise<{ readonly layer: ReadLayer; readonly folders: readonly (readonly [folder: string, by: LocatedValue])[] }>;
 }
 
-async function createReader(options: ReadOptions): Promise<Reader> {
+async function createReader(options: ReadOptions, { remotes, charts }: ExternalInputs): Promise<Reader> {
   const { open = new Map<string, string>() } = options;
-  const { texts, read: readOnce, nextId } = await createInputFiles(options);
+  const { texts, read: readOnce, add, nextId } = await createInputFiles(options, remotes.rootOf);
+  /** By folder, the namespace that it inherits for its charts. */
+  const namespaces = new Map<string, string | undefined>();
+  const conflicting = new Set<string>();
   const leftOut: Refused[] = [];
 
-  /** What is named, where it is: relative to the folder and in the repository. */
-  function locate({ path: name, part }: Named, folder: string): string {
-    if (isRemote(name)) throw elsewhere(name, part);
+  async function locate({ path: name, part }: Named, folder: string): Promise<string> {
+    if (isRemote(name)) return remotes.resolve(name, part);
     if (path.isAbsolute(name)) refuse("outside", `${name} is an absolute path`, part);
-    return path.resolve(folder, name);
+    const target = path.resolve(folder, name);
+    if (remotes.rootOf(target) !== remotes.rootOf(folder)) refuse("outside", `${name} lies outside of the repository`, part);
+    return target;
+  }
+
+  /** A remote resource that is not available leaves the others to be checked. */
+  function leaveOut(error: unknown): undefined {
+    if (!(error instanceof Refused) || error.refusal.code !== "remote") throw error;
+    leftOut.push(error);
+  }
+
+  async function inflateCharts(fields: Layer["fields"], folder: string, namespace: string | undefined): Promise<readonly NamedFile[]> {
+    const list = fields.get("helmCharts");
+    const home = stringAt(fields.get("helmGlobals")?.value, "chartHome") || "charts";
+    const locateValues = async (part: LocatedValue): Promise<string> =>
+      (await input({ path: String(part.value), role: "raw", part }, folder))[1].file;
+    const files: NamedFile[] = [];
+    for (const entry of list === undefined ? [] : itemsOf(list)) {
+      if (charts === undefined) refuse("helm", "its Helm charts are not rendered", entry);
+      if (conflicting.has(folder) && !stringAt(entry.value, "namespace"))
+        refuse("helm", "the chart inherits several namespaces in one build", entry);
+      const chartHome = await locate({ path: home, role: "raw", part: entry }, folder);
+      const [text = "", top = options.top] = [texts.get(entry.text.file), remotes.rootOf(folder)];
+      const generated = await charts.inflate({ entry, text, chartHome, top, namespace, locate: locateValues }).catch(leaveOut);
+      if (generated !== undefined) files.push(add(generated.file, generated.text));
+    }
+    return files;
+  }
+
+  function passNamespace(from: string, to: string, namespace: string | undefined): void {
+    if (conflicting.has(from) || (namespaces.has(to) && namespaces.get(to) !== namespace)) conflicting.add(to);
+    namespaces.set(to, namespace);
   }
 
   async function input(one: Named, folder: string): Promise<readonly [string, NamedFile]> {
-    const file = locate(one, folder);
-    if (!options.overrides?.loadsOutsideRoot && !isWithin(file, folder))
+    const file = await locate(one, folder);
+    if (!options.overrides?.loadsOutsideRoot && !isRemote(one.path) && !isWithin(file, folder))
       refuse("outside", `kubectl refuses ${one.path}, which lies outside of the kustomization's folder`, one.part);
     return [one.path, await readOnce(file, one.role !== "raw", one.part)];
   }
 
   async function refusePlugin(part: LocatedValue, folder: string): Promise<void> {
     const one: Named = { path: String(part.value), role: "yaml", part };
-    const isOneFile = typeof part.value === "string" && !isInline(part.value) && (await isFile(locate(one, folder)));
+    const isOneFile = typeof part.value === "string" && !isInline(part.value) && (await isFile(await locate(one, folder)));
     const [, file] = isOneFile ? await input(one, folder) : [];
     if (file?.documents.every(({ value }) => isHarmlessTransformer(value)) !== true)
       refuse("plugin", "of transformers only kustomize's own for labels, annotations, names, images and replicas are run", part);
@@ -147,20 +189,19 @@ async function createReader(options: ReadOptions): Promise<Reader> {
       for (const entry of transformers === undefined ? [] : itemsOf(transformers)) await refusePlugin(entry, folder);
       const named = namedIn(fields);
       const folders: (readonly [string, LocatedValue])[] = [];
-      const components = named.flatMap((one) => {
-        if (one.role !== "component") return [];
-        const at = locate(one, folder);
+      const components: string[] = [];
+      for (const one of named.filter(({ role }) => role === "component")) {
+        const at = await locate(one, folder);
         folders.push([at, one.part]);
-        return at;
-      });
+        components.push(at);
+      }
+      const namespace = stringAt(fields.get("namespace")?.value) || namespaces.get(folder);
+      const inflated = await inflateCharts(fields, folder, namespace);
       const resources = named
         .filter(({ role }) => role === "resource")
         .map(async (one) => {
-          if (isRemote(one.path)) {
-            leftOut.push(elsewhere(one.path, one.part));
-            return [];
-          }
-          const at = locate(one, folder);
+          const at = await locate(one, folder).catch(leaveOut);
+          if (at === undefined) return [];
           if (open.has(at) || (await isFile(at))) return (await input(one, folder))[1];
           folders.push([at, one.part]);
           return at;
@@ -169,15 +210,19 @@ async function createReader(options: ReadOptions): Promise<Reader> {
       const isComponent = fields.get("kind")?.value === "Component";
       // Awaited together, so that no rejection goes unhandled.
       const [listed, read] = await Promise.all([Promise.all(resources), Promise.all(inputs)]);
+      for (const [below] of folders) passNamespace(folder, below, namespace);
+      const withoutCharts = new Map([...fields].filter(([name]) => name !== "helmCharts" && name !== "helmGlobals"));
       return {
-        layer: { ...kustomization, fields, isComponent, resources: listed.flat(), components, inputs: new Map(read) },
+        layer: {
+          ...kustomization,
+          fields: withoutCharts,
+          isComponent,
+          resources: [...listed.flat(), ...inflated],
+          components,
+          inputs: new Map(read),
+        },
         folders,
       };
     },
   };
-}
-
-function elsewhere(name: string, part: LocatedValue): Refused {
-  const { file, value } = placeOf(part);
-  return new Refused("remote", `Not checked: ${name} is elsewhere, and nothing is fetched. Copy it into the repository`, file, value);
 }

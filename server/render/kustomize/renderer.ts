@@ -8,15 +8,19 @@ import { createHash } from "node:crypto";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { createLatestResultCache } from "../../common/lruCache.ts";
+import { createChartRenderer } from "../helm/renderer.ts";
 import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
 import { type Refusal, Refused, type RenderedObject, type Rendering } from "../model.ts";
+import { toRefusal } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { createBuild, layersFrom } from "./build.ts";
+import { createChartInflater } from "./helmCharts.ts";
 import { renderInProcess } from "./inProcess.ts";
 import type { Layer, ReadOptions } from "./layerModel.ts";
-import { readLayers } from "./layers.ts";
+import { type ExternalInputs, readLayers } from "./layers.ts";
 import { type LocalPart, localPart } from "./localPart.ts";
+import { createRemoteEntries } from "./remoteEntries.ts";
 import { createKustomize } from "./runKustomize.ts";
 
 export interface RenderOptions extends ReadOptions, RenderContext, Omit<IsolationOptions, "signal"> {
@@ -30,43 +34,46 @@ export interface RenderOptions extends ReadOptions, RenderContext, Omit<Isolatio
 export function createRenderer(): Renderer<string, RenderOptions> {
   const plainBuilds = createLatestResultCache<readonly Value[]>();
   const locatedBuilds = createLatestResultCache<readonly RenderedObject[]>();
+  const helm = createChartRenderer();
+
+  async function renderTree(folder: string, options: RenderOptions, external: ExternalInputs): Promise<Rendering> {
+    const { root, files, leftOut } = await readLayers(folder, options, external);
+    const layers = [...layersFrom(root)];
+    const asApplied = (objects: readonly RenderedObject[], more: readonly Refusal[] = []): Rendering => ({
+      objects,
+      files,
+      ...(leftOut && { leftOut: [leftOut.refusal, ...more] }),
+    });
+    const plainly = renderInProcess(root);
+    const local = leftOut === undefined || plainly !== undefined ? undefined : localPart(root, layers);
+    if (leftOut !== undefined && (plainly ?? []).length === 0 && local === undefined) throw leftOut;
+    if (plainly !== undefined) return asApplied(plainly);
+    if (!options.trusted)
+      throw new Refused("kubectl", "Not checked: this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
+    const built = local?.root ?? root;
+    const name = [folder, options.cacheKey].join("\n");
+    const { trace = "fields", top } = options;
+    const digest = digestOf(layers, files);
+    const known = locatedBuilds(`${name}\n${trace}`, digest, () => {
+      const build = createBuild(built, createKustomize(options));
+      const plain = plainBuilds(name, digest, () => build.runPlain(top));
+      return trace === "fields" ? build.locateFields(plain) : build.locateObjects(plain);
+    });
+    if (local === undefined) return asApplied(await known);
+    const objects = await known.catch((error: unknown) => {
+      throw error instanceof Refused && error.refusal.code === "failed" ? leftOut : error;
+    });
+    const unsure = objects.flatMap((object) => unsureOf(object, local) ?? []);
+    const sure = objects.filter((object) => unsureOf(object, local) === undefined);
+    if (sure.length === 0) throw leftOut;
+    return asApplied(sure, [...local.leftOut, ...unsure]);
+  }
+
   return {
     async render(folder, options) {
-      try {
-        const { root, files, leftOut } = await readLayers(folder, options);
-        const layers = [...layersFrom(root)];
-        const asApplied = (objects: readonly RenderedObject[], more: readonly Refusal[] = []): Rendering => ({
-          objects,
-          files,
-          ...(leftOut && { leftOut: [leftOut.refusal, ...more] }),
-        });
-        const plainly = renderInProcess(root);
-        const local = leftOut === undefined || plainly !== undefined ? undefined : localPart(root, layers);
-        if (leftOut !== undefined && (plainly ?? []).length === 0 && local === undefined) throw leftOut;
-        if (plainly !== undefined) return asApplied(plainly);
-        if (!options.trusted)
-          throw new Refused("kubectl", "Not checked: this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
-        const built = local?.root ?? root;
-        const name = [folder, options.cacheKey].join("\n");
-        const { trace = "fields", top } = options;
-        const digest = digestOf(layers, files);
-        const known = locatedBuilds(`${name}\n${trace}`, digest, () => {
-          const build = createBuild(built, createKustomize(options));
-          const plain = plainBuilds(name, digest, () => build.runPlain(top));
-          return trace === "fields" ? build.locateFields(plain) : build.locateObjects(plain);
-        });
-        if (local === undefined) return asApplied(await known);
-        const objects = await known.catch((error: unknown) => {
-          throw error instanceof Refused && error.refusal.code === "failed" ? leftOut : error;
-        });
-        const unsure = objects.flatMap((object) => unsureOf(object, local) ?? []);
-        const sure = objects.filter((object) => unsureOf(object, local) === undefined);
-        if (sure.length === 0) throw leftOut;
-        return asApplied(sure, [...local.leftOut, ...unsure]);
-      } catch (error) {
-        if (error instanceof Refused) return { objects: [], files: new Map(), refusal: error.refusal };
-        throw error;
-      }
+      const [remotes, charts] = [createRemoteEntries(options), createChartInflater(helm, options)];
+      const refused = (error: unknown): Rendering => ({ objects: [], files: new Map(), refusal: toRefusal(error) });
+      return remotes.relocate(await renderTree(folder, options, { remotes, charts }).then(charts.restore, refused));
     },
   };
 }

@@ -193,7 +193,7 @@ test("a hover over a base says why it is not checked", async () => {
     "base/kustomization.yaml": "resources: [web.yaml, https://a.test/b.yaml]\nnamePrefix: a-\n",
   });
   const uri = await open("base/web.yaml", manifest);
-  expect(JSON.stringify(await editor.hover(uri, replicas))).toMatch(/Not checked: .*b\.yaml is elsewhere, and nothing is fetched/);
+  expect(JSON.stringify(await editor.hover(uri, replicas))).toMatch(/Not checked: .*b\.yaml has not been fetched/);
 });
 
 test("only the documents that parse have findings, each at its own place", async () => {

@@ -104,11 +104,7 @@ const refused: Readonly<Record<string, readonly [text: string, message: string, 
     "github.com/example/shop",
   ],
   "a plugin": ["generators: [web.yaml]", "plugin: Not checked: generators are plugins, which are never run", "[web.yaml]"],
-  "a chart": [
-    "helmCharts: [{name: a}]",
-    "helm: Not checked: its Helm charts are not rendered. Check what kustomize build --enable-helm prints",
-    "[{name: a}]",
-  ],
+  "a chart": ["helmCharts: [{name: a}]", "helm: Not checked: the chart a is not in charts/ and has no repo", "{name: a}"],
   "an unknown key": ["resource: [web.yaml]", 'broken: Not checked: "resource" is no key of a kustomization', "[web.yaml]"],
   "a path in other letters": ["patches: [{Path: ../secret}]", 'broken: Not checked: "Path" is no key of patches', "../secret"],
   "a key that is written twice": [
