@@ -87,7 +87,9 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
       const [{ keys }, objects] = [inventory.get(), rendered.get()];
       if (keys.length === 0) return { missing: [] };
       if (objects === undefined) return { missing: [], doubt: "not all of the unit's objects are known" };
-      return diffInventory(keys, objects, subject.unit?.source.kind === "chart" ? "chart" : "folder");
+      // The plan has a gap for these kinds already.
+      const certain = keys.filter(({ kind }) => !summaries.get(id)?.incompleteKinds.includes(kind));
+      return diffInventory(certain, objects, subject.unit?.source.kind === "chart" ? "chart" : "folder");
     }, isSameText);
     return {
       ...subject,

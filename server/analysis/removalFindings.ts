@@ -26,6 +26,8 @@ export interface Removal extends MissingObject, RemovedObject, RemovalLocation {
 
 export interface UnitSummary {
   readonly objects: readonly RenderedKey[];
+  /** The apply may send more objects of these kinds. */
+  readonly incompleteKinds: readonly string[];
   /** Stands for the whole unit. */
   readonly home: RemovalLocation;
   /** The value that keeps a chart from rendering an object. */
@@ -47,7 +49,12 @@ export function summarizeUnit({ path, rendering, release, unit }: RenderedUnit):
   const file = files.has(path) ? path : release === undefined ? objects[0]?.file : undefined;
   // The templates are read only once an object is missing.
   const finderOf = memoize((chart: NonNullable<typeof release>) => createDisablingValueFinder(chart, files));
-  return { objects, home: file === undefined ? unit.declaredAt : { file }, findCause: release && ((key) => finderOf(release)(key)) };
+  return {
+    objects,
+    incompleteKinds: rendering.leftOut?.flatMap(({ kinds = [] }) => kinds) ?? [],
+    home: file === undefined ? unit.declaredAt : { file },
+    findCause: release && ((key) => finderOf(release)(key)),
+  };
 }
 
 export function createRemovalFindings(

@@ -145,6 +145,8 @@ export function createUnitRenderer(
       (error: unknown): Outcome => ({ unit: requested, rendering: { objects: [], files: new Map(), refusal: toRefusal(error) } }),
     );
     const outside = new Set([...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)));
+    // A patch that sets a release's values is where the user changes them.
+    for (const { sources } of release === undefined ? [] : rendering.objects) for (const { file } of sources.values()) outside.delete(file);
     return {
       unit: release === undefined ? unit : { ...unit, source: { kind: "chart", release } },
       name: unit.name,

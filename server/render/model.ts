@@ -116,6 +116,8 @@ export interface Refusal {
   /** In the text of the file. */
   readonly range: Range;
   readonly nextStep?: string;
+  /** The only kinds of which objects may be missing for this reason, where that is known. Deletions of other kinds stay certain. */
+  readonly kinds?: readonly string[];
 }
 
 /** Thrown within this module, and caught by `render`. */

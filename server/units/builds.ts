@@ -254,7 +254,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
       const chart = partsOf(file)
         .flatMap(allOf)
         .find((build) => build.file === file && build.release !== undefined);
-      if (chart !== undefined && !file.uri.startsWith(partial)) return isComplete(chart) ? chart : undefined;
+      if (chart !== undefined) return isComplete(chart) ? chart : undefined;
       if (deployer === undefined) return undefined;
       openTexts ??= textsOf(written());
       return (await renderings?.appliedBy?.(deployer, openTexts)) ?? (written().some(isUnfinished) ? "unfinished" : undefined);
@@ -279,8 +279,8 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
 const noUnits: readonly ApplyUnit[] = [];
 
 /** Whether a rendering has all objects that its deployer applies: an Application with several sources has one unit for each. */
-function isComplete({ rendering: { leftOut, isUnsure } }: RenderedUnit): boolean {
-  return leftOut === undefined && isUnsure !== true;
+function isComplete({ rendering: { leftOut = [], isUnsure } }: RenderedUnit): boolean {
+  return leftOut.every(({ kinds }) => kinds !== undefined) && isUnsure !== true;
 }
 
 function buildsIn(known: Known): readonly Build[] {

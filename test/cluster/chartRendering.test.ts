@@ -80,6 +80,20 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     await project.helm("upgrade shop chart");
   });
 
+  test("an object that a lookup decides does not hide the deletion of others", async () => {
+    const project = createHelmProject(cluster, helm, "values-reused");
+    const condition = '{{ if or .Release.IsInstall (lookup "v1" "ConfigMap" .Release.Namespace "kept") }}';
+    project.write("chart/templates/kept.yaml", `${condition}\n${configMap("kept", "a: b")}{{ end }}`);
+    project.write("chart/templates/other.yaml", configMap("other", "a: b"));
+    await project.helm(install);
+    project.write("chart/templates/web.yaml", "");
+    const { actions, gaps } = await project.check(release);
+    expect(actions).toEqual({ "ConfigMap other": "unchanged", "Deployment web": "delete" });
+    expect(gaps).toEqual([expect.stringContaining("kept.yaml")]);
+    await project.helm("upgrade shop chart");
+    expect(await project.kubectl("get configmaps,deployments -o name")).toBe("configmap/kept\nconfigmap/other\n");
+  });
+
   test("values that the schema rejects fail at their line, and are not quoted", async () => {
     const project = createHelmProject(cluster, helm, "schema");
     project.write("chart/values.schema.json", '{"additionalProperties":false,"properties":{"replicas":{},"word":{"pattern":"^a"}}}');

@@ -2,7 +2,7 @@
  * A chart as the real Helm installs it: right after that nothing is found, and after an edit by hand the finding stands at the line that sets the field:
  * of the values, or of a template.
  */
-import { cpSync, mkdirSync, symlinkSync } from "node:fs";
+import { cpSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, test } from "vitest";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
@@ -19,14 +19,14 @@ const deployers = inject("deployers");
 describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   const { root } = folderWith();
   cpSync(path.join(import.meta.dirname, "../data/charts"), root, { recursive: true });
-  mkdirSync(path.join(root, "bin"));
-  symlinkSync(path.join(deployers, helm), path.join(root, "bin/helm"));
+  const { root: bin } = folderWith();
+  symlinkSync(path.join(deployers, helm), path.join(bin, "helm"));
   const programs = programsIn(root, cluster, deployers);
   const namespace = `charts-${helm}`;
   const release = ["--namespace", namespace, "--values", "prod.yaml"];
 
   async function check(...flags: readonly string[]): Promise<JsonReport> {
-    const environment = { PATH: path.join(root, "bin") };
+    const environment = { PATH: bin };
     const { stdout, stderr } = await programs.run("check", ["--helm", "shop", ...release, "-o", "json", ...flags], { environment });
     if (stdout === "") throw new Error(stderr);
     return JSON.parse(stdout);
@@ -70,7 +70,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
         ? ["Apply of store will undo a change made in the cluster with kubectl patch:", ""]
         : ["Apply of store will fail:", " was changed in the cluster with kubectl patch"];
     const advice = helm === "helm3" ? "" : ". Use the live value, or overwrite it with --server-side=true --force-conflicts";
-    expect(findings.map(({ file, range, message }) => `${file}:${range.start.line}: ${message}`)).toEqual(
+    expect(findings.map(({ file, range, message }) => `${file}:${range.start.line}: ${message}`).sort()).toEqual(
       [
         `prod.yaml:4: ${begin} containers[shop].image${changed} (live …:1.5.1, file …:1.5.0)`,
         `prod.yaml:6: ${begin} data.LOG_LEVEL${changed} (live "debug", file "warn")`,

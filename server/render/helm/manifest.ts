@@ -1,6 +1,7 @@
 /** Renders the objects of a release, and says what about them is unknown. An ordinary chart takes one run of Helm. */
 import { type Refusal, Refused, type Rendering } from "../model.ts";
 import { findScopes, findTemplate } from "./chart.ts";
+import { type ChartFile, textOf } from "./chartFiles.ts";
 import { createRefusal, describeFailure } from "./failures.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { type ProbedObject, probeObjects } from "./probe.ts";
@@ -93,7 +94,7 @@ async function renderOutput(inputs: HelmInputs, unknown: readonly TaintedInput[]
       chart.declaredAt,
       `the chart demands something that is only known at apply time; ${describeFailure(result.stderr, inputs)}`,
     );
-    if ("output" in retried) return { ...retried, edits: attempt, errors, notes, leftOut: [gap] };
+    if ("output" in retried) return { ...retried, edits: attempt, errors, notes, leftOut: [{ ...gap, kinds: [] }] };
   }
   throw createRefusal(result, inputs);
 }
@@ -108,22 +109,34 @@ function findConditionalObjects(
   const opaque = layers.flatMap(({ unknown: values }) => (values && values.paths === undefined ? describeValues(values.unknown) : []));
   return unknown.flatMap(({ name, nextStep, bodies }) => {
     if (opaque.includes(name)) return createGap(chart.declaredAt, `${name} are not read, and may change what the chart renders`);
-    for (const { name: template, isTopLevel, objectLine } of bodies) {
-      if (!isTopLevel || objectLine === undefined || !isManifest(template)) continue;
+    const conditional = bodies.flatMap(({ name: template, isTopLevel, objectLine: line }) => {
+      if (!isTopLevel || line === undefined || !isManifest(template)) return [];
       const scope = findScopes(chart, template).find((one) => !one.isOptional || renderedScopes.has(one));
-      if (scope === undefined) continue;
-      const own = { file: chart.files.get(template)?.file ?? "", range: { start: objectLine.start, end: objectLine.end } };
-      const reason = `objects may be left out: ${template.slice(scope.folder.length)} depends on ${name}`;
-      return createGap(scope.isReadOnly ? scope.declaredAt : own, reason, nextStep);
-    }
-    return [];
+      const file = chart.files.get(template);
+      return scope && file ? { template, line, scope, file } : [];
+    });
+    if (conditional[0] === undefined) return [];
+    const { template, line, scope, file } = conditional[0];
+    const location = scope.isReadOnly ? scope.declaredAt : { file: file.file, range: { start: line.start, end: line.end } };
+    const gap = createGap(location, `objects may be left out: ${template.slice(scope.folder.length)} depends on ${name}`, nextStep);
+    const kinds = conditional.flatMap((one) => (one.line.written.startsWith("kind:") ? listKinds(one.file) : ""));
+    return kinds.every((kind) => /^\w+$/.test(kind) && !kind.endsWith("List")) ? { ...gap, kinds } : gap;
   });
+}
+
+/** As they are written, actions included. */
+function listKinds(template: ChartFile): readonly string[] {
+  return [...textOf(template).matchAll(/^kind:(.*)/gm)].map(([, kind = ""]) => kind.trim());
 }
 
 function isManifest(template: string): boolean {
   return !template.endsWith("NOTES.txt") && !template.startsWith("_", template.lastIndexOf("/") + 1);
 }
 
-function createGap({ file, range }: Omit<Declaration, "text">, reason: string, nextStep?: string): Refusal {
-  return { code: "helm", message: `Not checked: ${reason}`, file, range, ...(nextStep !== undefined && { nextStep }) };
+function createGap(
+  { file, range }: Omit<Declaration, "text">,
+  reason: string,
+  nextStep = "Compare with helm upgrade --dry-run=server",
+): Refusal {
+  return { code: "helm", message: `Not checked: ${reason}`, file, range, nextStep };
 }

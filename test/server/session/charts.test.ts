@@ -131,7 +131,7 @@ spec:
   destination: {namespace: shop, server: https://kubernetes.default.svc}
 `;
 
-test("an Argo CD Application makes the release; where there are two, nobody knows which is meant", async () => {
+test("an Argo CD Application makes the release; where there are two, the live objects tell which is meant", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const files = {
     ...repository,
@@ -150,8 +150,7 @@ test("an Argo CD Application makes the release; where there are two, nobody know
   ]);
   const two = startSession({ ...files, "apps/other.yaml": application("other", "values.yaml") }, { settings });
   two.open(web, template);
-  expect(await told(two, web, template)).toEqual([]);
-  expect(await two.session.skippedOf(web)).toHaveLength(1);
+  expect(await told(two, web, template)).toEqual([expect.stringMatching(/Apply of store will fail: .* also serves other$/)]);
 });
 
 const helmRelease = (rest: string): string => `apiVersion: helm.toolkit.fluxcd.io/v2
@@ -181,16 +180,17 @@ test("a Flux HelmRelease makes the release, with the values that it says itself 
 });
 
 test.each([
-  ["valuesFrom: [{kind: Secret, name: keys}]", "store.yaml takes values from the Secret keys, which is not read"],
-  ["valuesFrom: [{kind: ConfigMap, name: gone}]", "store.yaml takes values from the ConfigMap gone, which is not in the repository"],
-  ["postRenderers: [{kustomize: {patches: []}}]", "store.yaml changes what the chart makes by postRenderers"],
-])("a HelmRelease whose values are not all known: %s", async (rest, reason) => {
+  ["valuesFrom: [{kind: Secret, name: keys}]", /^Apply of store may fail: .*depends on .*keys/],
+  ["valuesFrom: [{kind: ConfigMap, name: gone}]", /^Apply of store may fail: .*depends on .*gone/],
+  ["postRenderers: [{kustomize: {patches: []}}]", /^Apply of store will fail: /],
+])("only the findings that unknown values cannot change are certain: %s", async (rest, aboutValue) => {
   vi.stubEnv("PATH", pathWithHelm());
   const files = { ...repository, ".field-ownership.yaml": "paths: []\n", "apps/store.yaml": helmRelease(rest) };
   const it = startSession(files, { settings });
   it.open(web, template);
-  expect(await told(it, web, template)).toEqual([]);
-  expect(await it.session.skippedOf(web)).toMatchObject([{ reason }]);
+  it.open("shop/values.yaml", values);
+  expect(await told(it, web, template)).toEqual([expect.stringMatching(/^minReadySeconds: Apply of store will fail: /)]);
+  expect(await it.session.diagnosticsOf("shop/values.yaml")).toMatchObject([{ message: expect.stringMatching(aboutValue) }]);
 });
 
 test("without a release nothing is said, and nothing is run", async () => {
