@@ -5,7 +5,7 @@ import { ways } from "../manifest/pathRules.ts";
 import { forces, kubectlClientSide, wayOf } from "./managers.ts";
 import type { Applier, ApplyWith } from "./snapshot.ts";
 
-/** The applier that every prediction rests on. `inferred` may be kept over many versions of the text; this is cheap. */
+/** Chooses the applier that every prediction uses. This is cheap, so callers only need to cache `inferred` across edits. */
 export function chooseApplier(directives: ManifestObject["directives"], configured: ConfiguredApplier, inferred: Applier): Applier {
   const commented = directives.manager;
   const explicit = commented ?? configured.manager;
@@ -30,8 +30,8 @@ export function chooseApplier(directives: ManifestObject["directives"], configur
 }
 
 /**
- * The name of whoever applies this way. kubectl has one for each. A patch asks nobody who set what, so where no name is known the usual one does;
- * a server-side apply rests on it.
+ * The field manager name for an apply method; kubectl has one per method. A patch ignores ownership, so the default name is enough if none
+ * is known. A server-side apply needs the real name.
  */
 function usualName(way: ApplyWith | undefined, found: string | undefined): string | undefined {
   if (found === kubectlClientSide && way === "server-side") return kubectlManager;
@@ -39,14 +39,14 @@ function usualName(way: ApplyWith | undefined, found: string | undefined): strin
   return found ?? (way === "helm3" ? "helm" : undefined);
 }
 
-/** What is configured of who applies a file; undefined where nothing is said. */
+/** The applier settings for a file; a property is undefined if it is not configured. */
 export interface ConfiguredApplier {
   readonly manager: string | undefined;
   readonly with: ApplyWith | undefined;
   readonly force: boolean | undefined;
-  /** Whether the manager sends more than the file says of its objects. */
+  /** Whether the manager applies more fields than the file contains. */
   readonly partial: boolean | undefined;
-  /** Where the manager is from. */
+  /** Where the manager name was configured. */
   readonly evidence: string;
 }
 

@@ -26,9 +26,9 @@ import { lastAppliedObject, recordedLeaves } from "./owners.ts";
 import { stringDataAsData } from "./secrets.ts";
 import type { KindInfo, LiveObject } from "./snapshot.ts";
 
-/** What inference looks at. */
+/** The inputs for inferring which field manager applies an object. */
 export interface ApplierQuestion {
-  /** What each document of the saved file that names the object says of it, in order; at least one. */
+  /** The object as written in each YAML document of the saved file that declares it, in order. Never empty. */
   readonly objects: readonly Value[];
   /** `schemaSource` "deduced": lists of unknown kind are compared loosely. */
   readonly kind: Pick<KindInfo, "type" | "resetFields" | "schemaSource">;
@@ -97,12 +97,12 @@ function heldBy(fields: FieldSet, file: FieldSet, loose: boolean): FieldSet {
   };
 }
 
-/** What any of them holds of the file. */
+/** The file's fields that at least one of these overlaps contains. */
 export function unionOf(held: readonly Overlap[]): FieldSet {
   return held.reduce((all, { inFile }) => union(all, inFile), emptySet);
 }
 
-/** Deployers mark objects in the metadata. */
+/** Finds the tracking labels and annotations in a field set. */
 function marksIn(fields: FieldSet): readonly FieldPath[] {
   const metadata = fieldPath("metadata");
   return [...pathsOf(setBelow(fields, metadata) ?? emptySet, metadata)].filter(isMark);
@@ -112,11 +112,11 @@ export interface Evidence {
   /** How many leaves the file sets. */
   readonly total: number;
   readonly candidates: readonly Candidate[];
-  /** The share of them that anybody at all holds. */
+  /** The fraction of the file's leaf fields that any manager owns. */
   readonly seen: number;
   readonly lastApplied: Overlap | undefined;
   readonly lastAppliedOwner: string;
-  /** Who set fields of the file and may apply it, the likeliest first. */
+  /** Managers that own fields of the file and could be its applier, most likely first. */
   readonly holders: readonly { readonly manager: string; readonly fields: number }[];
   /** The entry of the kubectl command that created most of what the file says, if nobody has applied or replaced any of it since. */
   readonly creator: Held | undefined;
@@ -131,9 +131,9 @@ export interface Evidence {
 
 /** What an entry and the file set alike. */
 export interface Overlap {
-  /** The leaves of the file among it. */
+  /** The leaf fields that the file also sets. */
   readonly inFile: FieldSet;
-  /** Their share of the file. */
+  /** `inFile` as a fraction of the file's leaf fields. */
   readonly ofFile: number;
   /** The share of the entry, marks apart, that the file sets. */
   readonly knownToFile: number;
@@ -141,15 +141,15 @@ export interface Overlap {
 
 interface Held extends Overlap {
   readonly entry: ManagedFieldsEntry;
-  /** Its leaves. */
+  /** All owned leaf fields. */
   readonly fields: FieldSet;
-  /** Labels and annotations among them that deployers add. */
+  /** The tracking labels and annotations among `fields`. */
   readonly marks: readonly FieldPath[];
 }
 
 /** An entry of somebody who may have applied the file. */
 export interface Candidate extends Held {
-  /** Of the leaves of the file that anybody holds who may apply manifests, the share that this one holds. */
+  /** This candidate's share of the file's leaf fields that any possible applier owns. */
   readonly cover: number;
   readonly helm: boolean;
 }
@@ -160,7 +160,7 @@ interface Release {
   readonly helm: boolean;
   /** The share of the entry, marks apart, that the file sets; 1 where there is nothing else. */
   readonly knownToFile: number;
-  /** Nobody applied client-side since. */
+  /** True if no client-side apply came after this release. */
   readonly latest: boolean;
 }
 
@@ -194,7 +194,7 @@ function countHolders(held: readonly Held[]): { manager: string; fields: number 
     .sort((a, b) => b.fields - a.fields);
 }
 
-/** The server turns a Secret's stringData into data; whoever applies stringData server-side owns it under that name all the same. */
+/** The server converts a Secret's stringData to data, but a manager that applies stringData server-side still owns it as stringData. */
 function secretNaming(objects: readonly Value[], entries: readonly ManagedFieldsEntry[]): (set: FieldSet) => FieldSet {
   const [stringData] = fieldPath("stringData") as [FieldPath[number]];
   const secret = objects.some((object) => valueAt(object, "kind") === "Secret");
@@ -202,7 +202,7 @@ function secretNaming(objects: readonly Value[], entries: readonly ManagedFields
   return secret && !owned ? stringDataAsData : (set) => set;
 }
 
-/** A controller created the object for its own: it recorded an owner reference that the file lacks. */
+/** Whether the entry belongs to the object's controller: it owns an owner reference that the file lacks. */
 function isControlledBy(entry: ManagedFieldsEntry, live: Value, objects: readonly Value[]): boolean {
   const references = valueAt(live, "metadata", "ownerReferences");
   if (!isList(references) || !references.some((item) => valueAt(item, "controller") === true)) return false;
@@ -218,7 +218,7 @@ function isControlledBy(entry: ManagedFieldsEntry, live: Value, objects: readonl
   });
 }
 
-/** An entry without time joined by sharing: it is the newest. */
+/** An entry without a timestamp came from sharing existing fields, so it counts as the newest. */
 export function ageOf({ time }: ManagedFieldsEntry): number {
   return time === undefined ? Number.POSITIVE_INFINITY : Date.parse(time);
 }

@@ -1,4 +1,4 @@
-/** What an apply makes of a live value, in words: both values, or of a list or map that counts as one field which items or keys differ. */
+/** Describes how an apply changes a live value: both values, or for an atomic list or map the items or keys that differ. */
 
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
@@ -9,7 +9,7 @@ import { shortenPair } from "./differingText.ts";
 import { composeMessage, type Statement } from "./finding.ts";
 import { listed, plural, shortPath, shortValue } from "./words.ts";
 
-/** The live value of a field and what a manifest says of it. */
+/** A field's live value and its value in the manifest. */
 export interface Change {
   readonly path: FieldPath;
   readonly live?: Value | undefined;
@@ -32,7 +32,7 @@ export function changeText(of: DefaultsOf, change: Change): string {
   return parts.length === 0 ? "the file has the same items in another order" : `the file ${listed(parts)}`;
 }
 
-/** Both values; of long texts only where they differ: "live …:1.4.1, file …:1.5.0". */
+/** Prints both values, shortening long strings to the part that differs: "live …:1.4.1, file …:1.5.0". */
 export function valuesText(live: Value | undefined, sent: Value | undefined): string {
   const [before, now] =
     live === undefined || sent === undefined
@@ -44,8 +44,8 @@ export function valuesText(live: Value | undefined, sent: Value | undefined): st
 const maxPart = 40;
 
 /**
- * Why the API server sees a difference where there is none in meaning, and what to write: "memory is 1024Mi here and 1Gi in the cluster. Same
- * amount: write 1Gi". Undefined where the values mean something else.
+ * Explains why the API server treats two equivalent values (1024Mi and 1Gi) as different, and advises which to write. Returns undefined if
+ * the values are not equivalent.
  */
 export function sameMeaning(of: DefaultsOf, { path, live, sent }: Change): Pick<Statement, "detail" | "advice"> | undefined {
   const causes = live === undefined || sent === undefined ? undefined : spellingOf(of, path, live, sent);
@@ -76,7 +76,7 @@ const spellingsWithin: Readonly<Record<SpellingCause, string>> = {
   defaults: "defaults that the cluster filled in",
 };
 
-/** Which parts of a list or map the file lacks, adds or has otherwise, by name. */
+/** The names of the list items or map keys that the file omits, adds or changes. */
 export interface PartChanges {
   readonly noun: "item" | "key";
   readonly lacks: readonly string[];
@@ -84,14 +84,14 @@ export interface PartChanges {
   readonly differs: readonly string[];
 }
 
-/** Undefined where neither value is a list or map. What only lacks the server's defaults counts as there. */
+/** Compares two lists or maps, ignoring missing server defaults. Returns undefined for other values. */
 export function partChanges(live: Value | undefined, sent: Value | undefined): PartChanges | undefined {
   if (isList(live) && (isList(sent) || sent === null)) return itemChanges(live, sent ?? []);
   if (!isMap(live) || !(isMap(sent) || sent === null)) return undefined;
   const now = sent ?? new Map<string, Value>();
   const others = [...now].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
   const changed = others.filter(([key, value]) => !isWithin(value, live.get(key) ?? null));
-  // Beside other changes a value that says less is taken for one without the server's defaults.
+  // If there are other changes, assume that a value with fewer fields only lacks the server's defaults.
   const differs = changed.length === 0 && live.size === now.size ? others : changed;
   return {
     noun: "key",
@@ -127,7 +127,7 @@ function itemChanges(live: ValueList, sent: ValueList): PartChanges {
     noun: "item",
     lacks: [...new Set(lacks.map(itemName))],
     adds: [...new Set(added.filter((item) => !changed.has(item)).map(itemName))],
-    // Beside other changes an item that says less is taken for one without the server's defaults.
+    // If there are other changes, assume that an item with fewer fields only lacks the server's defaults.
     differs: lost.length + added.length === 0 ? poorer : differs,
   };
 }
@@ -137,7 +137,7 @@ export function itemIdentity(item: Value): string {
   return (typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined) ?? itemName(item);
 }
 
-/** " in schema and served" */
+/** A message suffix that names the changed keys: " in schema and served". */
 function changedKeys(live: Value, sent: Value): string {
   if (!isMap(live) || !isMap(sent)) return "";
   const keys = [...sent].filter(([key, value]) => !isWithin(value, live.get(key) ?? null)).map(([key]) => key);
@@ -149,7 +149,7 @@ export function partsText({ noun }: Pick<PartChanges, "noun">, names: readonly s
   return `the ${plural(names.length, noun, `${noun}s`)} ${listed(names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name)))}`;
 }
 
-/** What people call an item: by its name or key, a rule by what it is about; else by the first value in it. */
+/** A list item's display name: its name or key, a rule's subject, or else its first value. */
 export function itemName(item: Value): string {
   const named = isMap(item) ? namingKeys.map((key) => item.get(key)).find((value) => value !== undefined) : item;
   const isNamed = isList(named) ? named.every((value) => typeof value === "string") : typeof named === "string";
@@ -169,14 +169,14 @@ function firstValue(value: Value): Value | undefined {
 
 const namingKeys: readonly string[] = ["name", "key", "host", "resources", "nonResourceURLs", "path", "type"];
 
-/** Takes the item that became this live one out of the list; undefined where there is none. */
+/** Removes and returns the item that corresponds to the live one, if any. */
 function take(items: Value[], live: Value): Value | undefined {
   const exact = items.findIndex((item) => equalValues(item, live));
   const at = exact >= 0 ? exact : items.findIndex((item) => isWithin(item, live));
   return at >= 0 ? items.splice(at, 1)[0] : undefined;
 }
 
-/** Whether the live value says all that the sent one does, and maybe more. */
+/** Whether the sent value is a subset of the live value. */
 function isWithin(sent: Value, live: Value): boolean {
   if (isMap(sent) && isMap(live)) {
     return [...sent].every(([key, value]) => {

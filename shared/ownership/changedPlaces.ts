@@ -1,6 +1,6 @@
 /**
- * What an accepted apply changes in the live object: where both objects have a value and the values differ, and how much that is in all.
- * What is equal is not walked, so that a manifest in which one field changed costs a few comparisons.
+ * Finds and counts the existing values that an accepted apply changes. Equal subtrees are skipped, so a one-field change costs only a few
+ * comparisons.
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
@@ -22,18 +22,18 @@ export interface ChangedPlace {
   readonly type: SchemaType;
   readonly before: Value;
   readonly after: Value;
-  /** One value for the API server: a scalar, or an atomic list or map. */
+  /** Whether the API server treats it as a single value: a scalar, or an atomic list or map. */
   readonly isLeaf: boolean;
 }
 
-/** All of them, parents first; none where the apply is not accepted, or not known to be. */
+/** All changed values, parents first. Empty unless the apply is known to succeed. */
 export const changedPlaces: (snapshot: Snapshot) => readonly ChangedPlace[] = memoize((snapshot) => {
   const { result } = predict(snapshot);
   const { live, kind } = snapshot;
   return live.state === "live" && result !== undefined ? [...changesIn([], live.live.object, result.object, kind.type)] : [];
 });
 
-/** Whether the server's defaults make of the value what stood there before. */
+/** Whether server defaulting restores the previous value. */
 export function isRefilled(snapshot: Snapshot, { path, before, after }: ChangedPlace): boolean {
   return equalValues(withDefaults(snapshot, path, after, before).value, before);
 }
@@ -56,7 +56,7 @@ function* changesIn(path: FieldPath, before: Value, after: Value, type: SchemaTy
 
 /** How much an apply changes. */
 export interface Extent {
-  /** Their number, without those that the server's defaults make what they were. */
+  /** The number of changed fields, excluding those that defaulting restores. */
   readonly fields: number;
   /** A change of the pod template: its controller replaces the pods. */
   readonly rollsOut: boolean;
@@ -74,7 +74,7 @@ export const extentOf: (snapshot: Snapshot) => Extent | undefined = memoize((sna
   return { fields: changed.length, rollsOut };
 });
 
-/** Leaves that defaults make what they were, and those that mean the same: a controller compares what pods mean. */
+/** Finds the leaves that defaulting restores or that change only in notation. Controllers compare pod templates semantically. */
 function harmless(snapshot: Snapshot): Readonly<Record<"refilled" | "respelled", ReadonlySet<string>>> {
   const found = { refilled: new Set<string>(), respelled: new Set<string>() };
   for (const place of changedPlaces(snapshot)) {
@@ -90,7 +90,7 @@ const template = fieldPath("spec", "template");
 const records = fieldPath("metadata", "managedFields");
 const workloads: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
-/** It is paused, or told to replace pods only as they are deleted. */
+/** Whether the workload is paused or uses the OnDelete update strategy. */
 function waits(object: Value): boolean {
   return valueAt(object, "spec", "paused") === true || valueAt(object, "spec", "updateStrategy", "type") === "OnDelete";
 }

@@ -1,7 +1,7 @@
 /**
- * What a client-side apply does: `kubectl apply` without --server-side, Argo CD by default, Helm 3. The client compares what it sent last, the
- * manifest and the live object, and sends the difference as a patch. It asks nobody who set what. With `Replace=true` Argo CD sends the manifest as
- * the whole object instead.
+ * What a client-side apply does: `kubectl apply` without --server-side, Argo CD by default, Helm 3. The client compares what it sent last,
+ * the manifest and the live object, and sends the difference as a patch. Field ownership is ignored. With `Replace=true` Argo CD sends the
+ * manifest as the whole object instead.
  * Counterparts in Go: kubectl's `patcher`, Helm 3's `createPatch`.
  */
 
@@ -33,7 +33,7 @@ import { dropsUnknown, findValidationErrors, validationErrorPath } from "./schem
 import { sentObject, withMarks } from "./sentObject.ts";
 import type { Applier, LiveObject, Names, Snapshot } from "./snapshot.ts";
 
-/** What becomes of the live object. Nothing conflicts here, and where the client itself gives up, no request is sent. */
+/** Predicts the result of a client-side apply. It never conflicts, and no request is sent if the client cannot build the patch. */
 export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutcome {
   const { object, kind, applier } = snapshot;
   const before = asMap(withoutManagedFields(live.object));
@@ -46,7 +46,7 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
   const unknown = dropsUnknown(snapshot) ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared") : [];
   const fitting = unknown.length === 0 ? patched.value : removeItems(patched.value, setOfAll(unknown.map(validationErrorPath)), kind.type);
   const stored = (isBuiltIn ? asStored : metadataAsStored)(fitting, before, kind.type);
-  // An object without a namespace stays without one, whatever the file says.
+  // A cluster-scoped object gets no namespace, even if the file sets one.
   const written = withReset(stored, before, union(union(setByServer, namespaceField), kind.resetFields));
   const after = withServerFields(written, before);
   const manager = applier.decided ? applier.manager : "";
@@ -54,7 +54,7 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
   return { verdict: "accepted", created: false, unchanged: equalValues(after, before), object: after, managedFields };
 }
 
-/** The live object with the patch in it, or the manifest in its place. */
+/** The patched live object, or the manifest itself for a replace. */
 function wholeObject(snapshot: Snapshot, live: LiveObject, before: ValueMap): Patched {
   const { object, kind, applier } = snapshot;
   const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
@@ -79,7 +79,7 @@ export function clientPatch(snapshot: Snapshot, live: LiveObject): Patched {
   const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
   const current = asMap(withoutManagedFields(live.object));
   const original = lastSent(snapshot) ?? new Map<string, Value>();
-  // Helm's release doesn't have the marks that Helm adds when it sends.
+  // The stored release lacks the tracking labels that Helm adds to the request.
   const marked = isHelm ? current : original;
   const before = { manager: applier.decided ? markerOf(applier) : "", fields: fieldSetOf(marked, kind.type) };
   const sent = withMarks(sentObject(snapshot), before, marked, snapshot.policy);
@@ -87,7 +87,7 @@ export function clientPatch(snapshot: Snapshot, live: LiveObject): Patched {
   if (!isHelm && lastAppliedOf(live.object).problem !== undefined)
     return { problem: { path: [], message: isBuiltIn ? "invalid JSON document" : "Invalid JSON Document" } };
   if (isBuiltIn) return strategicDiff({ original, modified, current }, kind.type);
-  // Of a custom resource Helm 3 sends what changed in the chart, whatever the live object is.
+  // For a custom resource, Helm 3 sends the diff between releases and ignores the live object.
   if (isHelm && !snapshot.policy?.correctsDrift) return jsonMergeDiff({ original, modified, current: original });
   // Drift correction then resets the other fields, except those that it ignores.
   const compared = isHelm ? asMap(copyFields(current, original, setOfAll(ignoredPaths(snapshot)), kind.type)) : current;
@@ -95,9 +95,9 @@ export function clientPatch(snapshot: Snapshot, live: LiveObject): Patched {
 }
 
 /**
- * What the client sent last. kubectl and Argo CD note it in an annotation. Helm keeps it in its release. Where nobody gave that, it is what Helm's
- * record names, as it is now, without what the server may have filled in: what others have set since is missing. Undefined where there is nothing
- * of it.
+ * The last-applied configuration, if any. kubectl and Argo CD store it in an annotation, Helm in its release. Without the release it is
+ * approximated by the current values of the fields that Helm owns, minus possible server defaults, so fields that other managers have since
+ * taken are missing.
  */
 export const lastSent: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
   const { applier, live, kind, object, released } = snapshot;
@@ -117,8 +117,8 @@ export const lastSent: (snapshot: Snapshot) => ValueMap | undefined = memoize((s
 });
 
 /**
- * Of a custom resource Helm 3 sends only what changed in the chart. What is in the cluster and not in Helm's record, somebody else has set since: until
- * the release is read, the chart is taken to have said of it before what it says now.
+ * For a custom resource, Helm 3 sends only what changed in the chart. A live field that Helm does not own has since been set by another
+ * manager. Until the release is read, assume that the chart's value for such a field is unchanged.
  */
 function asSentBefore(now: ValueMap, { found, recorded, live }: Record<"found" | "recorded" | "live", ValueMap>): ValueMap {
   const before = new Map(found);
@@ -132,23 +132,23 @@ function asSentBefore(now: ValueMap, { found, recorded, live }: Record<"found" |
   return before;
 }
 
-/** Why the server refuses the object for the annotation in which the client notes what it sent; undefined where it does not. */
+/** The server's error if the last-applied annotation exceeds the size limit, otherwise undefined. */
 export const longAnnotation: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { applier, object } = snapshot;
-  // JSON writes no character of a text as more than six.
+  // JSON escapes a character to at most six characters.
   const isShort = (object.range.end - object.range.start) * 6 <= maxAnnotationBytes;
   if (isShort || !applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
   return refusalOfAnnotations(withLastApplied(sentObject(snapshot)));
 });
 
-/** Who computes the patch: "kubectl apply", "Argo CD", "Helm 3". */
+/** The name of the client that computes the patch: "kubectl apply", "Argo CD", "Helm 3". */
 export function clientName(applier: Applier, names: Pick<Names, "aliases">): string {
   if (!applier.decided || applier.with === "helm3") return "Helm 3";
   const identity = { manager: applier.manager, operation: "Update", apiVersion: "", subresource: "" } as const;
   return knownManager(identity)?.kind === "deployer" || applier.with === "replace" ? plainName(identity, names) : "kubectl apply";
 }
 
-/** What the same tool is told, or what replaces it, to apply server-side. */
+/** The option, or the replacement tool, that switches this client to server-side apply. */
 export function serverSideWay({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
   return policy?.advice?.serverSideOption ?? (applier.decided && applier.with === "helm3" ? "Helm 4" : "--server-side");
 }

@@ -1,7 +1,7 @@
 /**
- * Whether two values of a field mean the same though they are written otherwise, and where they first differ if not. The API server compares what
- * is written: it finds conflicts between values that mean the same.
- * Invariant: `spellingOf` in doubt says that they differ, `firstDifference` in doubt that they are the same: each then claims nothing.
+ * Compares field values semantically and finds the first real difference. The API server compares literally, so it reports conflicts
+ * between equivalent values.
+ * Invariant: when unsure, `spellingOf` treats values as different and `firstDifference` as equal, so neither causes a false finding.
  */
 import { isSameQuantity } from "../apply/quantity.ts";
 import { equalValues } from "../fieldpath/compare.ts";
@@ -16,7 +16,7 @@ import { indexItems } from "../typed/listItem.ts";
 import { type DefaultsOf, withDefaults } from "./defaults.ts";
 import { hiddenBytes } from "./secrets.ts";
 
-/** Why two values at a path differ that mean the same; undefined where they are equal, or mean something else. */
+/** Explains how two equivalent values differ in notation. Returns undefined if they are identical or not equivalent. */
 export function spellingOf(of: DefaultsOf, path: FieldPath, live: Value, sent: Value): readonly SpellingCause[] | undefined {
   const type = typeAtPath(of.kind.type, path);
   if (type === undefined || of.kind.schemaSource === "deduced" || equalValues(live, sent)) return undefined;
@@ -28,10 +28,10 @@ export function spellingOf(of: DefaultsOf, path: FieldPath, live: Value, sent: V
   return filled && ["defaults", ...filled];
 }
 
-/** Why two values that mean the same are written otherwise. */
+/** The reason that two equivalent values are not literally equal. */
 export type SpellingCause = "numberOrText" | "amount" | "duration" | "bytes" | "defaults";
 
-/** Of two scalars of any kind: why they differ for the API server. */
+/** Explains why the API server treats two equivalent scalars as different. */
 export function scalarSpelling(live: Value | undefined, sent: Value | undefined, type: SchemaType | undefined): SpellingCause | undefined {
   if (live === undefined || sent === undefined || isList(live) || isList(sent) || isMap(live) || isMap(sent)) return undefined;
   if (type === undefined || resolve(type)?.scalar !== "untyped" || equalValues(live, sent)) return undefined;
@@ -40,12 +40,12 @@ export function scalarSpelling(live: Value | undefined, sent: Value | undefined,
 }
 
 interface Place {
-  /** Not of a kind of Kubernetes' own, of which none is known to hold durations. */
+  /** True for a custom resource. No built-in kind is known to contain durations. */
   readonly custom: boolean;
   readonly bytes: boolean;
 }
 
-/** Each once; undefined where they mean something else. */
+/** The distinct notation differences, or undefined if the values are not equivalent. */
 function causes(live: Value, sent: Value, type: SchemaType, place: Place): readonly SpellingCause[] | undefined {
   const found = new Set<SpellingCause>();
   return meansSame(live, sent, type, place, found) ? [...found] : undefined;
@@ -90,7 +90,7 @@ function isBytesAt({ kind }: DefaultsOf, path: FieldPath): boolean {
   });
 }
 
-/** A duration as Go's time package reads it: "1h30m"; undefined for what is none. */
+/** Parses a Go duration such as "1h30m"; returns undefined if it is invalid. */
 function nanoseconds(text: string): bigint | undefined {
   let at = /^[+-]/.test(text) ? 1 : 0;
   if (at === text.length || text.length > longestDuration) return undefined;
@@ -105,7 +105,7 @@ function nanoseconds(text: string): bigint | undefined {
   return text.startsWith("-") ? -sum : sum;
 }
 
-/** Nobody writes a longer one; it may come from anywhere. */
+/** Length limit for untrusted input; real durations are far shorter. */
 const longestDuration = 200;
 
 const splitQuantity = /(\d*)(?:\.(\d*))?(ns|us|µs|ms|s|m|h)/y;
@@ -120,7 +120,7 @@ const units: Readonly<Record<string, bigint>> = {
   h: 3_600_000_000_000n,
 };
 
-/** The first difference at or below a path. `inside`: of something that is replaced as a whole, so that free keys that are left out go. */
+/** The first difference at or below a path. `inside`: the path is within an atomic value, so omitted map keys are removed. */
 export function firstDifference(path: FieldPath, sent: Value, live: Value, type: SchemaType, inside = false): Difference | undefined {
   if (isMap(sent) && isMap(live)) {
     const atomic = resolve(type)?.map?.relationship === "atomic";
@@ -147,7 +147,7 @@ export function firstDifference(path: FieldPath, sent: Value, live: Value, type:
     if (associative && all.length < sent.length) return { path, sent, live };
     for (const pair of all) {
       const difference = firstDifference(pair.path, pair.sent, pair.live, pair.type, whole);
-      // A list of scalars is looked at as one.
+      // A list of scalars is reported as one value.
       if (difference !== undefined) return whole && !isMap(pair.sent) ? { path, sent, live } : difference;
     }
     return undefined;
@@ -155,14 +155,14 @@ export function firstDifference(path: FieldPath, sent: Value, live: Value, type:
   return areSameScalars(sent, live, type) ? undefined : { path, sent, live };
 }
 
-/** A place where they differ; `live` is null where the sent value is new. */
+/** A path at which the sent and live values differ; `live` is null if the sent value is new. */
 export interface Difference {
   readonly path: FieldPath;
   readonly live: Value;
   readonly sent: Value;
 }
 
-/** Items of both lists that belong together: by their keys, else by their place. */
+/** Pairs the items of both lists by merge key, or else by index. */
 export function pairs(
   path: FieldPath,
   sent: Value,
@@ -192,7 +192,7 @@ function areSameScalars(sent: Value, live: Value, type: SchemaType): boolean {
   return (timestamp.test(a) && Date.parse(a) === Date.parse(b)) || (duration.test(a) && duration.test(b));
 }
 
-/** Base64, or the token of hidden bytes, once with line breaks. */
+/** Whether two base64 strings, or masked tokens, differ only in line breaks. */
 function areSameBytes(a: string, b: string): boolean {
   const [left, right] = [a, b].map((text) => text.replace(/[\r\n]/g, ""));
   return left !== undefined && left === right && (hiddenBytes(left) !== undefined || base64.test(left));
@@ -202,7 +202,7 @@ const base64 = /^(?:[A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}(?:==|[A-Za-z0-9+/](?:=|[A
 
 const timestamp = /^\d{4}-\d\d-\d\dT/;
 
-/** Rare enough that what they amount to is left to the server. */
+/** Durations are rare enough to leave comparing them to the server. */
 const duration = /^(?:[\d.]+(?:h|m|s|ms|us|µs|ns))+$/;
 
 export function isEmpty(value: Value): boolean {

@@ -18,8 +18,8 @@ import { stringDataAsData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
- * What we sent at the last apply, by our record of it; of a client-side apply, whose record holds defaults too, by what was sent. Where the whole
- * object is replaced it is what anybody sent, but controllers, which write theirs again.
+ * The fields that the applier sent last time, from its managedFields entry. A client-side entry also holds defaults, so the last-applied
+ * configuration is used instead. For a replace, all managers' fields count except those of controllers, which restore theirs.
  */
 export function sentBefore(snapshot: Snapshot): Pick<ManagedFieldsEntry, "manager" | "fields"> | undefined {
   const { applier, kind, live } = snapshot;
@@ -45,7 +45,7 @@ export function droppedPaths(snapshot: Snapshot, own: Pick<ManagedFieldsEntry, "
   );
 }
 
-/** With a Secret's stringData under both names: some who apply it turn it into data themselves. */
+/** Lists a Secret's stringData fields under data too, because some deployers convert them before applying. */
 function asData({ object }: Snapshot, set: FieldSet): FieldSet {
   return object.kind === "Secret" ? union(set, stringDataAsData(set)) : set;
 }
@@ -70,8 +70,8 @@ export const completenessOf: (snapshot: Snapshot) => "complete" | "partial" | "u
 });
 
 /**
- * What is rendered is the whole object. But pipelines add labels and annotations on the way, and a reconciler whose own object the workspace lacks may
- * patch anything.
+ * A rendered object is complete, with two exceptions: pipelines add labels and annotations, and a reconciler whose configuration is not in
+ * the workspace may patch any field.
  */
 function mayComeFromElsewhere({ rendered, applier, object }: Snapshot): (path: FieldPath) => boolean {
   if (rendered === undefined || !applier.decided || holdsPlaceholder(object)) return () => true;
@@ -80,10 +80,10 @@ function mayComeFromElsewhere({ rendered, applier, object }: Snapshot): (path: F
 }
 
 const noTexts: readonly Value[] = [];
-/** Many texts take a while, and stay the same while somebody types. */
+/** Cached because the other manifests are slow to process and do not change while the user types. */
 const leavesOfTexts = memoize((texts: readonly Value[]) => memoize((kind: Snapshot["kind"]) => recordedLeaves(texts, kind)));
 
-/** Whether something on the way to the field is a placeholder that is filled in before the file is applied. */
+/** Whether the field or an ancestor is a placeholder that is substituted before the apply. */
 function isFilledIn({ object, kind }: Snapshot, path: FieldPath): boolean {
   return path.some((_, i) => {
     const at = path.slice(0, i + 1);

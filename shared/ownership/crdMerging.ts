@@ -1,49 +1,49 @@
 /**
- * What a CustomResourceDefinition says of how lists and maps merge, and what an apply of it changes in that.
- * Invariant: linear in the definition's size; nothing is said of what lies in a list or map that merges as a whole, since it counts nowhere.
+ * Reads the merge strategies of a CRD's lists and maps, and finds how applying the CRD changes them.
+ * Invariant: runs in time linear in the CRD's size, and skips the contents of atomic lists and maps, where strategies have no effect.
  */
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, maxDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { listed } from "./words.ts";
 
-/** One version of a definition. */
+/** One version of a CRD. */
 export interface DefinedVersion {
   readonly name: string;
-  /** Undefined where that is not said, which the server refuses. */
+  /** Undefined if `served` is missing, which the server rejects. */
   readonly served: boolean | undefined;
-  /** Its place in the definition. */
+  /** The version's path in the CRD. */
   readonly path: FieldPath;
   readonly schema: Value | undefined;
 }
 
-/** A list or map of a custom resource: its place in the definition, and in the resource as a reader knows it. */
+/** A list or map of a custom resource: its path in the CRD and its display path in the resource. */
 export interface DefinedPlace {
   readonly path: FieldPath;
   /** `.spec.servers[].ports` */
   readonly name: string;
 }
 
-/** A list of objects that are told apart by a required name, and which nevertheless merges as a whole. */
+/** An atomic list whose items have a required name that could serve as a merge key. */
 export interface UnmergedList extends DefinedPlace {
   readonly nameField: string;
 }
 
-/** A list or map that merges otherwise than the live definition says. */
+/** A list or map whose merge strategy differs from the live CRD's. */
 export interface MergeChange extends DefinedPlace {
   readonly what: "list" | "map";
-  /** In a reader's words: "atomic", "a set", "merged by name and port", "granular". */
+  /** The strategy as displayed: "atomic", "a set", "merged by name and port", "granular". */
   readonly live: string;
   readonly sent: string;
-  /** `rekeyed`: granular before and after, but items are told apart by something else. */
+  /** `rekeyed`: granular before and after, but with different merge keys. */
   readonly becomes: "atomic" | "granular" | "rekeyed";
 }
 
-/** The object defines custom kinds. */
+/** Whether the object is a CRD. */
 export function isDefinition({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
   return kind === "CustomResourceDefinition" && apiVersion === "apiextensions.k8s.io/v1";
 }
 
-/** The versions that a definition lists. */
+/** The versions that a CRD lists. */
 export function definedVersions(crd: Value): readonly DefinedVersion[] {
   const versions = valueAt(crd, "spec", "versions");
   return (isList(versions) ? versions : []).flatMap((version, index) => {
@@ -55,7 +55,7 @@ export function definedVersions(crd: Value): readonly DefinedVersion[] {
   });
 }
 
-/** The lists of a version that could merge by a name and don't, unless the live definition has them: what changes then is another matter. */
+/** Finds atomic lists that could merge by name. Lists already in the live CRD are skipped; `mergeChanges` covers those. */
 export function unmergedLists(version: DefinedVersion, live: DefinedVersion | undefined): readonly UnmergedList[] {
   const found: UnmergedList[] = [];
   walk(version, live, (schema, other, place) => {
@@ -68,7 +68,7 @@ export function unmergedLists(version: DefinedVersion, live: DefinedVersion | un
   return found;
 }
 
-/** The lists and maps of a version whose merging differs from that of the live definition. */
+/** Finds the lists and maps of a version whose merge strategy differs from the live CRD's. */
 export function mergeChanges(version: DefinedVersion, live: DefinedVersion): readonly MergeChange[] {
   const found: MergeChange[] = [];
   walk(version, live, (schema, other, place) => {
@@ -89,7 +89,7 @@ const listType = "x-kubernetes-list-type";
 const listKeys = "x-kubernetes-list-map-keys";
 const mapType = "x-kubernetes-map-type";
 
-/** Visits the schemas of a version, each with the live one of the same place, as long as the visitor wants to go on below. */
+/** Visits each schema of a version with its live counterpart. The visitor decides whether to descend. */
 function walk(
   version: DefinedVersion,
   live: DefinedVersion | undefined,
@@ -117,7 +117,6 @@ function typeOf(schema: Value): string | undefined {
   return stringAt(schema, "type");
 }
 
-/** Nothing below it merges. */
 function isAtomic(schema: Value | undefined): boolean {
   return mergingOf(schema) === "atomic";
 }
@@ -132,7 +131,7 @@ function mergingOf(schema: Value | undefined): string | undefined {
   return list === "map" ? `merged by ${listed((isList(keys) ? keys : []).map(String))}` : list === "set" ? "a set" : list;
 }
 
-/** The required field by which people tell the items apart. */
+/** The required field that identifies an item. */
 function nameOf(items: Value | undefined): string | undefined {
   const required = valueAt(items, "required");
   if (stringAt(items, "type") !== "object" || !isList(required)) return undefined;

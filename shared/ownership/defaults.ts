@@ -1,7 +1,7 @@
 /**
- * What a field becomes when nobody sets it: the API server's own defaults, which the OpenAPI documents mostly lack.
- * The table of built-in types was learned from a real server (test/cluster/tables); a custom resource's defaults stand in its schema.
- * Invariant: "none" and a value are claimed only of what was tried or is written down; all else is "unknown".
+ * The API server's default values, which the OpenAPI documents mostly lack. The table for built-in types was recorded from a real server
+ * (test/cluster/tables); a custom resource's defaults come from its schema.
+ * Invariant: "none" or a value is returned only if it was observed or declared. Everything else is "unknown".
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson } from "../fieldpath/json.ts";
@@ -15,33 +15,32 @@ import { elementType, fieldType, resolve } from "../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** What the server writes into an absent field; "unknown": only the server can tell. */
+/** The server's default for an absent field; "unknown" if it cannot be predicted. */
 export type Default = { readonly value: Value /** The neighbour that it is a copy of. */; readonly from?: string } | "none" | "unknown";
 
-/** Whose defaults are asked for: a snapshot, or as much of it. */
+/** The parts of a snapshot needed to look up defaults. */
 export interface DefaultsOf {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind"> & Partial<Pick<Snapshot["object"], "name">>;
   readonly kind: Pick<Snapshot["kind"], "type" | "schemaSource">;
 }
 
 /**
- * The default of the field at a path. `siblings`: the map that the field would stand in, as it is after the apply, since some defaults
- * hang on a neighbour (imagePullPolicy on the image's tag, rollingUpdate on the strategy's type).
+ * The default of the field at a path. `siblings`: the parent map after the apply, since some defaults depend on a sibling (imagePullPolicy
+ * on the image's tag, rollingUpdate on the strategy's type).
  */
 export function defaultAt(of: DefaultsOf, path: FieldPath, siblings: ValueMap): Default {
   const last = path.at(-1);
   const parent = typeAtPath(of.kind.type, path.slice(0, -1));
   if (last === undefined || parent === undefined || of.kind.schemaSource === "deduced") return "unknown";
-  // Nobody fills in an item of a list.
+  // List items are never defaulted.
   if (last.kind !== "field") return "none";
   if (path.length === 1 && last.name === "status") return "unknown";
   return fieldDefault(of, nameOf(parent, path.slice(0, -1), of.kind.type), parent, last.name, siblings);
 }
 
 /**
- * The value with all defaults filled in below it, as the server stores it; `sure`: none of them was unknown. `live`: what stands there now:
- * what equals it has its defaults already, and where only the server can tell one inside of what is replaced as a whole, it is taken to be
- * the same again.
+ * Applies defaults recursively, as the server does; `sure` is true if none was unknown. A subtree equal to `live` is already defaulted. An
+ * unknown default inside an atomic value is assumed to keep its live value.
  */
 export function withDefaults(
   of: DefaultsOf,
@@ -103,7 +102,7 @@ function fill(filler: Filler, value: Value, type: SchemaType, name: string, live
 
 const podSpec = "io.k8s.api.core.v1.PodSpec";
 
-/** A Pod gets those of the usual tolerations that its own list lacks. Counterpart in Go: the admission plugin DefaultTolerationSeconds. */
+/** Adds the default tolerations that a Pod lacks. Counterpart in Go: the admission plugin DefaultTolerationSeconds. */
 function withUsualTolerations(of: DefaultsOf, own: ValueList, live: Value | undefined): Value {
   const entry = kindEntry(of, podSpec).tolerations;
   const usual = entry !== undefined && entry !== "unknown" && "is" in entry ? plainValue(entry.is) : [];
@@ -116,7 +115,7 @@ function withUsualTolerations(of: DefaultsOf, own: ValueList, live: Value | unde
   return live !== undefined && equalValues(all, live) ? live : all;
 }
 
-/** Whether a map holds the very values of another. */
+/** Shallow equality of two maps. */
 function isSame(map: ValueMap, other: ValueMap): boolean {
   return map.size === other.size && [...map].every(([key, value]) => value === other.get(key));
 }
@@ -134,7 +133,7 @@ function fieldDefault(of: DefaultsOf, name: string, parent: SchemaType, key: str
   const entry = own(kindEntry(of, name), key) ?? own(own(table.types, name) ?? {}, key);
   if (entry !== undefined) return decide(entry, siblings);
   if (own(table.types, name) !== undefined) return "none";
-  // In a map of free keys nothing is filled in unless the table says so; of a type that was never met nothing is known.
+  // A free-form map has no defaults beyond the table's. For a struct that is not in the table, they are unknown.
   return resolve(parent)?.map?.fields.size === 0 ? "none" : "unknown";
 }
 
@@ -146,7 +145,7 @@ function nameLabel({ object: { name: own } }: DefaultsOf, name: string, key: str
   return name.endsWith(".ObjectMeta.labels") && key === label ? own : undefined;
 }
 
-/** A custom resource gets what its definition says. */
+/** A custom resource's defaults come from its CRD. */
 function schemaDefault(of: DefaultsOf, parent: SchemaType, key: string): Default {
   const declared = resolve(parent)?.map?.fields.get(key);
   if (declared?.default === undefined || declared.default === null) return "none";
@@ -166,7 +165,7 @@ function decide(entry: Entry, siblings: ValueMap): Default {
   return found === undefined ? "unknown" : decide(found, siblings);
 }
 
-/** What of a neighbour a default may hang on: whether it is there, its value, the tag of an image. */
+/** The aspect of a sibling field that a default can depend on: its presence, its value or its image tag. */
 export function siblingFeature(name: string, value: Value | undefined): string {
   if (value === undefined || (isList(value) && value.length === 0)) return "absent";
   if (isList(value) || isMap(value)) return "present";
@@ -174,14 +173,14 @@ export function siblingFeature(name: string, value: Value | undefined): string {
   return `=${printJson(value)}`;
 }
 
-/** Whether an image is the newest of its name: tagged so, or with neither tag nor digest. */
+/** Whether an image is tagged `latest`, or has neither tag nor digest. */
 function isLatest(image: string): boolean {
   const [name = "", digest] = image.split("@");
   const [, tag] = name.slice(name.lastIndexOf("/") + 1).split(":");
   return tag === "latest" || (tag === undefined && digest === undefined);
 }
 
-/** A name for the table: the type's own, or where the schema gives none, that of the struct around it and the field. */
+/** The type's key in the defaults table: its name or, for an anonymous type, the parent struct's name plus the field. */
 function nameOf(type: SchemaType, path: FieldPath, root: SchemaType): string {
   if (type.type.named !== undefined) return type.type.named;
   const last = path.at(-1);
@@ -197,7 +196,7 @@ function kindEntry({ object }: DefaultsOf, name: string): Entries {
   return own(own(table.kinds, `${object.apiVersion} ${object.kind}`) ?? {}, name) ?? {};
 }
 
-/** `is`: this value. `as`: a copy of a sibling. `by`: hangs on a sibling's feature. Empty: no default. */
+/** `is`: this value. `as`: a copy of a sibling. `by`: depends on a sibling's feature. Empty: no default. */
 export type Entry =
   | "unknown"
   | { readonly is: unknown }
@@ -206,7 +205,7 @@ export type Entry =
   | Readonly<Record<string, never>>;
 type Entries = Readonly<Record<string, Entry>>;
 
-/** What holds for a type wherever it stands, and what holds in one kind only; fields that a tried type lacks have no default. */
+/** Defaults by type, with overrides by kind. If a type is listed, its unlisted fields have no default. */
 export interface DefaultsTable {
   readonly version: string;
   readonly types: Readonly<Record<string, Entries>>;
@@ -219,13 +218,13 @@ function own<T>(record: Readonly<Record<string, T>>, key: string): T | undefined
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }
 
-/** What a live field becomes once nobody sets it, with the neighbours that it has now. */
+/** The default that a live field would get if it were unset, given its current siblings. */
 export function defaultInPlace(snapshot: Snapshot, path: FieldPath): Default {
   const siblings = siblingsOf(snapshot, path);
   return siblings === undefined ? "unknown" : defaultAt(snapshot, path, siblings);
 }
 
-/** "default": the live value is what the server writes where nobody says anything; "unknown": only the server can tell. */
+/** Compares the live value with the server's default; "unknown" if the default cannot be predicted. */
 export function comparedWithDefault(snapshot: Snapshot, path: FieldPath): "default" | "other" | "unknown" {
   const { live, kind } = snapshot;
   if (live.state !== "live") return "unknown";
@@ -236,7 +235,7 @@ export function comparedWithDefault(snapshot: Snapshot, path: FieldPath): "defau
   return known !== "none" && equalValues(known.value, value) ? "default" : "other";
 }
 
-/** Whether a leaf of a record was sent as an empty map or list: with something of ours below it, it would be no leaf. */
+/** Whether a leaf of a managedFields entry was sent as an empty map or list. With owned children it would not be a leaf. */
 export function wasSentEmpty({ live, kind }: Snapshot, path: FieldPath): boolean {
   const value = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
   const type = typeAtPath(kind.type, path);

@@ -9,7 +9,7 @@ import type { ApplyPolicy } from "./applyPolicy.ts";
 import { isApplyOf } from "./owners.ts";
 import type { DecidedApplier, LiveObject, Snapshot } from "./snapshot.ts";
 
-/** Why there is no live object to compare with: a hook runs once and is gone. Undefined for all else. */
+/** Explains that a hook runs once and leaves no live object to compare with. Undefined for other objects. */
 export function hookReason(manifest: Value): string | undefined {
   const hook = ["helm.sh/hook", "argocd.argoproj.io/hook"].find((key) => stringAt(manifest, "metadata", "annotations", key) !== undefined);
   return hook === undefined ? undefined : `a hook (${hook}), which runs once and is gone`;
@@ -27,7 +27,7 @@ export function isAdopted({ applier, policy }: Pick<Snapshot, "applier" | "polic
   );
 }
 
-/** The live object that the apply meets; the same one where nothing is taken over. */
+/** The live object after the deployer has adopted other managers' fields; unchanged if it adopts none. */
 export function liveForApply(snapshot: Snapshot, live: LiveObject): LiveObject {
   const { applier, object } = snapshot;
   const taken = live.managedFields.filter((record) => isAdopted(snapshot, record));
@@ -41,8 +41,8 @@ export function liveForApply(snapshot: Snapshot, live: LiveObject): LiveObject {
 }
 
 /**
- * The path is a label or annotation that a deployer adds to what a manifest says; or the empty annotations that kubectl notes in the
- * last-applied text of a manifest without any.
+ * Whether the path is a label or annotation that a deployer adds, or the empty annotations map that kubectl writes to the last-applied
+ * configuration of a manifest without annotations.
  */
 export function isMark(path: FieldPath): boolean {
   const key = metadataKey(path);
@@ -50,7 +50,7 @@ export function isMark(path: FieldPath): boolean {
   return ambiguousMarks.includes(key) || trackingLabels.some((mark) => mark.test(key));
 }
 
-/** The path is a label or annotation that this manager adds to what a manifest says; kubectl's last-applied text goes with any name. */
+/** Whether this manager adds the label or annotation at the path. The last-applied annotation matches every manager. */
 export function isMarkOf(manager: string, path: FieldPath, policy?: ApplyPolicy): boolean {
   const key = metadataKey(path);
   if (key === undefined || key === lastAppliedAnnotation) return isMark(path);
@@ -58,12 +58,12 @@ export function isMarkOf(manager: string, path: FieldPath, policy?: ApplyPolicy)
   return ownMarks.some(({ by, keys }) => by.test(manager) && keys.test(key));
 }
 
-/** The name by which an applier's marks are known: programs with Helm 3 inside apply under their own. */
+/** The manager name for looking up tracking labels. Programs that embed Helm 3 use their own name but Helm's labels. */
 export function markerOf({ manager, with: way }: DecidedApplier): string {
   return way === "helm3" && !/helm/i.test(manager) ? "helm" : manager;
 }
 
-/** What each deployer adds by itself to all that it applies, by its manager's name: the same keys from anybody else stood in a file. */
+/** The tracking keys that each deployer adds, by manager name. If another manager owns such a key, it came from a manifest. */
 const ownMarks: readonly { readonly by: RegExp; readonly keys: RegExp }[] = [
   { by: /^kustomize-controller$/, keys: /^kustomize\.toolkit\.fluxcd\.io\/(name|namespace|checksum)$/ },
   { by: /^helm-controller$/, keys: /^helm\.toolkit\.fluxcd\.io\/(name|namespace)$/ },
@@ -78,7 +78,7 @@ export function isTrackingLabel(path: FieldPath): boolean {
   return key !== undefined && trackingLabels.some((mark) => mark.test(key));
 }
 
-/** Keys of labels and annotations by which a deployer is known. */
+/** Label and annotation keys that identify a deployer. */
 const trackingLabels: readonly RegExp[] = [
   /^kustomize\.toolkit\.fluxcd\.io\//,
   /^helm\.toolkit\.fluxcd\.io\//,

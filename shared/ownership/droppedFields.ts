@@ -28,34 +28,34 @@ import type { Snapshot } from "./snapshot.ts";
 import { isRequired } from "./withoutField.ts";
 import { plural, shortPath, shortValue, whoSet } from "./words.ts";
 
-/** What the apply of a snapshot lets go of; computed once. */
+/** The fields that the apply stops managing. Memoized. */
 export const droppedFields: (snapshot: Snapshot) => Dropped = memoize(findDropped);
 
-/** Fields that the manifest no longer has, by what becomes of them. */
+/** Fields that the manifest no longer has, grouped by outcome. */
 export interface Dropped {
   readonly removed: readonly RemovedField[];
   readonly kept: readonly KeptField[];
   readonly copied: readonly CopiedField[];
 }
 
-/** A field that goes from the live object, with everything below it. */
+/** A field that is removed from the live object, with its descendants. */
 export interface RemovedField {
   readonly path: FieldPath;
   readonly live: Value;
-  /** What the server writes in its place. */
+  /** The default that replaces it. */
   readonly becomes: Default;
-  /** Others who hold something below it, which goes too. */
+  /** Other managers that own descendants, which are removed too. */
   readonly others: readonly ManagedFieldsEntry[];
 }
 
-/** A field that stays in the live object, since others hold it. */
+/** A field that stays in the live object because other managers own it. */
 export interface KeptField {
   readonly path: FieldPath;
   readonly live: Value;
   readonly keepers: readonly ManagedFieldsEntry[];
 }
 
-/** A field that stays in the live object, since the server copies it back from a neighbour that the manifest lacks too. */
+/** A field that stays in the live object, since the server copies it back from a sibling that the manifest lacks too. */
 export interface CopiedField {
   readonly path: FieldPath;
   readonly live: Value;
@@ -70,7 +70,7 @@ function findDropped(snapshot: Snapshot): Dropped {
   if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return nothing;
   const own = sentBefore(snapshot);
   const dropped = [...(own === undefined ? [] : droppedPaths(snapshot, own)), ...findTakenOverPaths(snapshot)];
-  // What is misspelled or there twice is not gone.
+  // A misspelled or duplicated field does not count as removed.
   const repeated = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
   const present = [...misspelledFields(snapshot), ...repeated.map(validationErrorPath)];
   const paths = dropped.filter((path) => !present.some((field) => isAtOrBelow(path, field)));
@@ -85,17 +85,17 @@ function findDropped(snapshot: Snapshot): Dropped {
   for (const path of paths) {
     const gone = shortestAbsent(after, path, snapshot);
     const left = shortestAbsent(object.value, path, snapshot) ?? path;
-    // A list that goes as a whole may still stand in the file, with other items.
+    // A list that loses all its items may still be in the file, with different items.
     const at = gone === undefined || gone.length < left.length ? left : gone;
     const value = valueAtPath(live.live.object, at, kind.type);
-    // Where null stands, nothing goes.
+    // A null value leaves nothing to remove.
     if (value === undefined || value === null || removed.has(printPath(at))) continue;
     const othersAt = (place: FieldPath): readonly ManagedFieldsEntry[] =>
       live.live.managedFields.filter((entry) => entry !== record && hasAtOrBelow(entry.fields, place) && !isAdopted(snapshot, entry));
     const others = othersAt(at);
     if (gone !== undefined) {
       const becomes = becomesOf(snapshot, after, at);
-      // A default may hang on what is filled in later.
+      // The default may depend on a placeholder that is substituted later.
       if (becomes !== "none" && touchesPlaceholder(object, at.slice(0, -1), kind.type)) continue;
       const lost = typeof becomes === "string" ? undefined : keysBeyond(becomes.value, value);
       if (lost !== undefined) {
@@ -133,7 +133,10 @@ function findTakenOverPaths(snapshot: Snapshot): readonly FieldPath[] {
     .filter((path) => comparedWithDefault(snapshot, path) === "other");
 }
 
-/** What a map has beside all that its default has, as the labels of a namespace beside that of its name; undefined where they differ otherwise. */
+/**
+ * The entries that a map has in addition to its default, such as a namespace's labels other than the name label. Undefined if the map is
+ * not a superset of the default.
+ */
 function keysBeyond(usual: Value, live: Value): readonly (readonly [string, Value])[] | undefined {
   if (!isMap(usual) || !isMap(live) || live.size <= usual.size) return undefined;
   const isKept = [...usual].every(([key, value]) => live.has(key) && equalValues(live.get(key) ?? null, value));
@@ -141,8 +144,8 @@ function keysBeyond(usual: Value, live: Value): readonly (readonly [string, Valu
 }
 
 /**
- * The replicas that Helm 3 resets if its last release set them, where nobody told what that sent: somebody has scaled since, and so Helm's own
- * record has lost them.
+ * The replicas field that Helm 3 may reset when its last release is unavailable. Scaling has taken the field out of Helm's managedFields
+ * entry, so only the release could show whether Helm set it.
  */
 export const perhapsReset: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
   const { applier, kind, live, released } = snapshot;
@@ -159,10 +162,7 @@ export const perhapsReset: (snapshot: Snapshot) => readonly RemovedField[] = mem
   });
 });
 
-/**
- * The object after the apply, as if neither a conflict nor a field that the server refuses stood in its way: what is removed or missing does not
- * depend on them.
- */
+/** The object after the apply, ignoring conflicts and rejected fields, which do not affect what is removed or missing. */
 export function objectAfter(snapshot: Snapshot): Value | undefined {
   const { verdict, forced, result } = predict(snapshot);
   if (verdict === "refused") {
@@ -175,19 +175,19 @@ export function objectAfter(snapshot: Snapshot): Value | undefined {
 }
 
 /**
- * Whether the live value stays as it is once the file leaves the field out: by the predicted apply of the text without any of the fields that
- * others set, with all that this deployer takes over first.
+ * Whether the live value survives if the file omits the field. Simulates an apply without any of the fields that other managers set, after
+ * the deployer's usual adoption of entries.
  */
 export function staysWithout(snapshot: Snapshot, { path, live }: Pick<FieldConflict, "path" | "live">): boolean {
   const { applier, kind, object } = snapshot;
-  // Helm 3 remembers the line from its last release, and removes the field with it.
+  // Helm 3 finds the field in its last release, so omitting it removes it.
   if (applier.decided && applier.with === "helm3") return false;
   if (live === undefined || kind.schemaSource === "deduced" || isRequired(object, path)) return false;
   const left = valueAtPath(withoutOthersFields(snapshot), path, kind.type);
   return left !== undefined && equalValues(left, live);
 }
 
-/** The live object after that apply. */
+/** The live object after applying the manifest without the fields that other managers set. */
 const withoutOthersFields: (snapshot: Snapshot) => Value | undefined = memoize((snapshot) => {
   const { object, kind } = snapshot;
   const others = [...predict(snapshot).conflicts, ...overwrittenFields(snapshot)].map(({ path }) => path);
@@ -241,16 +241,16 @@ interface MovedItem {
   readonly to: FieldPath;
   readonly old: Value;
   readonly now: Value;
-  /** Others who keep the old item; none: it goes. */
+  /** Other managers that keep the old item. If there are none, it is removed. */
   readonly keepers: readonly ManagedFieldsEntry[];
-  /** Others whose fields go with the old item. */
+  /** Other managers whose fields are removed with the old item. */
   readonly losers: readonly ManagedFieldsEntry[];
 }
 
 /** The moved items of a snapshot; computed once. */
 export const movedItems: (snapshot: Snapshot) => readonly MovedItem[] = memoize(findMoved);
 
-/** What the manifest dropped, but for items that live on under another key. */
+/** The dropped fields, excluding list items that only changed their key. */
 export function droppedForGood(snapshot: Snapshot): Dropped {
   const { removed, kept, copied } = droppedFields(snapshot);
   const moved = movedItems(snapshot);
@@ -290,7 +290,7 @@ function newItems({ object, kind, live }: Snapshot, at: FieldPath): readonly { p
   });
 }
 
-/** They share something beside their keys. */
+/** Whether two items have a non-key field in common. */
 function isAlike(old: Value, now: Value, keys: readonly string[]): boolean {
   if (!isMap(old) || !isMap(now)) return false;
   return [...now].some(([name, value]) => {

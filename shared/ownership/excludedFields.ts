@@ -16,14 +16,14 @@ import type { LiveObject, Snapshot } from "./snapshot.ts";
 import { type ExclusionRule, exclusionRules } from "./validation/exclusions.ts";
 import { getStructName, isUnset } from "./validation/model.ts";
 
-/** All of them, in text order of the manifest; found once. */
+/** The mutually exclusive field pairs that the apply would produce, in manifest order. Memoized. */
 export const exclusionsOf: (snapshot: Snapshot) => readonly Exclusion[] = memoize(findExcluded);
 
-/** A field of the manifest and one that stays beside it. */
+/** A manifest field and an incompatible live field that the apply does not remove. */
 interface Exclusion {
   readonly path: FieldPath;
   readonly stays: FieldPath;
-  /** Who holds it or something in it; none: nobody. */
+  /** The managers that own the remaining field or its descendants; empty if it is unowned. */
   readonly keepers: readonly ManagedFieldsEntry[];
 }
 

@@ -1,6 +1,6 @@
 /**
  * What an export from a cluster (`kubectl get -o yaml`) leaves in a manifest: fields that only the server sets.
- * Invariant: in the order of the list; only what the manifest holds.
+ * Invariant: returns only fields that the manifest has, in the order listed in this file.
  */
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
@@ -8,14 +8,14 @@ import { has } from "../fieldpath/set.ts";
 import { isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** All of them, also those that do no harm by themselves: they are cleaned up together. */
+/** Finds all server-set fields, including harmless ones, because they are cleaned up together. */
 export function exportLeftovers({ object, kind }: Pick<Snapshot, "object" | "kind">): readonly FieldPath[] {
   const status = has(kind.resetFields, fieldPath("status")) || isEmptyMap(valueAt(object.value, "status")) ? [["status"]] : [];
   const names = [...metadataFields.map((name) => ["metadata", name]), ...annotations, ...templateTimes, ...status];
   return names.filter((path) => valueAt(object.value, ...path) !== undefined).map((path) => fieldPath(...path));
 }
 
-/** The `creationTimestamp: null` of templates, which generators write and whoever applies it owns. */
+/** Finds `creationTimestamp: null` in templates. Generators emit it, and the applier then owns the field. */
 export function nullTemplateTimes({ object }: Pick<Snapshot, "object">): readonly FieldPath[] {
   return templateTimes.filter((path) => valueAt(object.value, ...path) === null).map((path) => fieldPath(...path));
 }

@@ -84,7 +84,7 @@ export interface Finding extends Statement {
   readonly path: FieldPath;
   /** The part of an atomic field that causes the finding. In a rendered object another file may set it. */
   readonly causePath?: FieldPath;
-  /** Which place of the path, where it occurs more than once in the text. */
+  /** Which occurrence is meant if the path appears more than once in the text. */
   readonly ordinal: number;
   /** The composed statement, including the advice. */
   readonly message: string;

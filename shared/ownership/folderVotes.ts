@@ -1,7 +1,7 @@
 /** The majority applier of a folder: the fallback for objects whose managedFields name none. */
 import type { Applier, ApplyWith } from "./snapshot.ts";
 
-/** Counts who applies the objects of a folder, for those that don't tell by themselves. */
+/** Counts the appliers of a folder's objects, as a fallback for objects whose applier cannot be inferred. */
 export function createFolderVotes(): FolderVotes {
   const opinions = new Map<string, Pick<Vote, "manager" | "with" | "agreeing">>();
   let decided = 0;
@@ -26,11 +26,11 @@ export function createFolderVotes(): FolderVotes {
   };
 }
 
-/** What the objects of a folder say, each inferred on its own. Counting costs the same however many there are. */
+/** A tally of the appliers inferred for a folder's objects. Its cost does not grow with the number of objects. */
 export interface FolderVotes {
   add(applier: Applier): void;
   remove(applier: Applier): void;
-  /** What most say. */
+  /** The most common applier. */
   result(): Vote | undefined;
 }
 
@@ -40,6 +40,6 @@ export interface Vote {
   readonly with: ApplyWith;
   readonly agreeing: number;
   readonly of: number;
-  /** At least three decide, and four fifths of them agree: that counts where the object's own record does not tell. */
+  /** True with at least three votes and 80% agreement. The vote is then used if an object's managedFields are inconclusive. */
   readonly isClear: boolean;
 }

@@ -6,7 +6,7 @@ import { existingPart } from "../typed/atPath.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { counted, listed, shortPath, shortValue } from "./words.ts";
 
-/** What is absent from the manifest, in groups with the same nearest ancestor there; each in the order given. */
+/** Groups fields missing from the manifest by their nearest existing ancestor, preserving order. */
 export function byAncestor<T extends { readonly path: FieldPath }>({ object, kind }: Snapshot, absent: readonly T[]): readonly Group<T>[] {
   const groups = new Map<string, Group<T>>();
   for (const item of absent) {
@@ -18,10 +18,10 @@ export function byAncestor<T extends { readonly path: FieldPath }>({ object, kin
   return [...groups.values()];
 }
 
-/** At least one. */
+/** A non-empty array. */
 export type Group<T> = [T, ...T[]];
 
-/** Their names, at most five: "replicas and containers[web].image". */
+/** Lists up to five field names: "replicas and containers[web].image". */
 export function pathsText(group: readonly { readonly path: FieldPath }[]): string {
   return listed(
     group.map(({ path }) => shortPath(path)),
@@ -29,7 +29,7 @@ export function pathsText(group: readonly { readonly path: FieldPath }[]): strin
   );
 }
 
-/** One with its live value, several by their names: "data.level (live 5)", "3 fields (a, b and c)". */
+/** Describes one field with its live value, or several by name: "data.level (live 5)", "3 fields (a, b and c)". */
 export function fieldsText(group: readonly { readonly path: FieldPath }[], live: Value): string {
   if (group.length > 1) return `${counted(group.length, "field")} (${pathsText(group)})`;
   return isList(live) || isMap(live) ? pathsText(group) : `${pathsText(group)} (live ${shortValue(live, 40)})`;

@@ -1,7 +1,7 @@
 /**
- * Live values that somebody changed by hand, and that the manifest does not have: by kubectl edit, patch, set and the like, or in a dashboard.
- * Invariant: only fields that nobody else owns count. Commands that write whole objects (create, replace, run, expose) edit nothing, and a value
- * that means the same as the manifest's, or is a default, was not edited.
+ * Finds live values that were changed manually (kubectl edit, patch or set, or a dashboard) and are not in the manifest.
+ * Invariant: only fields with no other owner count. Commands that write whole objects (create, replace, run, expose) are not edits, nor are
+ * defaults or values equivalent to the manifest's.
  */
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
@@ -27,11 +27,11 @@ export interface HandEdit {
   readonly live: Value;
   /** Undefined where the manifest lacks the field. */
   readonly sent: Value | undefined;
-  /** The manifest lacks it, and Flux takes it over: the next apply deletes it. */
+  /** True if the manifest lacks the field and Flux adopts it, so the next apply deletes it. */
   readonly goes: boolean;
 }
 
-/** All of them; none where the live object or who applies is not known. */
+/** All manual edits; empty if the live object or the applier is unknown. */
 export const handEditsOf: (snapshot: Snapshot) => readonly HandEdit[] = memoize(find);
 
 function find(snapshot: Snapshot): readonly HandEdit[] {
@@ -49,13 +49,13 @@ function find(snapshot: Snapshot): readonly HandEdit[] {
   return [...found.values()];
 }
 
-/** `kubectl` is the applier of that name, but on `scale` it is kubectl scale. */
+/** The manager `kubectl` normally means an apply, but on the scale subresource it means `kubectl scale`. */
 function editsFields({ manager, subresource }: ManagedFieldsEntry): boolean {
   if (subresource === "scale") return manager === "kubectl" || isManualClient(manager);
   return subresource === "" && isManualClient(manager) && !writesWholeObjects(manager);
 }
 
-/** `others`: who does not edit by hand. */
+/** `others`: the entries that are not manual edits. */
 function editAt(snapshot: Snapshot, others: readonly ManagedFieldsEntry[], by: ManagedFieldsEntry, leaf: FieldPath): HandEdit | undefined {
   const { object, kind, live } = snapshot;
   if (live.state !== "live" || isMark(leaf) || isOrdinary(leaf)) return undefined;
@@ -66,7 +66,7 @@ function editAt(snapshot: Snapshot, others: readonly ManagedFieldsEntry[], by: M
     const same = equalValues(current, sent) || spellingOf(snapshot, leaf, current, sent) !== undefined;
     return same || isMap(sent) !== isMap(current) ? undefined : { path: leaf, by, live: current, sent, goes: false };
   }
-  // Then all that the file lacks goes, whoever set it.
+  // A replace removes every field that the file lacks, regardless of its owner.
   if (snapshot.applier.decided && snapshot.applier.with === "replace") return undefined;
   // Replicas that the file leaves out are meant to be scaled by others.
   if (by.subresource === "scale") return undefined;
@@ -74,7 +74,7 @@ function editAt(snapshot: Snapshot, others: readonly ManagedFieldsEntry[], by: M
   for (let length = 1; length <= leaf.length; length++) {
     const path = leaf.slice(0, length);
     const written = sentAt(snapshot, path);
-    // A placeholder or a value of another shape stands where the field would be: what will be sent is not known.
+    // The manifest has a placeholder or a value of a different type here, so the sent value is unknown.
     if (written !== undefined && !isMap(written) && !isList(written)) return undefined;
     if (written !== undefined || others.some((entry) => hasAtOrBelow(entry.fields, path))) continue;
     const value = valueAtPath(live.live.object, path, kind.type);
@@ -83,7 +83,7 @@ function editAt(snapshot: Snapshot, others: readonly ManagedFieldsEntry[], by: M
   return undefined;
 }
 
-/** The manifest's value; a Secret's stringData stands for data, as the server makes data of it. */
+/** The manifest's value at a path. A Secret's stringData counts as data, because the server converts it. */
 function sentAt(snapshot: Snapshot, path: FieldPath): Value | undefined {
   const { object, kind } = snapshot;
   const manifest = withoutIgnored(snapshot);
@@ -96,11 +96,11 @@ function sentAt(snapshot: Snapshot, path: FieldPath): Value | undefined {
 /** Whether the server may have written the value itself. */
 function isFilledIn(snapshot: Snapshot, path: FieldPath): boolean {
   const compared = comparedWithDefault(snapshot, path);
-  // Whoever creates an object is recorded for all that the server fills in: an address, a node, a Namespace's label of its own name.
+  // An object's creator owns everything the server fills in: an address, a node, a Namespace's name label.
   return compared === "default" || (compared === "unknown" && snapshot.kind.schemaSource !== "deduced");
 }
 
-/** What is written by hand in everyday work: the time of a restart, and notes of the control plane and of kubectl. */
+/** Whether the field comes from routine operations: a restart timestamp, or a control plane or kubectl annotation. */
 function isOrdinary(path: FieldPath): boolean {
   const key = path.at(-1);
   return key?.kind === "field" && ordinary.includes(key.name);

@@ -103,7 +103,7 @@ function* selectPaths(value: Value, type: SchemaType | undefined, steps: FieldSe
   }
 }
 
-/** The value with the fields of the set as they are in the live one. */
+/** Copies the fields in `set` from the live value into `value`. */
 export function copyFields(value: Value, live: Value | undefined, set: FieldSet, type: SchemaType | undefined): Value {
   if (isEmpty(set) || !(isMap(value) || isList(value))) return value;
   const before = new Map(partsOf(live, type).map((part) => [elementText(part.element), part]));
@@ -114,7 +114,7 @@ export function copyFields(value: Value, live: Value | undefined, set: FieldSet,
     const below = childAt(set, part.element);
     return [below === undefined ? part : { ...part, value: copyFields(part.value, old?.value, below, part.type) }];
   });
-  // What only the live object has. An item that the file lacks is not begun for a part of it.
+  // Add the parts that only the live object has, but do not create a list item just to hold one of its fields.
   for (const part of before.values()) {
     const below = childAt(set, part.element);
     if (hasMember(set, part.element)) parts.push(part);

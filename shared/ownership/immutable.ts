@@ -1,9 +1,8 @@
 /**
- * What a manifest changes of what never changes once the object is there, so that the API server refuses the whole apply. For built-in kinds a
- * table says what that is, learned from a real server (test/cluster/tables); for custom kinds their definition does, by rules such as
- * `self == oldSelf`.
- * Invariant: a built-in field that is not in the table is not claimed to be immutable. What the manifest leaves out counts only where the apply
- * removes it, not where the server keeps it or fills it in, as it does in volumeClaimTemplates; another spelling of one amount is no change.
+ * Finds changes to immutable fields, which make the API server reject the apply. Built-in kinds use a table recorded from a real server
+ * (test/cluster/tables); custom kinds use CRD rules such as `self == oldSelf`.
+ * Invariant: a built-in field outside the table is never reported. An omitted field counts only if the apply removes it, not if the server
+ * keeps or defaults it, as in volumeClaimTemplates. An equivalent quantity is not a change.
  */
 
 import { asStored } from "../apply/asStored.ts";
@@ -31,7 +30,7 @@ import { predict } from "./predict.ts";
 import { hiddenAsData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** Each change of what never changes; found once per snapshot. */
+/** All changes to immutable fields. Memoized. */
 export const findImmutableChanges: (snapshot: Snapshot) => readonly ImmutableChange[] = memoize((snapshot) => {
   if (snapshot.live.state !== "live") return [];
   const { object, policy } = snapshot;
@@ -64,7 +63,7 @@ function findLostImmutables(snapshot: Snapshot, written: Written): readonly Immu
   });
 }
 
-/** What the server drops or replaces on the way in changes nothing. */
+/** Filters out changes that the server drops or overwrites before storing the object. */
 function takingEffect(written: Written & DefaultsOf, changes: readonly ImmutableChange[]): readonly ImmutableChange[] {
   const { object, kind } = written;
   if (changes.length === 0) return [];
@@ -77,9 +76,9 @@ function takingEffect(written: Written & DefaultsOf, changes: readonly Immutable
   });
 }
 
-/** A change of it. */
+/** A change to an immutable field. */
 export interface ImmutableChange extends Immutability {
-  /** The first place where both differ. */
+  /** The first path at which the manifest and the live object differ. */
   readonly path: FieldPath;
   /** Null where the live object lacks it. */
   readonly live: Value;
@@ -87,24 +86,24 @@ export interface ImmutableChange extends Immutability {
   readonly sent: Value | undefined;
 }
 
-/** Something that never changes. */
+/** An immutability constraint. */
 export interface Immutability {
-  /** As a whole: `.spec.template`. */
+  /** The root of the immutable subtree: `.spec.template`. */
   readonly frozen: string;
-  /** In the server's words, as far as they are known. */
+  /** The server's error text, as far as it is known. */
   readonly reason: string;
-  /** A rule of the kind's definition says so; else it was tried on a real server. */
+  /** True if a CRD rule declares the constraint, false if it was observed on a real server. */
   readonly byDefinition: boolean;
 }
 
-/** A manifest, or a whole object that a write stores, and what it is compared with. */
+/** A manifest or fully written object, and the live object to compare it with. */
 export interface Written {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "value">;
   readonly kind: Pick<Snapshot["kind"], "type" | "resetFields">;
   readonly live: Value;
 }
 
-/** What a write that leaves nothing out changes of it: the first. */
+/** The first immutable field that a full-object write changes. */
 export function immutableInAtomic(written: Written): ImmutableChange | undefined {
   const [changed] = [...changedByTable(written), ...changedByRule(written)];
   if (changed !== undefined) return changed;
@@ -115,7 +114,7 @@ export function immutableInAtomic(written: Written): ImmutableChange | undefined
   return undefined;
 }
 
-/** A Secret's data that the manifest has as stringData. */
+/** Maps a change in a Secret's data back to the manifest's stringData. */
 function asWritten(change: ImmutableChange, manifest: Value): ImmutableChange {
   const [data, key, ...more] = change.path;
   const isData = data?.kind === "field" && data.name === "data" && key?.kind === "field";
@@ -123,14 +122,14 @@ function asWritten(change: ImmutableChange, manifest: Value): ImmutableChange {
   return { ...change, path: [field("stringData"), key, ...more] };
 }
 
-/** What the manifest changes of what the table lists. */
+/** Finds changes to the fields in the immutability table. */
 function changedByTable({ object, live, kind }: Written): readonly ImmutableChange[] {
   return entriesOf(object, live).flatMap((entry) =>
     changesAt(entry, entry.steps, [], object.value, live, kind.type).map((change) => ({ ...change, ...entry })),
   );
 }
 
-/** The unchangeable thing of the table that a removed field is part of: the field, what is around it, or a list none of whose items may go. */
+/** The table entry that forbids removing a field: for the field itself, an ancestor, or a list whose items cannot be removed. */
 function immutableByTable({ object, live }: Written, path: FieldPath): Immutability | undefined {
   return entriesOf(object, live).find(({ steps }) => {
     if (steps.at(-1) === "[]" && steps.length !== path.length) return false;
@@ -159,7 +158,7 @@ function entriesOf({ apiVersion, kind }: Written["object"], live: Value): readon
   );
 }
 
-/** `.immutable`: that field is true; with `!` it is not; nothing: always. */
+/** Evaluates a table condition: `.immutable` requires that field to be true, `!` negates, and an empty condition always holds. */
 function isInState(live: Value, state: string): boolean {
   if (state === "") return true;
   const steps = state.replace(/^!?\./, "").split(".");
@@ -188,7 +187,7 @@ function changesAt(
   if (own === undefined || own === null || below === undefined) return [];
   const path = [...at, field(name)];
   if (other !== undefined) return changesAt(entry, rest, path, own, other, below);
-  // Most may be set where nothing was. Of a Pod only what the server names may change.
+  // Most immutable fields can be set once if absent. A Pod allows only the changes that the server lists.
   const isFixedWhenAbsent = entry.reason.startsWith("pod updates") || fixedWhenAbsent.includes(entry.frozen);
   return rest.length === 0 && isFixedWhenAbsent && !isEmpty(own) ? [{ path, sent: own, live: null }] : [];
 }
@@ -196,7 +195,7 @@ function changesAt(
 /** Optional fields of the table that cannot be added later either. */
 const fixedWhenAbsent = [".spec.serviceName", ".spec.volumeClaimTemplates", ".spec.scopes", ".parameters", ".data", ".binaryData"];
 
-/** Of a list none of whose items may come or go. */
+/** Finds items added to a list whose membership is immutable. */
 function newItems(at: FieldPath, sent: Value, live: Value, type: SchemaType): readonly Difference[] {
   const list = resolve(type)?.list;
   if (!isList(sent) || !isList(live) || list === undefined) return [];
@@ -214,8 +213,8 @@ function newItems(at: FieldPath, sent: Value, live: Value, type: SchemaType): re
 }
 
 /**
- * What the manifest changes of what the definition freezes. A rule holds only where the server finds an old value to compare with: not in lists
- * whose items it cannot tell apart, nor where the value comes or goes as a whole.
+ * Finds changes that the CRD's transition rules forbid. A rule runs only if the server has an old value to compare with, so not in unkeyed
+ * lists, and not when the whole value is added or removed.
  */
 function changedByRule({ object, kind, live }: Written): readonly ImmutableChange[] {
   const found: ImmutableChange[] = [];
@@ -234,7 +233,7 @@ function changedByRule({ object, kind, live }: Written): readonly ImmutableChang
   return found;
 }
 
-/** The same by the definition. */
+/** The CRD rule that forbids removing a field, if any. */
 function immutableByRule({ kind }: Written, path: FieldPath): Immutability | undefined {
   let type: SchemaType | undefined = kind.type;
   for (let length = 0; type !== undefined && length < path.length; length++) {
@@ -257,7 +256,7 @@ function immutableBy(path: FieldPath, { at, message }: ImmutableRule): Immutabil
   return { frozen: printPath([...path, ...fieldPath(...at)]), reason: message ?? "its definition says so", byDefinition: true };
 }
 
-/** Its items are told apart by keys. */
+/** Whether the type is a list with merge keys. */
 function isKeyed(type: SchemaType): boolean {
   const list = resolve(type)?.list;
   return list?.relationship === "associative" && list.keys.length > 0;

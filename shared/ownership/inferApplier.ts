@@ -101,18 +101,21 @@ function listTools(facts: Evidence): readonly DecidedApplier[] {
   return [...methods].map(([manager, method]) => decided(manager, method, "no other tool has applied the object"));
 }
 
-/** An Apply entry that can have come from this file: it holds most of what is held, or little else than what the file says. */
+/** Whether an Apply entry could come from this file: it has most of the file's owned fields, or few fields outside the file. */
 function fits(candidate: Candidate): boolean {
   const { cover, knownToFile } = candidate;
   return isRecognized(candidate) && (cover >= 0.8 || (cover >= 0.5 && knownToFile >= 0.8));
 }
 
-/** What was sent was an earlier state of the file. Of a small one a field may have come, gone or changed its name: half of both is the same. */
+/**
+ * Whether the fields look like an earlier version of the file. A 50% overlap in both directions is enough, because one added, removed or
+ * renamed field is a large share of a small file.
+ */
 function isRecognized({ inFile, ofFile, knownToFile }: Overlap): boolean {
   return size(inFile) >= 3 || knownToFile >= 0.8 || (ofFile >= 0.5 && knownToFile >= 0.5);
 }
 
-/** Of several that fit: the one that holds what no other does, else the only one a deployer marked, else the newest. */
+/** Breaks a tie: prefers the candidate with exclusive fields, then the only one with tracking labels, then the newest. */
 function chooseApply(fitting: readonly Candidate[]): Candidate | undefined {
   const first = best(fitting);
   if (first === undefined) return undefined;
@@ -124,7 +127,7 @@ function chooseApply(fitting: readonly Candidate[]): Candidate | undefined {
   return equal.reduce((newest, candidate) => (ageOf(candidate.entry) > ageOf(newest.entry) ? candidate : newest));
 }
 
-/** Others may have taken all that the file sets; whose release the object belongs to still stands in its marks. */
+/** Infers the applier from Helm's tracking labels, which remain even if other managers took all of the file's fields. */
 function byRelease({ release }: Evidence): Applier | undefined {
   if (release === undefined || !release.latest || release.knownToFile < 0.8) return undefined;
   const { entry, helm } = release;
@@ -136,7 +139,7 @@ function byRelease({ release }: Evidence): Applier | undefined {
   return mayApply(manager) ? releasedBy(manager, "helm3") : { ...releasedBy("helm", "server-side"), isMethodAssumed: true };
 }
 
-/** Helm 3 upgraded a release of Helm 4: its Update stands beside the older Apply of the same name. */
+/** Whether Helm 3 upgraded a Helm 4 release, leaving an Update entry next to an older Apply entry of the same name. */
 function switchedToHelm3(applier: Candidate, facts: Evidence): boolean {
   return (
     facts.helmTrackingLabels &&
@@ -164,8 +167,8 @@ function byVote(vote: Vote): Applier {
 }
 
 /**
- * Who applies an object for the first time: the tool that applies most of its folder, else kubectl. Of one that is not there yet nothing can be anybody
- * else's. `createdBy`: the command that created it, after which people run a plain `kubectl apply`.
+ * The applier for a first apply: the folder's most common tool, or else kubectl. A new object has no other owners to conflict with.
+ * `createdBy`: the command that created the object, which users typically follow with a plain `kubectl apply`.
  */
 export function applierOfNew(vote: Vote | undefined, createdBy?: string): Applier {
   if (vote !== undefined) return byVote(vote);

@@ -20,11 +20,11 @@ export interface InjectedField {
 
 /** A field of the manifest that the server, a controller or an injector fills in once the object is there, on every cluster. */
 interface FilledField extends InjectedField {
-  /** What stands there says no more than an absent field. */
+  /** The value is equivalent to omitting the field. */
   readonly empty: boolean;
-  /** The manifest itself asks for that. */
+  /** The manifest requests the injection. */
   readonly asked: boolean;
-  /** The value is but a placeholder: where nothing asks for injection, only a value that nobody can mean is one. */
+  /** The value is a placeholder. Unless injection is requested, only an obvious dummy value counts as one. */
   readonly placeholder: boolean;
 }
 
@@ -34,15 +34,15 @@ export function placeholdersOf(snapshot: Snapshot): readonly InjectedField[] {
 }
 
 /**
- * Whether the manifest creates the same object without the field, but for what is filled in there anyway. `owners`: who has the live field,
- * which tells that an injector is at work where the manifest does not ask for one.
+ * Whether omitting the field creates the same object once injection has run. `owners`: the live field's managers, which can reveal an
+ * injector that the manifest does not request.
  */
 export function isFilledAnyway(snapshot: Snapshot, path: FieldPath, owners: readonly ManagerIdentity[]): boolean {
   const found = filledFields(snapshot).get(printPath(path));
   return found !== undefined && (found.empty || found.asked || owners.some((owner) => knownManager(owner)?.kind === "injector"));
 }
 
-/** By their path. */
+/** The injected fields, keyed by printed path. */
 const filledFields: (snapshot: Snapshot) => ReadonlyMap<string, FilledField> = memoize(
   (snapshot) => new Map(findFilled(snapshot).map((found) => [printPath(found.path), found])),
 );
@@ -101,7 +101,7 @@ function bundleIn(object: Value, holder: Value, at: FieldPath, below: readonly s
 
 /** Annotations that ask for a certificate authority: cert-manager's and OpenShift's. */
 const injectors = /^cert-manager\.io\/inject-|^service\.(?:beta|alpha)\.openshift\.io\/inject-cabundle$/;
-/** No certificate is as short in base64. */
+/** Every real base64 certificate is longer than this. */
 const longestDummy = 40;
 
 /** The items of a keyed list that have a path of their own. */

@@ -21,7 +21,7 @@ import { validateObjectName } from "./validation/formats.ts";
 import { childOf, type InvalidField, isUnset, itemsOf, missing, type Node } from "./validation/model.ts";
 import { labels } from "./validation/otherKinds.ts";
 
-/** All of them in the server's order; found once per snapshot. */
+/** All fields that fail validation, in the server's order. Memoized. */
 export const invalidFields: (snapshot: Snapshot) => readonly InvalidField[] = memoize((snapshot) => {
   const { object, kind, live, duplicates } = snapshot;
   const after = objectAfter(snapshot) ?? findCreatedByClient(snapshot);
@@ -36,13 +36,13 @@ export const invalidFields: (snapshot: Snapshot) => readonly InvalidField[] = me
   ];
   const found = all.filter((one) => isCausedByManifest(snapshot, one));
   if (found.length === 0) return [];
-  // What is missing or breaks a rule elsewhere in the live object too is allowed after all. A new object may be a fragment, as in a tutorial.
+  // A violation that the live object also has is evidently allowed. A new object may be a fragment, as in a tutorial.
   const allowed = before === undefined ? [] : [...invalidIn({ ...whole, value: before, live: undefined }, custom)].map(everyItem);
   const isAllowed = (one: InvalidField): boolean =>
     before === undefined
       ? ["missing", "noneOf", "unnamedPort"].includes(one.problem.kind)
       : allowed.some((name) => everyItem(one).startsWith(name));
-  // What the server refuses for its type is there, though not in the object that is judged here.
+  // Fields of the wrong type were stripped from the object validated here, so do not report them as missing.
   const unfit = predict(snapshot).verdict === "refused" ? refusedPlaces(snapshot).map(widenToItem) : [];
   const isUnfit = ({ path }: InvalidField): boolean => unfit.some((place) => isAtOrBelow(place, path) || isAtOrBelow(path, place));
   const first = new Map(found.toReversed().map((one) => [printPath(one.path), one]));
@@ -73,25 +73,25 @@ function isCausedByManifest(snapshot: Snapshot, { path, problem }: InvalidField)
 const rulesNotRun =
   "<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation";
 
-/** The server's name for the field in any item of its lists. */
+/** The server's field path without list indexes. */
 function everyItem({ name }: InvalidField): string {
   return name.replace(/\[\d+\]/g, "[]");
 }
 
-/** What the server prints for them; undefined where that is not known to the letter. */
+/** The server's error message for these fields, or undefined if its exact text is unknown. */
 export function invalidMessage({ object, kind }: Snapshot, found: readonly InvalidField[]): string | undefined {
   const [first] = found;
   if (first === undefined || found.some(({ answer, problem }) => answer === "" || problem.kind !== first.problem.kind)) return undefined;
   const all = [...new Set(found.map(({ name, answer }) => `${name}: ${answer}`))];
   if (kind.type.type.ruled === true) {
-    // Rules may find more, unless the object is too wrong for them.
+    // CEL rules may add errors, unless the server skips them because of structural errors.
     if (found.every(({ answer }) => answer.startsWith("Invalid value"))) return undefined;
     all.push(rulesNotRun);
   }
   return invalidObject(object.value, all.length === 1 ? all.join("") : `[${all.join(", ")}]`);
 }
 
-/** Of two items that don't go together the one that the file has is at fault. */
+/** When two items clash, reports the one that is in the file. */
 function seenFromFile({ object, kind }: Snapshot, found: InvalidField): InvalidField {
   const { path, problem } = found;
   const isThere = (at: FieldPath): boolean => valueAtPath(object.value, at.slice(0, -1), kind.type) !== undefined;
@@ -103,13 +103,13 @@ function* invalidIn(place: Node, custom: boolean): Generator<InvalidField> {
   const { path, name, type, value, live } = place;
   if (value === live) return;
   const broken = type.type.bounds && brokenBound(value, type.type.bounds, name);
-  // In which order a built-in kind lists what it allows is not known here.
+  // For built-in kinds, the order in which the server lists the allowed values is unknown.
   if (broken !== undefined) yield { path, name, problem: { kind: "notAllowed", ...broken }, answer: custom ? broken.answer : "" };
   if (isList(value)) for (const item of itemsOf(place, value)) yield* invalidIn(item, custom);
   if (!isMap(value)) return;
   if (!custom) yield* validateStruct(place, value);
   for (const [field, answer] of custom ? requiredByDefinition(type) : requiredIn(type)) {
-    // What the live object does without is needed in other cases only. For the server's own kinds 0 is as good as nothing.
+    // A field that the live object also lacks is only conditionally required. Built-in kinds treat 0 as unset.
     const lacks = (map: ValueMap): boolean => (custom ? !map.has(field) : isUnset(map.get(field)) || map.get(field) === 0);
     if (lacks(value) && !(isMap(live) && lacks(live))) yield missing(place, field, answer);
   }

@@ -1,33 +1,33 @@
 /**
- * Command lines of kubectl for the user's own terminal: text to be read, copied and run by them.
- * Invariants: every word is quoted for a POSIX shell, and stays text in PowerShell and fish too; a text that a terminal could take for more
- * than text is no command at all; nothing hidden is in it. It cannot change another object than the one that is meant: the context and the
- * namespace are named that the object was read from, and a patch of a saved object, whose context nobody knows, tests its uid.
+ * Builds kubectl command lines for the user to review, copy and run.
+ * Invariants: every argument is quoted for a POSIX shell and is also inert in PowerShell and fish. No command is produced if it would
+ * contain terminal control or hidden characters. A command can change only the intended object: it names the context and namespace that the
+ * object was read from, and a patch for a saved object, whose context is unknown, tests the uid.
  */
 import { kubectlManager } from "../apply/lastApplied.ts";
 import { printJson } from "../fieldpath/json.ts";
 import { stringAt, type Value } from "../fieldpath/value.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
-/** Where a command goes. */
+/** The cluster and namespace that a command targets. */
 export interface CommandTarget {
   readonly source: LiveSource;
   readonly namespace: string | undefined;
 }
 
-/** A live object that a command can be about: the newest that is known. */
+/** A command target with the up-to-date live object. */
 export interface LiveTarget extends CommandTarget {
   readonly live: LiveObject;
 }
 
-/** Undefined where no command may be given: nothing is known of the object now, or it was saved without its uid. */
+/** Returns undefined if no command is safe: the object's current state is unknown, or it was saved without its uid. */
 export function liveTarget({ live }: Pick<Snapshot, "live">): LiveTarget | undefined {
   if (live.state !== "live" || live.stale !== undefined || live.live.problems.length > 0) return undefined;
   if (live.source.from === "file" && uidOf(live.live) === undefined) return undefined;
   return { live: live.live, source: live.source, namespace: stringAt(live.live.object, "metadata", "namespace") };
 }
 
-/** Where a command for all objects of a file goes; undefined where one command can't be for all of them. */
+/** The common target of a file's objects, or undefined if one command cannot cover them all. */
 export function fileTarget(objects: readonly Pick<Snapshot, "live">[]): CommandTarget | undefined {
   const sources = objects.map(({ live }) =>
     (live.state === "live" || live.state === "absent") && live.source.from === "cluster" ? live.source : undefined,
@@ -35,13 +35,13 @@ export function fileTarget(objects: readonly Pick<Snapshot, "live">[]): CommandT
   const [source] = sources;
   if (source === undefined || !sources.every((other) => other?.context === source.context)) return undefined;
   const namespaces = new Set(sources.flatMap((other) => other?.namespace ?? []));
-  // One flag cannot stand for several namespaces; where the file names each itself, none is needed.
+  // One flag cannot name several namespaces. No flag is needed if every object sets its own.
   if (namespaces.size > 1 && sources.some((other) => other?.namespaceAssumed)) return undefined;
   const [namespace] = namespaces.size === 1 ? namespaces : [];
   return { source, namespace };
 }
 
-/** The command line; undefined where a terminal could take it for more than text. */
+/** Builds a kubectl command line, or returns undefined if it contains unsafe characters. */
 export function kubectl({ source, namespace }: CommandTarget, args: readonly string[]): string | undefined {
   const { kubeconfig, context } = source.from === "cluster" ? source : {};
   const place = [
@@ -52,7 +52,7 @@ export function kubectl({ source, namespace }: CommandTarget, args: readonly str
   return commandLine(["kubectl", ...args, ...place]);
 }
 
-/** The server-side apply under this name. `source`: what is applied, as kubectl is told. */
+/** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
 export function applyCommand(
   target: CommandTarget,
   { manager, force, source }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", string] },
@@ -78,7 +78,7 @@ function uidOf({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "uid");
 }
 
-/** An operation of a JSON patch (RFC 6902). `steps`: the way to the value, through maps by key and through lists by index. */
+/** An operation of a JSON patch (RFC 6902). `steps`: the path to the value, as map keys and list indexes. */
 export function operation(op: "test" | "replace" | "remove", steps: readonly (string | number)[], value?: Value): Value {
   const path = steps.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
   return new Map<string, Value>([["op", op], ["path", path], ...(value === undefined ? [] : [["value", value] as const])]);
@@ -97,5 +97,5 @@ function quoted(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`;
 }
 
-/** Controls, by which a paste could end early, marks that show a line otherwise than it is, and quotes that fish takes for escaped. */
+/** Control characters that could end a paste early, formatting characters that disguise a line, and quotes that fish reads as escaped. */
 const unsafe = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\\'/u;

@@ -1,8 +1,9 @@
 /**
- * Fields that our former applies, under another name or client-side, left in the live object, and that the manifest lacks: no apply under today's
- * name and operation removes them. Of a client-side apply these are the fields with which somebody created the object: it removes only what it sent.
- * Invariant: only records tell whose a field is. The server's own defaults don't count, and of a client-side apply only what its last-applied
- * annotation names does: its record holds all that the server filled in as well.
+ * Finds fields that the manifest lacks but that earlier applies (client-side, or under a different manager name) left in the live object.
+ * The current applier will never remove them. For a client-side applier these are the fields that the object was created with, because it
+ * removes only what it sent.
+ * Invariant: ownership comes only from managedFields, and server defaults do not count. A client-side entry includes defaults, so only the
+ * fields in its last-applied annotation count.
  */
 import { lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
@@ -22,12 +23,12 @@ import { isApplyOf, isOwnButNotApply, lastAppliedObject, ownRecord, recordedLeav
 import { withStringData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** A field that nobody but former applies of ours holds. */
+/** A field owned only by the applier's earlier managedFields entries. */
 export interface Leftover {
   readonly path: FieldPath;
   readonly live: Value;
   readonly by: ManagedFieldsEntry;
-  /** From a client-side apply: kubectl takes its record over, and the field goes. */
+  /** True if a client-side apply left the field. kubectl migrates that entry, which removes the field. */
   readonly clientSide: boolean;
 }
 
@@ -50,7 +51,7 @@ function find(snapshot: Snapshot): readonly Leftover[] {
       : writesWholeObjects(entry.manager) || (applier.with === "client-side" && isApplyOf(applier.manager, entry));
   const former = entries.filter((entry) => entry.apiVersion === object.apiVersion && isFormer(entry));
   if (former.length === 0) return [];
-  // The server turns the one into the other.
+  // The server converts stringData to data.
   const manifest = withStringData(object.value);
   const sent = [manifest, ...(applier.with === "server-side" ? [] : [lastSent(snapshot) ?? null])];
   const now = recordedLeaves(sent, kind);
@@ -63,7 +64,7 @@ function find(snapshot: Snapshot): readonly Leftover[] {
       const isClientSide = clientSide(by);
       if (isClientSide && (sentBefore === undefined || valueAtPath(sentBefore, leaf, kind.type) === undefined)) continue;
       const others = entries.filter((entry) => !former.includes(entry) && entry !== own && !isApplyOf(applier.manager, entry));
-      // What the server may have filled in by itself is nobody's leftover.
+      // A possible server default is not a leftover.
       if (others.some((entry) => has(entry.fields, leaf)) || comparedWithDefault(snapshot, leaf) !== "other") continue;
       const path = wholeOf(manifest, leaf, kind.type, others);
       const value = valueAtPath(live.live.object, path, kind.type);
@@ -73,7 +74,7 @@ function find(snapshot: Snapshot): readonly Leftover[] {
   return found.size === 0 || isPartial(snapshot) ? [] : [...found.values()];
 }
 
-/** The item or map around the leaf that the manifest lacks as a whole and nobody else holds anything in. */
+/** The enclosing item or map that the manifest omits entirely and in which no other manager owns a field. */
 function wholeOf(manifest: Value, leaf: FieldPath, type: SchemaType, others: readonly ManagedFieldsEntry[]): FieldPath {
   for (let length = 1; length < leaf.length; length++) {
     const path = leaf.slice(0, length);

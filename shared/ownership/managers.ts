@@ -1,29 +1,26 @@
 /**
- * Who stands behind a field manager's name, in one table: what it is, whether it applies manifests and how, and whether it writes its field again
- * once another took it. A name says what a program calls itself, so each row says what is usual.
- * Invariant: a name without a row is shown as it is and may be that of somebody who applies; nothing is guessed from its sound, but that one
- * with "autoscaler" or "injector" in it is one, and that controllers and backup tools apply no manifests.
+ * The table of known field managers: which tool each is, whether and how it applies manifests, and whether it reverts changes to its
+ * fields. Programs choose their own names, so each row describes typical behaviour.
+ * Invariant: an unlisted name is shown verbatim and may be an applier. The only guesses from a name are that "autoscaler" and "injector"
+ * identify such tools, and that controllers and backup tools apply no manifests.
  */
 import type { ManagerIdentity } from "../apply/model.ts";
 import type { ApplyWith, Names } from "./snapshot.ts";
 
-/** What is known of a manager. */
+/** The behaviour of a known field manager. */
 export interface KnownManager {
-  /** Whether it writes its field again once another took it; `maybe`: not by itself, or nobody knows. */
+  /** Whether the manager reverts changes to its fields; `maybe`: not automatically, or unknown. */
   readonly returns: "yes" | "no" | "maybe";
   readonly kind: ManagerKind;
 }
 
-/** What stands behind a name; undefined: nothing is known of it. */
+/** Looks up a field manager; returns undefined if it is unknown. */
 export function knownManager(owner: ManagerIdentity): KnownManager | undefined {
   const row = rowOf(owner);
   return row?.is === undefined ? undefined : { returns: kinds[row.kind].returns, kind: row.kind };
 }
 
-/**
- * What everybody calls the writer behind a record, as a sentence uses it: "the autoscaler", "Flux", "kubectl edit". The user's own words come
- * first; a name that nobody knows stands in quotes.
- */
+/** A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are quoted. */
 export function plainName(owner: ManagerIdentity, { aliases }: Pick<Names, "aliases">): string {
   const alias = Object.keys(aliases).find((name) => matcherOf(name)(owner.manager));
   const row = rowOf(owner);
@@ -31,56 +28,56 @@ export function plainName(owner: ManagerIdentity, { aliases }: Pick<Names, "alia
   return known?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
 }
 
-/** Whether the user says that this name is theirs. */
+/** Whether the user configured this manager name as one of their own. */
 export function isUs(manager: string, us: Names["us"]): boolean {
   return us.some((name) => matcherOf(name)(manager));
 }
 
-/** Whether the name can be that of somebody who applies manifests. */
+/** Whether this manager could be a tool that applies manifests. */
 export function mayApply(manager: string): boolean {
   const row = applierRow(manager);
   return row === undefined || (row.applies ?? kinds[row.kind].applies);
 }
 
-/** A command, a dashboard or a script that changes what is there for somebody, and applies no manifests. */
+/** Whether the manager is a command, dashboard or script that edits live objects and applies no manifests. */
 export function isManualClient(manager: string): boolean {
   const kind = applierRow(manager)?.kind;
   return (kind === "hand" || kind === "library") && !mayApply(manager);
 }
 
-/** Such a command that writes whole objects instead of editing fields. */
+/** Whether the manager writes whole objects instead of editing fields. */
 export function writesWholeObjects(manager: string): boolean {
   return applierRow(manager)?.writesWhole === true;
 }
 
-/** Who writes whole objects anew after a restore. */
+/** Whether the manager recreates objects from a backup. */
 export function isBackupTool(manager: string): boolean {
   return applierRow(manager)?.restores === true;
 }
 
-/** How a manager of this name applies as far as the name tells. */
+/** The apply method that a manager's name implies. */
 export function wayOf(manager: string): Exclude<ApplyWith, "replace"> {
   return applierRow(manager)?.with ?? "server-side";
 }
 
-/** Whether this manager, applying this way, overrides conflicts. Null where there are none to override. */
+/** Whether the manager forces conflicts. Null for apply methods that have no conflicts. */
 export function forces(manager: string, way: ApplyWith): boolean | null {
   return way === "server-side" ? applierRow(manager)?.forces === true : null;
 }
 
 /**
- * How whoever applies a manifest is told to take what others set, under the name that it has. `kubectl`: by flags of its apply. `text`: what the
- * others want written, in their configuration or on their command line.
+ * How to make a tool force conflicts under its own manager name. kubectl uses apply flags; for other tools, `text` is the setting or flag
+ * to add.
  */
 export type Forcing = { readonly by: "kubectl" } | { readonly by: "helm" | "pulumi" | "terraform"; readonly text: string };
 
-/** Undefined where there is nothing to tell: Flux and Argo CD force by themselves, and of some nobody knows. */
+/** How to force conflicts with this manager. Undefined if it always forces (Flux, Argo CD) or the option is unknown. */
 export function forcingOf(manager: string): Forcing | undefined {
   const row = applierRow(manager);
   return row?.is === undefined ? { by: "kubectl" } : row.forcing;
 }
 
-/** Flux's manager of what a Kustomization holds. */
+/** The field manager of Flux Kustomizations. */
 export const flux = "kustomize-controller";
 
 /** Argo CD's manager, client-side and server-side. */
@@ -90,9 +87,8 @@ export const argo = "argocd-controller";
 export const kubectlClientSide = "kubectl-client-side-apply";
 
 /**
- * What sort of writer it is. `library`: the name that an HTTP library sends for a program that gives none; an apply has to give one. `release`:
- * applies when somebody runs it; `deployer`: again and again by itself. `nobody`: a backup tool, or a name of the API server's own for what others
- * did.
+ * The category of a field manager. `library`: an HTTP library's default name, never an apply, which requires an explicit name. `release`:
+ * applies on demand. `deployer`: reconciles continuously. `nobody`: a backup tool, or the API server's name for others' writes.
  */
 export type ManagerKind = keyof typeof kinds;
 
@@ -115,7 +111,7 @@ interface Row {
   readonly operation?: ManagerIdentity["operation"];
   readonly subresource?: string;
   readonly kind: ManagerKind;
-  /** What everybody calls it; `*` stands for the name as it is recorded. Left out where the name tells no more than its kind. */
+  /** The display name; `*` expands to the manager name. Omitted if the name reveals only the category. */
   readonly is?: string;
   /** Whether it applies manifests, where that is unusual for its kind. */
   readonly applies?: boolean;
@@ -123,16 +119,16 @@ interface Row {
   readonly with?: "client-side";
   /** Overrides conflicts by itself. */
   readonly forces?: true;
-  /** How it is told to override them. */
+  /** The option that makes it force conflicts. */
   readonly forcing?: Forcing;
   /** Writes whole objects, so it edits no field. */
   readonly writesWhole?: true;
-  /** Writes objects anew after a restore. */
+  /** Recreates objects from a backup. */
   readonly restores?: true;
 }
 
 const terraform: Forcing = { by: "terraform", text: "field_manager {\n  force_conflicts = true\n}" };
-/** Helm takes --force-conflicts only together with the other flag where the release was last applied client-side. */
+/** If the release was last applied client-side, Helm accepts --force-conflicts only with --server-side=true. */
 const helm: Forcing = { by: "helm", text: "--server-side=true --force-conflicts" };
 
 const autoscaler = "the autoscaler";
@@ -140,7 +136,7 @@ const script = 'some "*" script or UI';
 const restore = 'a restore by "*"';
 const recorded = '"*"';
 
-/** The first that fits counts. */
+/** The first matching row wins. */
 const table: readonly Row[] = [
   { name: "kubectl", subresource: "scale", kind: "hand", is: "kubectl scale" },
   { name: "kubectl", operation: "Apply", kind: "release", is: "kubectl apply", forcing: { by: "kubectl" } },
@@ -168,7 +164,7 @@ const table: readonly Row[] = [
   { name: flux, kind: "deployer", is: "Flux", forces: true },
   { name: "helm-controller", kind: "release", is: "Flux", forces: true },
   { name: argo, kind: "deployer", is: "Argo CD", forces: true },
-  // What Argo CD writes without giving a name: when it replaces an object, and of old versions every apply.
+  // Argo CD's default manager name, used for replaces and, in old versions, for every apply.
   { name: "argocd-application-controller", kind: "deployer", is: "Argo CD", with: "client-side" },
   { name: "configsync", kind: "deployer", is: "Config Sync", forces: true },
   { name: "flux", kind: "release", is: "the flux command" },
@@ -223,7 +219,7 @@ const table: readonly Row[] = [
   { name: "*controller", kind: "controller" },
 ];
 
-/** By name, since each key asks for the same few again and again. A name that is written out comes before a pattern. */
+/** Indexed by name because the same few are looked up repeatedly. Exact names take precedence over patterns. */
 const exactRows = new Map<string, readonly Row[]>();
 for (const row of table) if (!row.name.includes("*")) exactRows.set(row.name, [...(exactRows.get(row.name) ?? []), row]);
 const patternRows = table.filter(({ name }) => name.includes("*")).map((row) => ({ row, fits: matcherOf(row.name) }));
@@ -234,12 +230,12 @@ function rowOf({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVe
   return exactRows.get(manager)?.find(isMeant) ?? patternRows.find(({ row, fits }) => fits(manager) && isMeant(row))?.row;
 }
 
-/** The row of a name where it applies. */
+/** The row for a manager's Apply operations. */
 function applierRow(manager: string): Row | undefined {
   return rowOf({ manager, operation: "Apply", subresource: "" });
 }
 
-/** Whether a name fits one of a table or of the user's, which may begin or end with `*`. */
+/** Builds a matcher for a manager name pattern, which may begin or end with `*`. */
 function matcherOf(pattern: string): (name: string) => boolean {
   if (!pattern.includes("*")) return (name) => name === pattern;
   const part = pattern.replaceAll("*", "");

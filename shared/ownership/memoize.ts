@@ -1,4 +1,4 @@
-/** An answer that is computed once for each thing that it is about, which nobody changes; forgotten with it. */
+/** Caches a function's result per argument. The argument must be immutable; the result is garbage-collected with it. */
 export function memoize<Key extends object, Answer>(compute: (key: Key) => Answer): (key: Key) => Answer {
   const answers = new WeakMap<Key, { readonly answer: Answer }>();
   return (key) => {

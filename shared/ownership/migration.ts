@@ -1,8 +1,8 @@
 /**
- * The move of an object from client-side to server-side apply: what the first server-side apply really does to it. The records of client-side
- * applies become the applier's own, and what they hold that the manifest lacks goes. A dry run shows none of it, since it changes no records.
- * Invariant: each step is predicted as any apply is; where one of them can't be, nothing is said of the whole.
- * Counterparts in Go: what surrounds the apply itself in kubectl's `apply --server-side`, Helm 4, Flux's library and Argo CD's sync.
+ * Predicts the migration of an object from client-side to server-side apply. The applier takes over the client-side managedFields entries,
+ * and their fields that the manifest lacks are removed. A dry run cannot show this because it changes no entries.
+ * Invariant: each step is predicted like any other apply. If one cannot be, there is no prediction at all.
+ * Counterparts in Go: the code around the apply in kubectl's `apply --server-side`, Helm 4, Flux's library and Argo CD's sync.
  */
 import { upgradeManagedFields } from "../apply/csaUpgrade.ts";
 import { identityText } from "../apply/identity.ts";
@@ -35,34 +35,34 @@ import { staleText, whoIsNotKnown } from "./words.ts";
 
 type Decided = Applier & { readonly decided: true };
 
-/** What the move does to one object. */
+/** The effect of the migration on one object. */
 export interface Migration {
-  /** Who applies the object from then on. */
+  /** The applier after the migration. */
   readonly applier: Decided;
-  /** What the apply fails for unless it is forced; all else here is told as if it were. */
+  /** The conflicts of an unforced apply. The other properties assume that it is forced. */
   readonly conflicts: readonly FieldConflict[];
-  /** The records that become the applier's. */
+  /** The managedFields entries that the applier takes over. */
   readonly taken: readonly ManagedFieldsEntry[];
-  /** What goes from the live object, or is reset to a default. */
+  /** Fields that are removed or reset to their default. */
   readonly removed: readonly RemovedField[];
-  /** To what the manifest gives another value than the live one. */
+  /** Fields whose manifest value differs from the live value. */
   readonly changed: readonly FieldPath[];
   readonly after: Pick<LiveObject, "object" | "managedFields">;
 }
 
-/** Whether the apply conflicts only with records that become the applier's: to force it takes nothing from anybody else. */
+/** Whether all conflicts are with entries being migrated, so that forcing takes nothing from other managers. */
 export function conflictsWithItselfOnly({ conflicts, taken }: Migration): boolean {
   const own = new Set(taken.map(identityText));
   return conflicts.length > 0 && conflicts.every(({ managers }) => managers.every((manager) => own.has(identityText(manager))));
 }
 
-/** Why there is nothing to tell of it, or what the API server refuses it for: that is certain, and comes before all else. */
+/** Why the migration cannot be predicted, or why the API server rejects it. A rejection is certain and takes precedence. */
 export interface NoMigration {
   readonly problem: string;
   readonly isRefused?: true;
 }
 
-/** Undefined where nothing is left to move. Computed once. */
+/** Predicts the migration; undefined if nothing is left to migrate. Memoized. */
 export const migrationOf: (snapshot: Snapshot) => Migration | NoMigration | undefined = memoize((snapshot) => {
   const { applier, duplicates, kind, live, object } = snapshot;
   if (live.state !== "live" || !isAppliedClientSide(live.live)) return undefined;
@@ -74,16 +74,19 @@ export const migrationOf: (snapshot: Snapshot) => Migration | NoMigration | unde
   return next === undefined ? { problem: whoIsNotKnown(applier) } : foretell(snapshot, live, next);
 });
 
-/** Whether it has the record of an apply by kubectl, which goes with its annotation, or by Helm 3; one from before there were records has none. */
+/**
+ * Whether the object has an entry from Helm 3, or from kubectl's client-side apply together with its annotation. Objects that predate
+ * managedFields have only the annotation.
+ */
 export function isAppliedClientSide({ object, managedFields }: LiveObject): boolean {
   if (managedFields.length === 0) return lastAppliedIn(object) !== undefined;
   return managedFields.some((record) => isAnnotator(record) || (record.operation === "Update" && helm.includes(record.manager)));
 }
 
-/** Helm's own name, and Flux's for what it releases by Helm. */
+/** The field managers of Helm and of Flux's HelmReleases. */
 const helm: readonly string[] = ["helm", "helm-controller"];
 
-/** Whoever applies now, once it does so server-side. What kubectl applied is taken for its own where nobody says otherwise. */
+/** The server-side equivalent of the current applier. An object that kubectl applied is assumed to stay with kubectl. */
 function nextApplier({ applier }: Snapshot, { managedFields }: LiveObject): Decided | undefined {
   if (!applier.decided) {
     const { evidence, ask } = applier;
@@ -111,7 +114,7 @@ function foretell(
   const taken: ManagedFieldsEntry[] = [];
   let live = answer.live;
   for (const step of steps) {
-    // Without force, which tells what it would have to take.
+    // Predict without force to find the conflicts.
     const at: Snapshot = { ...snapshot, applier: { ...applier, force: false, partial: false }, live: { ...answer, live } };
     const next = step === "apply" ? afterApply(at, live, applies.length > 0) : step(live, { ...at, applier });
     if ("problem" in next) return next;
@@ -138,23 +141,23 @@ function foretell(
   };
 }
 
-/** The server filled in what no apply sent, as far as is known, and only it can tell with what: it does so again. */
+/** Whether the field looks like a server default of unknown value: no known apply sent it, so the server will set it again. */
 function isFilledInAgain(live: LiveObject, { path, becomes }: RemovedField, type: SchemaType): boolean {
   const sentBefore = becomes === "unknown" ? lastAppliedObject(live) : null;
   return becomes === "unknown" && (sentBefore === undefined || valueAtPath(sentBefore, path, type) === undefined);
 }
 
-/** With these fields as the live object has them. */
+/** Restores these fields to their live values. */
 function withLive(object: Value, live: Value, fields: readonly RemovedField[], type: SchemaType): Value {
   if (fields.length === 0) return object;
   const kept = [...pathsOf(fieldSetOf(live, type))].filter((path) => fields.some((field) => isAtOrBelow(path, field.path)));
   return mergeValid(extractItems(live, setOfAll(kept), type, true), object, type);
 }
 
-/** An apply, or what is done to the records between two of them. */
+/** An apply, or a change to managedFields between two applies. */
 type Step = "apply" | ((live: LiveObject, at: Snapshot) => LiveObject);
 
-/** What a tool does in which order; undefined of tools that take nothing over, as far as is known. */
+/** A tool's migration steps in order; undefined if it is not known to migrate entries. */
 function stepsOf({ manager }: Decided): readonly Step[] | undefined {
   const takeOver =
     (namesIn: (live: LiveObject) => readonly string[]): Step =>
@@ -167,14 +170,14 @@ function stepsOf({ manager }: Decided): readonly Step[] | undefined {
   return forcingOf(manager)?.by === "kubectl" ? byKubectl : undefined;
 }
 
-/** The live object with the updates of these managers in the record of an applier. */
+/** Merges the client-side managers' Update entries into the server-side manager's Apply entry. */
 function withUpdatesOf(live: LiveObject, clientSideManagers: readonly string[], serverSideManager: string): LiveObject {
   const recorded = encodeManagedFields(live.managedFields);
   const { entries = [] } = upgradeManagedFields(recorded, { clientSideManagers, serverSideManager, subresource: "" });
   return { ...live, managedFields: decodeManagedFields(new Map([["metadata", new Map([["managedFields", entries]])]])).entries };
 }
 
-/** Who noted in an update what was applied last. */
+/** The managers whose Update entries own the last-applied annotation. */
 function annotatorsOf({ managedFields }: LiveObject): readonly string[] {
   return [...new Set(managedFields.filter(isAnnotator).map(({ manager }) => manager))].sort(compareNames);
 }
@@ -183,7 +186,7 @@ function isAnnotator({ operation, fields }: ManagedFieldsEntry): boolean {
   return operation === "Update" && has(fields, lastAppliedPath);
 }
 
-/** Under its own name kubectl keeps the annotation up to date, so it has a record of its own that keeps it. */
+/** With its default manager name, kubectl preserves the last-applied annotation through a separate managedFields entry. */
 function keepAnnotation(live: LiveObject): LiveObject {
   const isKept = live.managedFields.some(({ operation, fields }) => operation === "Apply" && has(fields, lastAppliedPath));
   const apiVersion = stringAt(live.object, "apiVersion");
@@ -203,7 +206,7 @@ function lastAppliedIn(object: Value): string | undefined {
   return stringAt(object, "metadata", "annotations", lastAppliedAnnotation);
 }
 
-/** What an apply leaves, by force if need be; or why there is none. `isAgain`: kubectl only warns where it is refused the second time. */
+/** The object after an apply, forced if necessary, or why it fails. `isAgain`: kubectl only warns if its second apply is rejected. */
 function afterApply(at: Snapshot, live: LiveObject, isAgain: boolean): LiveObject | NoMigration {
   const { verdict, serverMessage, uncertain } = outcomeOf(at);
   if (verdict === "refused") {

@@ -1,4 +1,4 @@
-/** What comes of an apply: what the merge says, unless the API server refuses the object that the merge makes. */
+/** The final outcome of an apply: the merge result, unless the API server rejects the merged object. */
 
 import { staleObject } from "../apply/refusals.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
@@ -19,7 +19,7 @@ import { failsForUnkept, unkeptFields } from "./unkeptFields.ts";
 import { qualifyOutcome } from "./unknownInputs.ts";
 import { findUnpatchedFields, needsLastRelease } from "./unpatchedFields.ts";
 
-/** The verdict on which hover, status, squiggles and the command line rest, so that they agree. */
+/** The verdict shared by hovers, the status bar, diagnostics and the CLI, so that they agree. */
 export type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
 export const outcomeOf: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
@@ -80,7 +80,10 @@ export function isRecreated(snapshot: Snapshot): boolean {
   return recreation !== undefined && (recreation.isUnconditional === true || findImmutableChanges(snapshot).length > 0);
 }
 
-/** Whether it is refused whoever applies it: by kubectl, by the cluster's schema, or since the text is about another object than the live one. */
+/**
+ * Whether the apply fails for every applier: kubectl or the cluster's schema rejects it, or the manifest does not match the live object's
+ * identity.
+ */
 function isRefusedAnyway(snapshot: Snapshot): boolean {
   const { live, object, kind } = snapshot;
   if (live.state === "live" && live.stale === undefined) {
@@ -96,22 +99,19 @@ function isRefusedAnyway(snapshot: Snapshot): boolean {
   );
 }
 
-/** It names another namespace than the flag of the apply. */
+/** Whether the object's namespace differs from the apply's namespace flag. */
 export function isOfOtherNamespace({ object, kind, namespaceFlag }: Snapshot): boolean {
   if (namespaceFlag === undefined || object.namespace === undefined || object.namespace === namespaceFlag) return false;
   const path = fieldPath("metadata", "namespace");
   return kind.namespaced && kind.schemaSource !== "deduced" && !touchesPlaceholder(object, path, kind.type);
 }
 
-/** The cluster has no such kind, and nothing that is applied with it brings one. */
+/** Whether the cluster lacks the kind and no CRD in the same apply defines it. */
 export function isOfNoKind({ live, definesKind = false }: Snapshot): boolean {
   return live.state === "noSuchKind" && live.source.from === "cluster" && !definesKind;
 }
 
-/**
- * Fields that never change and do here, unless the object is made anew for it, fields that exclude others that stay, and what validation
- * refuses.
- */
+/** The rejected fields: immutable ones that change (unless the object is recreated), mutually exclusive ones and invalid ones. */
 export const refusedFields: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
   const { object, kind, live, applier, policy } = snapshot;
   if (!applier.decided || (live.state === "live" && live.stale !== undefined)) return [];

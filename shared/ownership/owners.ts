@@ -1,7 +1,7 @@
 /**
- * Who owns a field of the live object, which records are our own, and what the API server would record for a text.
- * Invariant: only records count. A value that no record names has no owner, even inside an item or a map that somebody owns: defaults are
- * nobody's. Who writes through a subresource is somebody else, whatever the name: `kubectl scale` is done by hand.
+ * Finds the owners of a live field, the applier's own managedFields entries, and the fields that applying a manifest would own.
+ * Invariant: only managedFields count. A value in no entry, such as a default, is unowned even inside an owned item or map. A write to a
+ * subresource counts as a different manager, whatever its name: `kubectl scale` is a manual edit.
  */
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
@@ -18,7 +18,7 @@ import { isUs, kubectlClientSide } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import type { KindInfo, LiveObject, Snapshot } from "./snapshot.ts";
 
-/** The owners of a path of the live object, by its records. */
+/** The owners of a path of the live object, according to managedFields. */
 export function ownersAt(live: LiveObject, path: FieldPath, type: SchemaType): Owners {
   const version = stringAt(live.object, "apiVersion");
   const asOwner = (entry: ManagedFieldsEntry): Owner => ({ entry, sure: entry.apiVersion === version });
@@ -39,16 +39,16 @@ export function ownersAt(live: LiveObject, path: FieldPath, type: SchemaType): O
 
 /** The owners of one path. */
 export interface Owners {
-  /** `field`: recorded at this very path. `inherited`: at the atomic list or map around it. `none`: nobody. */
+  /** `field`: owned at this exact path. `inherited`: owned through an atomic ancestor. `none`: unowned. */
   readonly kind: "field" | "inherited" | "none";
-  /** Where the record stands: the path itself, or the atomic ancestor. */
+  /** The path listed in managedFields: the path itself, or the atomic ancestor. */
   readonly at: FieldPath;
   readonly owners: readonly Owner[];
-  /** Who owns fields below the path, with their number, most first. */
+  /** The owners of descendant fields, by descending field count. */
   readonly below: readonly { readonly owner: Owner; readonly fields: number }[];
 }
 
-/** An owner, and whether its record speaks of this version of the kind: paths of another version may mean another field. */
+/** An owner. `sure`: its entry has the object's apiVersion; in other versions the same path may mean a different field. */
 export interface Owner {
   readonly entry: ManagedFieldsEntry;
   readonly sure: boolean;
@@ -59,7 +59,7 @@ function countBelow(fields: FieldSet, path: FieldPath): number {
   return below === undefined ? 0 : size(leaves(below));
 }
 
-/** The outermost ancestor that the schema makes one leaf with all below it; undefined where there is none. */
+/** The outermost atomic ancestor of a path, if any. */
 export function atomicAncestor(root: SchemaType, path: FieldPath): FieldPath | undefined {
   let type: SchemaType | undefined = root;
   for (const [i, element] of path.entries()) {
@@ -70,7 +70,7 @@ export function atomicAncestor(root: SchemaType, path: FieldPath): FieldPath | u
   return undefined;
 }
 
-/** How lists and maps of this place merge, in Kubernetes' words; undefined for scalars and for plain granular maps. */
+/** The merge strategy of a list or map, in Kubernetes terms; undefined for scalars and plain granular maps. */
 export function mergeKind(type: SchemaType | undefined, value: Value | undefined): string | undefined {
   if (type === undefined) return undefined;
   if (isList(value)) {
@@ -86,12 +86,12 @@ function isAtomic(type: SchemaType, shape: "map" | "list"): boolean {
   return resolve(type)?.[shape]?.relationship === "atomic";
 }
 
-/** Whether the record is that of a manager's own applies of the object itself: its updates and its scaling are somebody else's. */
+/** Whether this is the manager's Apply entry for the main resource. Its Update and scale entries are separate owners. */
 export function isApplyOf(manager: string, entry: ManagerIdentity): boolean {
   return entry.manager === manager && entry.operation === "Apply" && entry.subresource === "";
 }
 
-/** What we applied last, at the version that the manifest is of. Client-side it holds all that the server filled in, too. */
+/** The applier's managedFields entry at the manifest's apiVersion. A client-side entry also includes server defaults. */
 export function ownRecord({ applier, live, object }: Pick<Snapshot, "applier" | "live" | "object">): ManagedFieldsEntry | undefined {
   if (!applier.decided || live.state !== "live") return undefined;
   const operation = applier.with === "server-side" ? "Apply" : "Update";
@@ -104,25 +104,25 @@ export function ownRecord({ applier, live, object }: Pick<Snapshot, "applier" | 
   );
 }
 
-/** The record is ours too, but not the one that an apply of ours writes. */
+/** Whether the entry belongs to the applier but is not the one that its apply writes. */
 export function isOwnButNotApply({ applier, names }: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
   if (!applier.decided || owner.subresource !== "" || isApplyOf(applier.manager, owner)) return false;
   if (owner.manager === applier.manager || isUs(owner.manager, names.us)) return true;
   return applier.manager === kubectlManager && owner.manager === kubectlClientSide;
 }
 
-/** The record is that of whoever applies the file, whatever name or operation it has. */
+/** Whether the entry belongs to the file's applier, under any of its names or operations. */
 export function isOwnEntry(snapshot: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
   const { applier } = snapshot;
   return isOwnButNotApply(snapshot, owner) || (applier.decided && isApplyOf(applier.manager, owner));
 }
 
-/** Whether nobody but us holds the field: each of its owners is ours under another operation or name. */
+/** Whether every owner is the applier itself under a different operation or name. */
 export function isSelfConflict(snapshot: Pick<Snapshot, "applier" | "names">, managers: readonly ManagerIdentity[]): boolean {
   return managers.length > 0 && managers.every((owner) => isOwnButNotApply(snapshot, owner));
 }
 
-/** The leaves that the server would record for whoever applies these texts: without names, kind and the fields that this endpoint resets. */
+/** The leaf fields that applying these objects would own, excluding identity fields and those that the endpoint resets. */
 export function recordedLeaves(objects: readonly Value[], kind: Pick<KindInfo, "type" | "resetFields">): FieldSet {
   const all = objects.map((object) => fieldSetOf(object, kind.type)).reduce(union, emptySet);
   return leaves(stripMeta(recursiveDifference(all, kind.resetFields)));

@@ -1,7 +1,7 @@
 /**
- * Which fields went from one manager to another while an object was looked at: what one version's records gave to one owner, and the next
- * gives to another in its place. That happens only where somebody writes another value: who merely drops a field hands it to nobody.
- * Invariant: bounded, whatever happens to the object.
+ * Tracks fields that move between managers across versions of a watched object. Ownership moves only when a manager writes a different
+ * value; dropping a field does not transfer it.
+ * Invariant: the history has a bounded size.
  */
 import { identityText } from "../apply/identity.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
@@ -9,7 +9,7 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { difference, emptySet, type FieldSet, intersection, isEmpty, leaves, pathsOf } from "../fieldpath/set.ts";
 import type { LiveObject, OwnershipChange } from "./snapshot.ts";
 
-/** What is known of an object's fields after a newer version of it. */
+/** Updates the ownership history with a newer version of the object. */
 export function ownershipChangesAfter(
   known: readonly OwnershipChange[],
   before: LiveObject,
@@ -27,7 +27,7 @@ export function ownershipChangesAfter(
         const text = printPath(path);
         const earlier = found.get(text);
         const between = [...(earlier?.between ?? []).filter((one) => !isSame(one, from.who) && !isSame(one, to.who)), from.who, to.who];
-        // What changed last stands last.
+        // Reinsert to keep the most recent change last.
         found.delete(text);
         found.set(text, { path, times: (earlier?.times ?? 0) + 1, between: between.slice(-maxManagers) });
       }
@@ -45,7 +45,7 @@ interface Gain {
   readonly gained: FieldSet;
 }
 
-/** Of each owner, what it no longer holds and what it holds now. */
+/** The fields that each owner lost and gained. */
 function changesOf(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): readonly Gain[] {
   const owners = new Map<string, { who: ManagedFieldsEntry; was: FieldSet; is: FieldSet }>();
   for (const who of before) owners.set(identityText(who), { who, was: who.fields, is: emptySet });

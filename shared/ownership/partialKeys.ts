@@ -14,11 +14,11 @@ export interface PartialKey {
   readonly path: FieldPath;
   readonly missing: readonly string[];
   readonly other: KeyElement;
-  /** The other item stands in the live object; else in the manifest itself. */
+  /** True if the other item is in the live object, false if it is in the manifest. */
   readonly live: boolean;
 }
 
-/** All such items of a manifest. */
+/** Finds the manifest's list items that have an incomplete merge key. */
 export function partialKeys({ object, kind, live }: Pick<Snapshot, "object" | "kind" | "live">): readonly PartialKey[] {
   const found: PartialKey[] = [];
   const current = currentObject(live);
@@ -36,7 +36,7 @@ export function partialKeys({ object, kind, live }: Pick<Snapshot, "object" | "k
   return found;
 }
 
-/** Each is compared with all others. */
+/** Limits the quadratic comparison of items. */
 const max = 50;
 
 function partialIn(path: FieldPath, list: ListType, own: readonly KeyElement[], live: readonly KeyElement[]): PartialKey[] {

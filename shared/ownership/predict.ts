@@ -1,7 +1,7 @@
 /**
- * What the API server would do with an apply of one manifest object, and how sure that is.
- * Invariant: `conflicts` holds only what may be claimed: no guess from an unknown schema, nothing at or above a placeholder.
- * What is left out of it turns "accepted" into "undecided", never the other way round.
+ * Predicts the API server's response to applying one manifest object, and how certain that is.
+ * Invariant: `conflicts` excludes guesses from an unknown schema and paths at or above a placeholder. An excluded conflict turns "accepted"
+ * into "undecided", never the reverse.
  */
 
 import { withoutLastApplied } from "../apply/lastApplied.ts";
@@ -36,19 +36,19 @@ import { shortPath, staleText } from "./words.ts";
 /** The answer to "what would an apply of this do?" */
 export interface Prediction {
   readonly verdict: "unchanged" | "changes" | "creates" | "conflict" | "refused" | "undecided";
-  /** One per path, in the server's order; of what is refused for its schema those that come next. */
+  /** One per path, in the server's order. After a schema error, these are the conflicts that appear once it is fixed. */
   readonly conflicts: readonly FieldConflict[];
   /** What the API server prints when it refuses, byte for byte; undefined where it does not. */
   readonly serverMessage: string | undefined;
-  /** The object and its records after the apply; undefined where it is not accepted. */
+  /** The object and its managedFields after the apply; undefined where it is not accepted. */
   readonly result: { readonly object: Value; readonly managedFields: readonly ManagedFieldsEntry[] } | undefined;
-  /** Of a conflict, what the same apply does by force. */
+  /** For a conflict, the outcome of forcing the same apply. */
   readonly forced?: () => ApplyOutcome;
   /** Why the answer is not certain; empty where it is. */
   readonly uncertain: readonly string[];
 }
 
-/** A field that others hold with another value, both values and all who hold it. */
+/** A field that other managers own with a different value. */
 export interface FieldConflict {
   readonly path: FieldPath;
   readonly managers: readonly ManagedFieldsEntry[];
@@ -68,7 +68,7 @@ export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
 
 const predictAsDeployed = memoize((snapshot: Snapshot): Prediction => compute(snapshot, deployedObject(snapshot), liveForApply));
 
-/** An object that was saved without its records, as if the cluster had none either. */
+/** Treats an object saved without managedFields as having none in the cluster either. */
 export function asUnrecorded(snapshot: Snapshot): Snapshot {
   const { live } = snapshot;
   return live.state === "ownersUnknown"
@@ -76,7 +76,7 @@ export function asUnrecorded(snapshot: Snapshot): Snapshot {
     : snapshot;
 }
 
-/** The prediction of the request alone, without what Flux does before it: a dry run answers that. */
+/** Predicts the request alone, without Flux's preparatory steps, for comparison with a dry run. */
 export const predictRequest: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
   compute(snapshot, sentObject(snapshot), (_, live) => live),
 );
@@ -92,7 +92,7 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
   const isPatch = applier.with !== "server-side";
   const tooLong = isPatch ? longAnnotation(snapshot) : undefined;
   if (tooLong !== undefined) return { ...answer("refused"), serverMessage: tooLong };
-  // The server's words would quote the whole patch.
+  // Omit the server's message, which would quote the whole patch.
   if (isPatch && findFatalValidationErrors(snapshot).length > 0) return answer("refused");
   if (isPatch && live.state === "absent") return created(snapshot, answer("creates"));
 
@@ -134,7 +134,7 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
   }
 }
 
-/** Admission comes last: nothing is created in a namespace that is not there, or that is going. Counterpart in Go: NamespaceLifecycle. */
+/** Admission comes last: nothing is created in a namespace that is missing or terminating. Counterpart in Go: NamespaceLifecycle. */
 function created(snapshot: Snapshot, prediction: Prediction): Prediction {
   const { namespaceTrouble, live, object } = snapshot;
   const namespace = live.state === "absent" ? namespaceIn(live.source) : undefined;
@@ -149,20 +149,20 @@ function created(snapshot: Snapshot, prediction: Prediction): Prediction {
 }
 
 /**
- * Whether the object is what it was, though its records may be others: defaults alone, which an atomic list or map takes along when it is
- * written, are no change.
+ * Whether the object is unchanged apart from managedFields. Defaults dropped by replacing an atomic list or map are restored, so they are
+ * not a change.
  */
 function isFilledInAgain(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
   const { live } = snapshot;
   if (live.state !== "live") return false;
   const before = withoutManagedFields(live.live.object);
   const after = withDefaults(snapshot, [], object, before).value;
-  // A client-side apply notes what it sent, also where nothing else changes. Where the object is replaced the note goes.
+  // Ignore the last-applied annotation: a client-side apply always writes it, and a replace removes it.
   const isNoted = snapshot.applier.decided && ["client-side", "replace"].includes(snapshot.applier.with);
   return isNoted ? equalValues(withoutLastApplied(after), withoutLastApplied(before)) : equalValues(after, before);
 }
 
-/** Whether all that would change is yet to be filled in. */
+/** Whether every change is at a placeholder that is substituted later. */
 function isFilledInLater(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
   const { live, kind, object: manifest } = snapshot;
   if (live.state !== "live" || !holdsPlaceholder(manifest)) return false;
@@ -173,11 +173,11 @@ function isFilledInLater(snapshot: Snapshot, { object }: NonNullable<Prediction[
   );
 }
 
-/** The conflicts that come up once these fields are mended or filled in: until then the server refuses the object before it compares owners. */
+/** The conflicts that appear once these fields are fixed or substituted. Until then the server fails before it checks ownership. */
 function conflictsBeside(next: Snapshot | undefined, unfit: readonly FieldPath[]): readonly FieldConflict[] {
   if (next === undefined) return [];
   const { conflicts } = predictAsDeployed(next);
-  // A list or map that counts as one field has no value until all of it fits.
+  // An atomic list or map cannot be compared until all of it is valid.
   return conflicts.filter(({ path }) => !unfit.some((place) => isAtOrBelow(place, path)));
 }
 
@@ -197,7 +197,7 @@ export function widenToItem(path: FieldPath): FieldPath {
   return isMergeKey(path) ? path.slice(0, -1) : path;
 }
 
-/** What does not fit the schema, and what only the server may write. */
+/** The fields that violate the schema or that only the server may write. */
 export function refusedPlaces(snapshot: Snapshot): readonly FieldPath[] {
   const own = ["managedFields", "resourceVersion", "uid"].filter(
     (name) => (valueAt(snapshot.object.value, "metadata", name) ?? null) !== null,
@@ -216,7 +216,7 @@ export function withoutFields(value: Value, paths: readonly FieldPath[], type: S
 
 function conflicting(snapshot: Snapshot, found: readonly Conflict[], message: string | undefined, reasons: readonly string[]): Prediction {
   const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
-  // Of records with the same name the first is meant.
+  // If entries have the same identity, use the first.
   const records = new Map(entries.toReversed().map((entry) => [recordId(entry), entry]));
   const byPath = new Map<string, { path: FieldPath; managers: ManagedFieldsEntry[] }>();
   for (const { path, manager } of found) {
@@ -242,20 +242,20 @@ function conflicting(snapshot: Snapshot, found: readonly Conflict[], message: st
   };
 }
 
-/** The conflict with its values, undefined where it must not be claimed. */
+/** Builds the conflict with its values, or returns undefined if it is too uncertain to report. */
 function judged(snapshot: Snapshot, path: FieldPath, managers: readonly ManagedFieldsEntry[]): FieldConflict | undefined {
   const { object, kind, live } = snapshot;
   const sent = valueAtPath(deployedObject(snapshot), path, kind.type);
   const current = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
   if (mayBecomeLive(object, path, kind.type, current)) return undefined;
   if (kind.schemaSource !== "deduced") return { path, managers, live: current, sent, certainty: { kind: "certain" } };
-  // Without a schema nobody knows how a list merges, nor whether status is reset; a record of a scalar in plain maps stands on its own.
+  // Without a schema, list merging and status resets are unknown. Only ownership of a scalar in plain maps is reliable.
   const guess = path.some((element) => element.kind !== "field") || isAtOrBelow(path, fieldPath("status"));
   if (guess || [sent, current].some((value) => isList(value) || isMap(value))) return undefined;
   return { path, managers, live: current, sent, certainty: { kind: "serverDecides", reason: noSchema(snapshot) } };
 }
 
-/** Equal for those that share one record, as applies at all versions do. */
+/** The identity of a managedFields entry. A manager's applies share one entry across API versions. */
 function recordId({ manager, operation, subresource, apiVersion }: ManagerIdentity): string {
   return JSON.stringify([manager, operation, subresource, operation === "Apply" ? "" : apiVersion]);
 }
@@ -277,8 +277,8 @@ function undecided(reason: string): Prediction {
 }
 
 /**
- * The fields that an apply takes from others unasked. By force these are those that would be conflicts without it, except with records of our own.
- * A client-side apply takes all that it changes. None where the apply is refused.
+ * The fields that an apply silently takes from other managers. A forced apply takes those that would otherwise conflict, excluding the
+ * applier's own entries. A client-side apply takes every field it changes. Empty if the apply is rejected.
  */
 export const overwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[] = memoize((snapshot) => {
   const { applier } = snapshot;
@@ -289,7 +289,7 @@ export const overwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[]
   return conflicts.filter(({ managers }) => !isSelfConflict(snapshot, managers));
 });
 
-/** Of a list that the patch replaces the list itself, where others lose items by it. */
+/** Finds the fields that a patch overwrites. A replaced list is reported as a whole if other managers lose items. */
 function overwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
   const { applier, live, names, object, kind } = snapshot;
   const { result } = predict(snapshot);
@@ -304,7 +304,7 @@ function overwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     const managers = others.filter((entry) => has(entry.fields, leaf));
     const path = existingPart(object.value, leaf, kind.type);
     const [before, stored] = [live.live.object, result.object].map((value) => valueAtPath(value, path, kind.type));
-    // An empty text is stored as nothing, and overwrites all the same.
+    // An empty string is not stored, but still overwrites the live value.
     const sent = stored === undefined ? (valueAtPath(object.value, path, kind.type) ?? undefined) : stored;
     // What is not in the file is removed, not overwritten.
     const isReplaced = path.length === leaf.length || (isList(sent) && !mergesInPatch(kind.type, path));
@@ -322,10 +322,10 @@ function isWithin(before: Value, after: Value): boolean {
   return isMap(before) && isMap(after) && [...before].every(([key, value]) => equalValues(value, after.get(key) ?? null));
 }
 
-/** A field that an apply is refused for, or takes from others unasked. */
+/** A field that causes a conflict or is silently taken from other managers. */
 export interface Contested {
   readonly conflict: FieldConflict;
-  /** It is taken. */
+  /** True if the apply takes the field instead of failing. */
   readonly taken: boolean;
 }
 

@@ -1,8 +1,8 @@
 /**
- * What any write to a live object would do: a PUT or a patch of each of the four kinds, to the object, its status or its scale. So one sees what an
- * edit or a controller does to values and to who sets them.
- * Invariant: a refusal has the server's code, and its message where that is known to the letter. Of validation only what never changes is foreseen,
- * of admission nothing, and a default that only the server knows is missing.
+ * Predicts how any write changes a live object's values and owners: a PUT or any of the four patch types, on the object, its status or its
+ * scale.
+ * Invariant: a rejection has the server's status code, and its message if the exact text is known. Immutability is the only validation
+ * modelled; admission and unknown server defaults are not.
  * Counterpart in Go: apiserver's handlers for update and patch, registry's `Store.Update`.
  */
 import { sameRecords, setByServer } from "../apply/acceptedOutcome.ts";
@@ -45,9 +45,9 @@ export interface WriteRequest {
   readonly subresource: string;
   readonly body: Value;
   readonly manager: string;
-  /** An apply that takes what others set. */
+  /** Whether an apply forces conflicts. */
   readonly force: boolean;
-  /** The time to record, RFC 3339; absent: new records have none. */
+  /** The RFC 3339 timestamp for new managedFields entries, if any. */
   readonly time?: string;
 }
 
@@ -55,7 +55,7 @@ export interface WriteRequest {
 export interface WriteTarget {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind"> & { readonly name: string };
   readonly kind: Pick<Snapshot["kind"], "type" | "typeAt" | "schemaSource" | "subresources" | "served" | "resetFields">;
-  /** Undefined: there is none yet. */
+  /** Undefined if the object does not exist yet. */
   readonly live: LiveObject | undefined;
 }
 
@@ -71,10 +71,7 @@ export function predictWrite(target: WriteTarget, write: WriteRequest): WriteOut
   return live !== undefined && subresource === "scale" ? writeScale(target, live, write) : writeObject(target, write);
 }
 
-/**
- * The name under which the server records a request that gives no field manager: its program's, the user agent up to the first slash. Counterpart
- * in Go: apiserver's `prefixFromUserAgent`.
- */
+/** The default field manager of a request: the user agent up to the first slash. Counterpart in Go: apiserver's `prefixFromUserAgent`. */
 export function managerOfUserAgent(userAgent: string): string {
   let name = "";
   let bytes = 0;
@@ -92,13 +89,13 @@ const maxManagerBytes = 128;
 const noStrategicPatch =
   "the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml";
 
-/** Kinds of which a PUT creates what is not there. */
+/** Kinds for which a PUT creates a missing object. */
 const createdByPut: ReadonlySet<string> = new Set([
   ...["ClusterRole", "ClusterRoleBinding", "Endpoints", "Event", "Lease", "LeaseCandidate", "LimitRange", "Role", "RoleBinding"],
   ...["RuntimeClass", "Service"],
 ]);
 
-/** Built-in kinds of which a PUT has to say which version of the object it was made from; custom ones all want it. */
+/** Built-in kinds that require a resourceVersion in a PUT. All custom kinds require it. */
 const neverUnconditional: ReadonlySet<string> = new Set([
   ...["APIService", "CSIDriver", "CSINode", "CSIStorageCapacity", "ClusterTrustBundle", "CustomResourceDefinition", "Lease"],
   ...[
@@ -112,7 +109,7 @@ const neverUnconditional: ReadonlySet<string> = new Set([
   ...["ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration", "VolumeAttachment"],
 ]);
 
-/** `reason`: what the server keeps to itself. */
+/** `reason`: the cause, which the server's response omits. */
 type Refusal = Extract<ApplyOutcome, { verdict: "refused" }> & { readonly reason?: string };
 
 export type WriteOutcome = Exclude<ApplyOutcome, { verdict: "refused" }> | Refusal;
@@ -127,7 +124,7 @@ function isCustom({ apiVersion, kind }: Pick<WriteTarget["object"], "apiVersion"
   return bundledKind(apiVersion, kind) === undefined;
 }
 
-/** `addressed`: whose versions count, where what is written is a view of it. */
+/** `addressed`: the underlying object for the version check, if `target` is a view such as Scale. */
 function writeObject(target: WriteTarget, write: WriteRequest, addressed = target): WriteOutcome {
   const { object, kind, live } = target;
   const resetFields = resetFieldsOf(object.apiVersion, object.kind, write.subresource, kind.subresources.includes("status"));
@@ -143,12 +140,12 @@ function writeObject(target: WriteTarget, write: WriteRequest, addressed = targe
   const custom = isCustom(object);
   const written = (custom ? metadataAsStored : asStored)(sent.object, before, kind.type);
   const filled = withDefaults(target, [], written, before ?? undefined).value;
-  // An empty list of records says something here that no value does.
+  // Keep managedFields as sent, because an empty list differs from an absent one.
   const whole = withReset(filled, sent.object, setOf(fieldPath("metadata", "managedFields")));
   const stale = staleWrite(addressed, write.how, whole);
   if (stale !== undefined) return stale;
   const managedFields = predictUpdate({ ...write, live, object: whole, type: kind.type, resetFields });
-  // At the status of a custom resource nothing else is written, whatever it has besides spec and metadata.
+  // A custom resource's status endpoint writes only status, even if there are top-level fields besides spec and metadata.
   const after =
     custom && write.subresource === "status" && before !== null
       ? withReset(before, whole, setOf(fieldPath("status")))
@@ -159,7 +156,7 @@ function writeObject(target: WriteTarget, write: WriteRequest, addressed = targe
   return { verdict: "accepted", created: live === undefined, unchanged, object: after, managedFields };
 }
 
-/** The object as the write wants it: the body of a PUT, or the live object with the patch in it. */
+/** The requested object: the body of a PUT, or the patched live object. */
 function wholeObject(target: WriteTarget, how: Exclude<WriteRequest["how"], "apply">, body: Value): { readonly object: Value } | NoObject {
   const { object, kind, live } = target;
   const patched = how === "replace" ? { value: body } : patch(how, live?.object ?? null, body, kind.type);
@@ -170,7 +167,7 @@ function wholeObject(target: WriteTarget, how: Exclude<WriteRequest["how"], "app
   const other = otherObject(whole, target);
   if (other !== undefined) return other;
   const problems = validate(whole, kind.type, { allowDuplicates: !isCustom(object) });
-  // What is wrong in the live object already is no fault of the write.
+  // Do not blame the write if the live object is already invalid.
   if (problems.length === 0 || (live !== undefined && liveProblems(live.object, kind.type).length > 0)) return { object: whole };
   return refused(how === "replace" && !isCustom(object) ? 400 : 422, printProblems(problems));
 }
@@ -194,7 +191,7 @@ function refusedPatch({ message, undecided }: PatchProblem): NoObject {
   return { ...refused(422, "the server rejected our request due to an error in our request"), reason: message };
 }
 
-/** The value without what its type doesn't have: the server drops that with a warning. */
+/** Removes undeclared fields, which the server drops with a warning. */
 function declaredOnly(value: Value, type: SchemaType): Value {
   if (isList(value)) {
     const item = elementType(type);
@@ -209,7 +206,7 @@ function declaredOnly(value: Value, type: SchemaType): Value {
   return declared;
 }
 
-/** A body that is of another object than the one it is sent to. */
+/** Rejects a body that identifies a different object than the request's target. */
 function otherObject(body: Value, { object, live }: WriteTarget): Refusal | undefined {
   const [apiVersion = "", kind = ""] = [stringAt(body, "apiVersion"), stringAt(body, "kind")];
   if (apiVersion !== object.apiVersion || kind !== object.kind)
@@ -221,7 +218,7 @@ function otherObject(body: Value, { object, live }: WriteTarget): Refusal | unde
   return refused(400, "the namespace of the provided object does not match the namespace sent on the request");
 }
 
-/** A write that was made from another version of the object, or doesn't say from which one where it has to. A saved object may lack its version. */
+/** Rejects a write with a stale resourceVersion, or without a required one. A saved live object may have none. */
 function staleWrite({ object, live }: WriteTarget, how: WriteRequest["how"], whole: Value): Refusal | undefined {
   if (live === undefined) return undefined;
   const [uid, ownUid] = [whole, live.object].map((one) => stringAt(one, "metadata", "uid") ?? "");
@@ -243,7 +240,7 @@ function frozenField({ object, kind }: WriteTarget, after: Value, before: Value)
   return change && { ...refused(422, invalidObject(after, `${change.frozen.slice(1)}: ${change.reason}`)), path: change.path };
 }
 
-/** At `/scale` an object has one field of its own, the replicas. Nothing else of the whole object changes, nor who sets it. */
+/** Predicts a write to `/scale`, which changes only the value and owners of the replicas field. */
 function writeScale(target: WriteTarget, live: LiveObject, write: WriteRequest): WriteOutcome {
   const { apiVersion, name } = target.object;
   const before = withoutManagedFields(live.object);
@@ -267,7 +264,7 @@ function writeScale(target: WriteTarget, live: LiveObject, write: WriteRequest):
   if (target.kind.schemaSource !== "deduced" && typeAtPath(target.kind.type, replicas) === undefined) {
     return { verdict: "undecided", reasons: [`only its definition says where a ${target.object.kind} keeps its replicas`], conflicts: [] };
   }
-  // Without lists both patches do the same.
+  // Without lists, a strategic merge patch is the same as a merge patch.
   const outcome = writeObject(view, write.how === "strategic" ? { ...write, how: "merge" } : write, target);
   if (outcome.verdict !== "accepted") return outcome;
   if (write.how === "apply" && isCustom(target.object)) return refused(500, noScaleApply(write.body));

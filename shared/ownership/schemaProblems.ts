@@ -1,7 +1,7 @@
 /**
- * Where a manifest does not fit its kind's schema, so that the API server refuses it whatever its owners say, and which field was meant.
- * Invariant: nothing from a deduced schema, nothing at or above a placeholder, no keys of a strategic merge patch (`$patch`) or of
- * what a test expects (`(replicas > 1)`).
+ * Finds schema violations, which the API server rejects regardless of ownership, and suggests the intended field.
+ * Invariant: nothing is reported for a deduced schema, at or above a placeholder, or for strategic merge directives (`$patch`) and test
+ * assertion keys (`(replicas > 1)`).
  */
 import { unreadableValues } from "../apply/goValues.ts";
 import { withoutNulls } from "../clientside/jsonMerge.ts";
@@ -17,15 +17,15 @@ import type { Finding } from "./finding.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** Where a value has no place in its type, or is none that a type of Kubernetes' own can read: `1GiB` is no amount. */
+/** A schema violation, or a value that a built-in type cannot parse, such as the quantity `1GiB`. */
 export type SchemaProblem = ValidationError | (Problem & { readonly kind: "unreadable"; readonly item?: undefined });
 
-/** All of them, also those that the server does not get to, but no more than anybody reads; found once per snapshot. */
+/** All schema violations up to a limit, including those after the one at which the server stops. Memoized. */
 export const findValidationErrors: (snapshot: Snapshot) => readonly SchemaProblem[] = memoize((snapshot) =>
   validateAsWritten(snapshot).filter((validationError) => !isFilledIn(snapshot, validationError)),
 );
 
-/** The fields that fit their type only once they are filled in, like `replicas: ${COUNT}`. */
+/** The fields that fit their type only once they are substituted, like `replicas: ${COUNT}`. */
 export function unfitPlaceholders(snapshot: Snapshot): readonly FieldPath[] {
   return validateAsWritten(snapshot)
     .filter((validationError) => isFilledIn(snapshot, validationError))
@@ -50,7 +50,7 @@ const validateAsWritten = memoize((snapshot: Snapshot): readonly SchemaProblem[]
   return all.slice(0, maxValidationErrors).filter((validationError) => !isNoField(validationError.path));
 });
 
-/** Those for which the apply fails. In a patch the server takes items twice, and what Helm 3 sends loses its unknown fields on the way in. */
+/** The violations that make the apply fail. A patch may contain duplicate items, and unknown fields from Helm 3 are dropped. */
 export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaProblem[] {
   const all = findValidationErrors(snapshot);
   if (isServerSide(snapshot)) return all;
@@ -62,21 +62,21 @@ export function dropsUnknown({ applier, policy }: Pick<Snapshot, "applier" | "po
   return applier.decided && (applier.with === "helm3" || (applier.with !== "server-side" && policy?.dropsUnknownFields === true));
 }
 
-/** To find the place of each takes as long as its map or list. */
+/** Limited because locating each error takes time linear in the size of its map or list. */
 const maxValidationErrors = 100;
 
 function isNoField(path: FieldPath): boolean {
   return path.some((element) => element.kind === "field" && /^[$(]/.test(element.name));
 }
 
-/** The path of a misfit's own place: that of the item, where it is about one. */
+/** The path of a validation error, including the list item if it refers to one. */
 export function validationErrorPath({ path, item }: SchemaProblem): FieldPath {
   return item === undefined ? path : [...path, item.element];
 }
 
 /**
- * How much a schema's word counts. That of the target server is certain. By another a field may be unknown that the cluster knows, which is a
- * warning; but no newer version of a kind takes another type, or other keys of a list.
+ * The severity and certainty of a schema violation. The target cluster's schema is authoritative. Any other schema may lack fields that the
+ * cluster has, so an unknown field is only a warning; types and merge keys do not change in newer versions.
  */
 export function schemaCertainty(
   { kind }: Snapshot,
@@ -91,7 +91,7 @@ export function schemaCertainty(
   };
 }
 
-/** " (by the definition in this workspace)", where another schema than the server's may be wrong. */
+/** A message suffix that names the schema's source if it may differ from the server's. */
 export function judgedBy(snapshot: Snapshot, validationError?: SchemaProblem["kind"]): string {
   return schemaCertainty(snapshot, validationError).certainty.kind === "certain" ? "" : ` (by ${schemaName(snapshot.kind.schemaSource)})`;
 }
@@ -101,12 +101,12 @@ function schemaName(source: Snapshot["kind"]["schemaSource"]): string | undefine
   return source === "workspace" ? "the definition in this workspace" : `Kubernetes ${bundledVersion}`;
 }
 
-/** Whether the server checks the whole object as it is sent: kubectl apply and Helm 3 send patches, in which it takes duplicate items. */
+/** Whether the server checks the whole object as it is sent: kubectl apply and Helm 3 send patches, in which it accepts duplicate items. */
 export function isServerSide({ applier }: Snapshot): boolean {
   return !applier.decided || applier.with === "server-side";
 }
 
-/** A near name that the map does not hold yet; undefined where there is none. */
+/** Suggests a similar field name that the map does not have yet, if any. */
 export function meantField({ object, kind }: Snapshot, path: FieldPath): string | undefined {
   const last = path.at(-1);
   const parent = path.slice(0, -1);
@@ -118,7 +118,7 @@ export function meantField({ object, kind }: Snapshot, path: FieldPath): string 
   return nearestName(last.name, free);
 }
 
-/** The fields that unknown ones were probably meant to be: they are not gone from the file, only misspelled. */
+/** The intended paths of misspelled fields, so that they are not reported as removed. */
 export function misspelledFields(snapshot: Snapshot): readonly FieldPath[] {
   return findValidationErrors(snapshot).flatMap(({ kind, path }) => {
     const meant = kind === "undeclared" ? meantField(snapshot, path) : undefined;
@@ -126,7 +126,7 @@ export function misspelledFields(snapshot: Snapshot): readonly FieldPath[] {
   });
 }
 
-/** The nearest of the names; undefined where none is near. Letter case, dashes and underscores count for nothing. */
+/** The most similar name, if any is close. Ignores case, dashes and underscores. */
 export function nearestName(written: string, names: Iterable<string>): string | undefined {
   if (written.length > longest) return undefined;
   const max = Math.max(1, Math.floor(written.length / 3));
@@ -148,7 +148,7 @@ function plain(name: string): string {
   return name.toLowerCase().replace(/[-_]/g, "");
 }
 
-/** Letters to insert, delete, replace or swap with their neighbour. */
+/** The edit distance, counting insertions, deletions, substitutions and adjacent transpositions. */
 function editsBetween(a: string, b: string): number {
   let before: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, j) => j);

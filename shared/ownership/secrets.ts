@@ -1,8 +1,9 @@
 /**
- * Hides what Secrets hold before anything else sees it. Each value becomes a token: equal for equal bytes, so that comparing still works,
- * and telling nothing but the length. Base64 text with line breaks is another text of the same bytes for the API server: its token ends with one.
- * And the one other thing that is special about Secrets: the server turns `stringData` into `data`, and some who apply it do so before.
- * Invariant: of a Secret only names and marks come out readable, wherever it stands and however it is mistyped: what is not known to be public is hidden.
+ * Masks Secret values before other code sees them. Each value becomes a token that reveals only its length; equal bytes give equal tokens,
+ * so comparisons still work. The API server treats base64 with line breaks as a different string, so its token ends with a line break. This
+ * module also converts `stringData` to `data`, as the server and some deployers do.
+ * Invariant: only a Secret's names and identifying metadata stay readable, however it is nested or mistyped. Anything not known to be
+ * public is masked.
  */
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import { parseJson, printJson } from "../fieldpath/json.ts";
@@ -16,14 +17,14 @@ import { bytesOfBase64 } from "../yaml/resolveScalar.ts";
 export type Digest = (bytes: Uint8Array) => string;
 
 /**
- * The value with the Secrets in it hidden, itself where it holds none: lists, custom objects and last-applied annotations may have one too. A
- * mistyped apiVersion makes no value public. `isSecret`: the text says so, whatever the value does.
+ * Masks all Secrets in a value, including those in lists, custom resources and last-applied annotations, and those with a mistyped
+ * apiVersion. Returns the same value if it has none. `isSecret`: the source text declares a Secret, even if the parsed value does not.
  */
 export function maskSecret(value: Value, digest: Digest, isSecret = false): Value {
   return isMap(value) && (isSecret || isSecretKind(value.get("kind"))) ? maskObject(value, digest) : maskWithin(value, digest, false);
 }
 
-/** Whether one of the keys `kind` says Secret, however they are written: the last one counts for kubectl, not for what must not be seen. */
+/** Whether any `kind` key, in any spelling, has the value Secret. kubectl uses only the last one, but masking must consider all. */
 export function saysSecret({ entries }: MapNode): boolean {
   return entries.some(({ key, value }) => {
     const [name, kind] = [key && targetOf(key), targetOf(value)];
@@ -40,7 +41,7 @@ function makesSecrets(kind: Value | undefined): boolean {
   return typeof kind === "string" && kind.endsWith("Secret");
 }
 
-/** What is public in a Secret, and how many levels of names and marks it holds. `engineVersion` and `mergePolicy` stand in templates. */
+/** A Secret's public fields, each with the depth to which it stays readable. `engineVersion` and `mergePolicy` occur in templates. */
 const publicFields: ReadonlyMap<string, number> = new Map(
   ["apiVersion", "kind", "type", "immutable", "engineVersion", "mergePolicy"].map((name) => [name, 0]),
 );
@@ -54,12 +55,12 @@ const publicMetadata: ReadonlyMap<string, number> = new Map([
   ["managedFields", Number.POSITIVE_INFINITY],
 ]);
 
-/** Annotations of these are plain marks. Others may keep a copy of the values, as JSON or packed. */
+/** Annotations in these domains are plain metadata. Others may hold a JSON or encoded copy of the secret values. */
 const knownTools = /(?:^|\.)(?:kubernetes\.io|k8s\.io|helm\.sh|fluxcd\.io|argoproj\.io|cert-manager\.io)\//;
 
 const plainMark = /^[\w./:,=@ -]{0,100}$/;
 
-/** What a key of a Secret can be; all else may be a value that slipped into its place. */
+/** A valid Secret key. Anything else may be a misplaced secret value. */
 const secretKey = /^[\w.-]{1,253}$/;
 
 /** The length of the value that a token stands for, undefined for every other text. */
@@ -67,7 +68,7 @@ export function hiddenBytes(text: string): number | undefined {
   return text.startsWith(prefix) ? Number.parseInt(text.slice(prefix.length), 10) : undefined;
 }
 
-/** Whether a text, hidden or not, stands where base64 belongs and is none. What a tool may fill in is left to it. */
+/** Whether a string, masked or not, is invalid base64. Placeholders that a tool may substitute are exempt. */
 export function isPlainText(text: string): boolean {
   if (hiddenBytes(text) !== undefined) return text.endsWith(plain);
   return bytesOfBase64(text) === undefined && !/[<>{}[\]()$%@#:_]/.test(text);
@@ -91,7 +92,7 @@ function maskWithin(value: Value, digest: Digest, inMaker: boolean): Value {
   return masked ?? value;
 }
 
-/** Other objects name a Secret that they use: by its kind too, which some leave to a default. */
+/** Whether the map is only a reference to a Secret. References can have a `kind` too, though some leave it to a default. */
 function isReference(value: ValueMap): boolean {
   return [...value].every(([key, part]) => referenceFields.has(key) && !isMap(part) && !isList(part));
 }
@@ -99,7 +100,7 @@ function isReference(value: ValueMap): boolean {
 const referenceFields: ReadonlySet<string> = new Set([
   ...["kind", "name", "namespace", "apiVersion", "apiGroup", "group", "key", "optional", "valuesKey", "targetPath", "sectionName"],
   ...["uid", "resourceVersion", "fieldPath", "controller", "blockOwnerDeletion"],
-  // As an Argo CD Application lists what it applied.
+  // Fields of the resource list in an Argo CD Application's status.
   ...["version", "status", "hook", "syncWave", "requiresPruning", "requiresDeletionConfirmation"],
 ]);
 
@@ -111,7 +112,7 @@ function maskChild(key: string, value: Value, digest: Digest, inMaker: boolean):
   return maskWithin(value, digest, inMaker);
 }
 
-/** `hideData`: how the values of `data` are written, in templates as plain text. */
+/** `hideData` masks the values of `data`, which are base64 in a Secret and plain text in a template. */
 function maskObject(secret: ValueMap, digest: Digest, hideData: typeof tokenOfText = tokenOfBase64): Value {
   return new Map(
     [...secret].map(([key, value]) => {
@@ -141,7 +142,7 @@ function nestsWithin(value: Value, levels: number): boolean {
   return levels > 0 && [...value.values()].every((item) => nestsWithin(item, levels - 1));
 }
 
-/** Whatever is no map of texts is refused by the schema; it keeps its kind, so that the refusal stays the same, and loses its content. */
+/** Masks a map of strings. Invalid values lose their content but keep their type, so that they cause the same schema error. */
 function maskValues(values: Value, hide: (text: string) => string): Value {
   if (!isMap(values)) return maskValue(values, hide);
   return new Map([...values].map(([key, value]) => [secretKey.test(key) ? key : "…", maskValue(value, hide)]));
@@ -156,7 +157,7 @@ function maskValue(value: Value, hide: (text: string) => string): Value {
   return isList(value) ? [] : 0;
 }
 
-/** Of a text that holds no Secret nothing changes. */
+/** Masks Secrets in a last-applied annotation; returns it unchanged if it has none. */
 function maskLastApplied(text: string, digest: Digest): string {
   if (!/"kind":\s*"[^"]*secret/i.test(text)) return text;
   const { value, problem } = parseJson(text);
@@ -178,7 +179,7 @@ function tokenOfText(text: string, digest: Digest): string {
   return token(bytesOfText(text), digest);
 }
 
-/** What is no base64 is hidden as the text that it is, with a mark. */
+/** Invalid base64 is masked as plain text, with a suffix that flags it. */
 function tokenOfBase64(text: string, digest: Digest): string {
   const bytes = bytesOfBase64(text);
   if (bytes === undefined) return `${tokenOfText(text, digest)}${isPlainText(text) ? plain : ""}`;
@@ -206,14 +207,14 @@ const prefix = "\u0001hidden:";
 
 const plain = "!";
 
-/** A text with words for each hidden value in it; a last-applied annotation holds them within JSON. */
+/** Replaces each mask token in a string with a description. A last-applied annotation has tokens inside its JSON. */
 export function withoutTokens(text: string, wordsFor: (bytes: number) => string): string {
   return text.includes("hidden:") ? text.replace(tokens, (_, bytes: string) => wordsFor(Number(bytes))) : text;
 }
 
 const tokens = new RegExp(`(?:${prefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${plain}|\\\\n|\\n)?`, "g");
 
-/** The set with `data` for `stringData`. */
+/** Renames `stringData` to `data` in a field set. */
 export function stringDataAsData(set: FieldSet): FieldSet {
   const strings = childAt(set, stringData);
   if (strings === undefined) return set;
@@ -221,7 +222,7 @@ export function stringDataAsData(set: FieldSet): FieldSet {
   return union(recursiveDifference(set, setOf(fieldPath("stringData"))), setOfAll(moved));
 }
 
-/** The object as it is stored: what stands in stringData stands in data. Equal values have equal tokens in both. */
+/** Merges a Secret's stringData into data, as the server does. Equal values have equal tokens in both. */
 export function withStringData(object: Value): Value {
   if (!isMap(object) || object.get("kind") !== "Secret") return object;
   const [data, strings] = [object.get("data"), object.get("stringData")];
@@ -229,7 +230,7 @@ export function withStringData(object: Value): Value {
   return new Map(object).set("data", new Map([...(isMap(data) ? data : []), ...strings]));
 }
 
-/** The object with `data` for `stringData`, as it is stored. Only of hidden values, whose tokens are alike in both. */
+/** Converts `stringData` to `data` only if its values are masked, because tokens need no base64 encoding. */
 export function hiddenAsData(object: Value): Value {
   const strings = valueAt(object, "stringData");
   const hidden =

@@ -27,10 +27,10 @@ import { listReleaseMetadata } from "./releaseOwnership.ts";
 import { hiddenAsData } from "./secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
-/** The object of a snapshot with what is added to it; put together once. */
+/** The manifest object plus the fields that the deployer adds. Memoized. */
 export const sentObject: (snapshot: Snapshot) => Value = memoize(compute);
 
-/** The same as its deployer sends it: Flux's library turns a Secret's stringData into data, and leaves out what its Go types do. */
+/** `sentObject` after the deployer's normalization: Flux converts stringData to data and omits what its Go types omit. */
 export const deployedObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
   const sent = sentObject(snapshot);
   return isRewritten(snapshot) ? asStored(hiddenAsData(sent), null, snapshot.kind.type) : sent;
@@ -77,7 +77,7 @@ function inNamespace(snapshot: Snapshot): Value {
   return namespace === undefined ? manifest : new Map(manifest).set("metadata", new Map(metadata).set("namespace", namespace));
 }
 
-/** With the labels and annotations by which deployers know their own: those that they set before, as they were. */
+/** Adds the tracking labels and annotations that the deployer set before, with their previous values. */
 export function withMarks(object: Value, own: Pick<ManagedFieldsEntry, "manager" | "fields">, before: Value, policy?: ApplyPolicy): Value {
   let marked = object;
   for (const map of ["labels", "annotations"]) {
@@ -98,7 +98,7 @@ export function withMarks(object: Value, own: Pick<ManagedFieldsEntry, "manager"
   return marked;
 }
 
-/** The object with a value at a path of map keys; unchanged where something else than a map is on the way. */
+/** Sets a value at a path of map keys. Returns the object unchanged if an ancestor is not a map. */
 function withEntry(object: Value, [key, ...rest]: readonly string[], value: Value): Value {
   if (key === undefined) return value;
   if (!isMap(object) && object !== null) return object;
@@ -106,7 +106,7 @@ function withEntry(object: Value, [key, ...rest]: readonly string[], value: Valu
   return map.set(key, withEntry(map.get(key) ?? null, rest, value));
 }
 
-/** With the defaults and empty maps that our record holds below what the manifest has. */
+/** Adds the defaults and empty maps that the applier owns below the manifest's fields. */
 function withDefaultsOf(snapshot: Snapshot, object: Value, own: ManagedFieldsEntry, { object: live }: LiveObject): Value {
   const { type } = snapshot.kind;
   const now = stripMeta(fieldSetOf(object, type));
@@ -120,7 +120,7 @@ function withDefaultsOf(snapshot: Snapshot, object: Value, own: ManagedFieldsEnt
   return all === undefined ? object : mergeValid(all, object, type);
 }
 
-/** Merging them one after the other would take quadratic time. */
+/** Merges pairwise, because merging sequentially would take quadratic time. */
 function mergedByPairs(parts: readonly Value[], type: SchemaType): readonly Value[] {
   if (parts.length < 2) return parts;
   const half = parts.flatMap((part, i) =>
@@ -129,7 +129,7 @@ function mergedByPairs(parts: readonly Value[], type: SchemaType): readonly Valu
   return mergedByPairs(half, type);
 }
 
-/** An object that holds nothing but a value at a path, and the keys of the items on the way. */
+/** Builds a minimal object with the value at the path, including the merge keys of enclosing items. */
 function alone(path: FieldPath, value: Value): Value {
   return path.reduceRight<Value>((below, element) => {
     if (element.kind === "field") return new Map([[element.name, below]]);

@@ -9,7 +9,7 @@ import type { ApplyPolicy, RemovedObject } from "./applyPolicy.ts";
 import type { Severity } from "./finding.ts";
 import type { RenderFacts } from "./renderFacts.ts";
 
-/** Everything a feature, rule or fix may know about one object of a document: frozen for one text version and one live version. */
+/** The immutable input of features, rules and fixes: one manifest object, at one text version and one live version. */
 export interface Snapshot {
   readonly document: ManifestDocument;
   readonly object: ManifestObject;
@@ -22,10 +22,10 @@ export interface Snapshot {
   readonly possiblePolicies?: readonly (ApplyPolicy | undefined)[];
   /** The live objects of its kind that its unit applied and no longer has, where this object is new. */
   readonly replaces?: readonly RemovedObject[];
-  /** It is what a kustomization or a chart makes: with all that Flux or Argo CD add to it, or of its own files alone. */
+  /** Set for the output of a kustomization or chart: with the additions of Flux or Argo CD, or from its own files alone. */
   readonly rendered?: "as deployed" | "alone";
   readonly renderFacts?: RenderFacts;
-  /** The object in earlier texts of the file, as far as they are known; read only where a field is missing now. */
+  /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
   readonly earlier?: () => readonly Value[];
   /** The object as Helm released it last, where that is known. */
   readonly released?: Value;
@@ -33,29 +33,29 @@ export interface Snapshot {
   readonly isInLastRelease?: boolean | undefined;
   /** Another unit that applies the same object: "Application shop". */
   readonly sharedWith?: string | undefined;
-  /** Why the namespace takes no new object. Known only where there is no live object, which would prove its namespace. */
+  /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
   readonly namespaceTrouble?: "missing" | "terminating";
-  /** The namespace that is given by a flag, as in `kubectl apply -n`: an object that names another is refused. */
+  /** The namespace from a flag such as `kubectl apply -n`. An object in a different namespace is rejected. */
   readonly namespaceFlag?: string;
-  /** The same file, or what is checked with it, defines the kind. */
+  /** Whether this file, or one checked with it, has the CRD for the kind. */
   readonly definesKind?: boolean;
   /**
-   * The file, or what is checked with it, names the object several times: what the one right before this one says, undefined for the first,
-   * and how many come after it; `beforeIn`: the file in which the one before stands, where it is another.
+   * Set if the checked files declare the object more than once. `before`: the previous declaration, if any. `after`: the number of later
+   * ones. `beforeIn`: the previous declaration's file, if it is not this one.
    */
   readonly duplicates?: { readonly before: Value | undefined; readonly after: number; readonly beforeIn?: string };
-  /** Milliseconds since the epoch; ages are told from it. */
+  /** The current time in milliseconds since the epoch, for computing ages. */
   readonly now: number;
   /** The severities that the user chose, by the rule's code. */
   readonly levels: Levels;
-  /** What is to be kept silent in this file. */
+  /** The findings to suppress in this file. */
   readonly ignores: readonly Ignore[];
   readonly names: Names;
 }
 
-/** What the user says of managers' names; one that ends with `*` stands for all that begin so. */
+/** User settings for field manager names. A trailing `*` matches any suffix. */
 export interface Names {
-  /** What stands behind a name. */
+  /** Display names by manager name. */
   readonly aliases: Readonly<Record<string, string>>;
   /** Other names under which the user applies too, or did so before. */
   readonly us: readonly string[];
@@ -65,21 +65,20 @@ export type Levels = Readonly<Record<string, Level>>;
 
 export type Level = Severity | "off";
 
-/** Findings of this code, of one field or of all. */
+/** Suppresses a rule for one field or for all fields. */
 export interface Ignore {
   readonly code: string;
-  /** Printed as kubectl does. */
+  /** The field path in kubectl's notation. */
   readonly field: string | undefined;
 }
 
-/** What is known of the object's kind. */
+/** The schema and API properties of the object's kind. */
 export interface KindInfo {
   /** The schema at the manifest's apiVersion. */
   readonly type: SchemaType;
   /**
-   * Where the schema is from: the cluster, which checks by it what is applied; the bundled one, until the cluster has told its own; a
-   * definition in the workspace, which the cluster may not have yet. What a rule says of a "deduced" one
-   * is a guess: it must say that the server decides.
+   * The schema's source: the cluster (authoritative), the bundled copy (until the cluster's is loaded), or a workspace CRD (which may not
+   * be installed yet). A finding based on a "deduced" schema is a guess and must say that the server decides.
    */
   readonly schemaSource: "bundled" | "server" | "workspace" | "deduced";
   /** Schema at another apiVersion of the same kind, undefined where none is known. */
@@ -88,7 +87,7 @@ export interface KindInfo {
   readonly resetFields: FieldSet;
   readonly namespaced: boolean;
   readonly subresources: readonly string[];
-  /** All versions at which the cluster serves a custom kind, where it told. */
+  /** All versions at which the cluster serves a custom kind, if known. */
   readonly served?: readonly string[];
 }
 
@@ -97,12 +96,12 @@ export type LiveSource =
   | {
       readonly from: "cluster";
       readonly context: string;
-      /** Path of the kubeconfig, where another than kubectl's own is chosen. */
+      /** The kubeconfig path, if it is not kubectl's default. */
       readonly kubeconfig?: string;
-      /** The kubeconfig has several contexts, and nobody chose one: its current one was taken. */
+      /** True if the kubeconfig has several contexts and none was chosen, so the current context is used. */
       readonly contextAssumed?: boolean;
       readonly namespace: string | undefined;
-      /** The manifest names none. */
+      /** True if the manifest has no namespace. */
       readonly namespaceAssumed: boolean;
       /** Where an assumed namespace is from; `path`: `.field-ownership.yaml`; `default`: neither settings nor context name one. */
       readonly namespaceFrom?: "path" | "setting" | "context" | "default" | "pod";
@@ -120,7 +119,7 @@ export type LiveAnswer =
       readonly source: LiveSource;
       /** Milliseconds since the epoch. */
       readonly readAt: number;
-      /** Why it could not be read again: it may be another by now. Absent where it is known to be the newest. */
+      /** Why refreshing failed, so that the object may be out of date. Absent if it is current. */
       readonly stale?: Stale;
       /** Fields that went from one manager to another since we first read the object, the latest last. */
       readonly ownershipChanges?: readonly OwnershipChange[];
@@ -129,22 +128,22 @@ export type LiveAnswer =
   | { readonly state: "ownersUnknown"; readonly live: LiveObject; readonly source: LiveSource; readonly readAt: number }
   | { readonly state: "absent"; readonly source: LiveSource }
   | {
-      /** `ownersNotTracked`: its API server keeps no record, so nobody can apply it server-side. */
+      /** `ownersNotTracked`: the API server keeps no managedFields, so server-side apply is impossible. */
       readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "ownersNotTracked";
       readonly source: LiveSource;
       readonly message: string;
     }
-  /** Asked, no answer yet. */
+  /** The request is in flight. */
   | { readonly state: "pending" }
   | { readonly state: "untrusted"; readonly message: string }
   /** No kubeconfig, no context, not connected, or switched off; the message says which and what to do. */
   | { readonly state: "off"; readonly message: string /** Connecting to it would help. */; readonly connect?: Connectable };
 
-/** A field that somebody took from somebody else by writing another value. */
+/** A field that one manager took from another by writing a different value. */
 export interface OwnershipChange {
   readonly path: FieldPath;
   readonly times: number;
-  /** Between whom it went to and fro, the present owner last. */
+  /** The managers that have owned the field, the current one last. */
   readonly between: readonly Omit<ManagedFieldsEntry, "fields">[];
 }
 
@@ -154,43 +153,43 @@ export interface Stale {
   readonly message: string;
 }
 
-/** A context that nobody may ask before the user connected to it. */
+/** A context that must not be queried until the user connects to it. */
 export interface Connectable {
   readonly context: string;
   /** Address of its server. */
   readonly server: string;
-  /** The program that signs in, undefined where none is needed. */
+  /** The exec credential plugin, if any. */
   readonly executes: string | undefined;
-  /** Equal as long as everything is that decides what is run, read and reached, and who chose it: what is remembered. */
+  /** The key under which consent is stored. It covers everything that determines what is run, read and contacted, and who chose it. */
   readonly identity: string;
 }
 
-/** `replace`: the manifest is written over all that is there, as Argo CD does with `Replace=true`. */
+/** `replace`: the manifest overwrites the whole object, as Argo CD does with `Replace=true`. */
 export type ApplyWith = "server-side" | "client-side" | "helm3" | "replace";
 
-/** Who applies the manifest, and how we know (undecided: no claim about conflicts may be made). */
+/** The field manager that applies the manifest, with the evidence. If undecided, no conflicts may be reported. */
 export type Applier =
   | {
       readonly decided: true;
       readonly manager: string;
       readonly with: ApplyWith;
-      /** Null where forcing has no meaning: only a server-side apply asks who set what. */
+      /** Null unless the apply is server-side, the only method that checks ownership. */
       readonly force: boolean | null;
       readonly inferred: boolean;
       /** The object was annotated for Helm by hand, so it does not show how Helm applies. */
       readonly isMethodAssumed?: true;
-      /** Whether it is configured that the manager sends more than this file says of the object, or no more. */
+      /** Whether the manager applies more fields than this file contains, if configured. */
       readonly partial?: boolean;
       /** "because it set 12 of this file's 13 fields in the cluster" */
       readonly evidence: string;
     }
   | {
       readonly decided: false;
-      /** Whether to ask the user; not where the live object may be another one of the same name. */
+      /** Whether to ask the user. False if the live object may be an unrelated one with the same name. */
       readonly ask: boolean;
-      /** Who holds fields of the file and may apply it, most first. */
+      /** Possible appliers that own fields of the file, by descending field count. */
       readonly candidates: readonly { readonly manager: string; readonly fields: number }[];
-      /** Whoever would apply the object is told to leave it as it is; `evidence` says by what. */
+      /** The deployer is configured to skip this object; `evidence` names the setting. */
       readonly isExempt?: true;
       /** The kubectl command that created the object, if nobody has applied it since: "kubectl create". */
       readonly createdBy?: string;
@@ -205,10 +204,10 @@ export type DecidedApplier = Extract<Applier, { readonly decided: true }>;
 export type DryRunOutcome =
   /** The object as it would be stored. */
   | { readonly kind: "accepted"; readonly object: Value }
-  /** `causes`: of a conflict, who holds which field, in the server's words. */
+  /** `causes`: for a conflict, the fields and their managers as the server reports them. */
   | { readonly kind: "refused"; readonly code: number; readonly message: string; readonly causes: readonly Cause[] };
 
-/** One field of a refusal, as the server says it. */
+/** One entry of `details.causes` in the server's error response. */
 export interface Cause {
   readonly message: string;
   readonly field: string;
@@ -219,7 +218,7 @@ export function currentObject(live: LiveAnswer): Value | undefined {
   return live.state === "ownersUnknown" || (live.state === "live" && live.stale === undefined) ? live.live.object : undefined;
 }
 
-/** Decodes the records of a live object; what could not be decoded stands in `problems`. To be called once per uid and resourceVersion and kept. */
+/** Decodes a live object's managedFields, collecting errors in `problems`. Callers should cache it by uid and resourceVersion. */
 export function decodeLive(object: Value): LiveObject {
   const { entries, problems } = decodeManagedFields(object);
   return { object, managedFields: entries, problems };

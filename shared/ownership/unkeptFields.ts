@@ -1,6 +1,6 @@
 /**
- * Fields that Flux is told to ignore, that the file lacks, and that an apply would take from the live object. Flux then fails: it replaces such a
- * field by its live value in what it sends, and can't replace what is not there. Tried with Flux's own library.
+ * Finds ignored fields that the file lacks and that an apply would remove. Flux fails on these: it replaces each ignored field in the
+ * request with its live value, and cannot replace a missing field. Verified with Flux's library.
  */
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import { equalValues } from "../fieldpath/compare.ts";
@@ -17,7 +17,7 @@ import type { Snapshot } from "./snapshot.ts";
 export interface UnkeptField {
   readonly path: FieldPath;
   readonly live: Value;
-  /** The list or map around it that counts as one field: what others write into that belongs into no file. */
+  /** The enclosing atomic list or map, if any. Values that other managers write into it do not belong in a manifest. */
   readonly whole: FieldPath | undefined;
 }
 
@@ -39,7 +39,7 @@ export const unkeptFields: (snapshot: Snapshot) => readonly UnkeptField[] = memo
   return missing.filter(({ path, live: value }) => !equalValues(valueAtPath(after, path, kind.type) ?? null, value));
 });
 
-/** Whether the next apply fails for them already: where nothing else changes, Flux applies nothing. */
+/** Whether these fields break the next apply. Flux skips the apply if nothing else changes. */
 export function failsForUnkept(snapshot: Snapshot): boolean {
   return unkeptFields(snapshot).length > 0 && predict(snapshot).verdict === "changes";
 }

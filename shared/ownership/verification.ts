@@ -1,6 +1,6 @@
 /**
- * What the API server said to a dry run, beside what we had predicted: whether both agree, and where they don't, why.
- * Invariant: whatever only a write brings with it (resourceVersion, uid, generation, times) is never a difference.
+ * Compares the API server's dry-run response with the prediction and explains any differences.
+ * Invariant: metadata set by the write itself (resourceVersion, uid, generation, timestamps) is never a difference.
  */
 import { conflictCause } from "../apply/conflictText.ts";
 import { identityText } from "../apply/identity.ts";
@@ -19,12 +19,11 @@ import { type Prediction, predictRequest } from "./predict.ts";
 import { type Cause, type DryRunOutcome, decodeLive, type Snapshot } from "./snapshot.ts";
 import { listed, shortValue } from "./words.ts";
 
-/** One place where the server's answer is another than ours. */
+/** One difference between the server's response and the prediction. */
 export type Difference =
   /**
-   * Absent from what was merged: `defaulted`, `admitted` (put in by admission), `filledIn` (one of both). `canonical`: the same, written
-   * otherwise.
-   * `reset`: this endpoint does not write it. `changed`: by admission or a conversion.
+   * Added by the server: `defaulted`, `admitted` (by admission), `filledIn` (by either). `canonical`: an equivalent notation. `reset`: this
+   * endpoint does not write the field. `changed`: modified by admission or conversion.
    */
   | {
       readonly cause: "defaulted" | "admitted" | "filledIn" | "canonical" | "reset" | "changed";
@@ -33,11 +32,11 @@ export type Difference =
       readonly server: Value | undefined;
     }
   | { readonly cause: "conflictMissed" | "conflictNotThere"; readonly conflict: Cause }
-  /** A manager would own other fields than we said. */
+  /** A manager's fields differ from the prediction. */
   | { readonly cause: "owners"; readonly manager: ManagedFieldsEntry; readonly paths: readonly FieldPath[] };
 
 export interface Verification {
-  /** `decided`: we had left it to the server. Expected differences are no disagreement. */
+  /** `decided`: the prediction was undecided. Expected differences still count as `agrees`. */
   readonly outcome: "agrees" | "differs" | "decided";
   readonly answer: DryRunOutcome;
   readonly differences: readonly Difference[];
@@ -53,12 +52,12 @@ export function verify(snapshot: Snapshot, answer: DryRunOutcome): Verification 
   return { outcome: agrees ? "agrees" : "differs", answer, differences };
 }
 
-/** What no prediction claims to know: values that are filled in, and the same value in canonical form. */
+/** Whether the difference is outside the prediction's scope: a server-added value or a canonicalized one. */
 export function isExpected({ cause }: Difference): boolean {
   return cause === "defaulted" || cause === "admitted" || cause === "filledIn" || cause === "canonical";
 }
 
-/** Whether we said that it would be refused, and for that reason. */
+/** Whether the prediction was a rejection for the same reason. */
 function isForeseen({ verdict }: Prediction, code: number): boolean {
   return code === 409 ? verdict === "conflict" || verdict === "refused" : verdict === "refused";
 }
@@ -99,7 +98,7 @@ function acceptance(snapshot: Snapshot, { conflicts, result }: Prediction, objec
   ];
 }
 
-/** Where a value comes from that nobody sent. */
+/** Classifies a value that the server added. */
 function additionOf(
   { value, sure }: ReturnType<typeof withDefaults>,
   path: FieldPath,
@@ -111,7 +110,7 @@ function additionOf(
   return sure ? "admitted" : "filledIn";
 }
 
-/** What a write itself brings, dry run or not. */
+/** Metadata that every write sets, even in a dry run. */
 export const ofTheWrite: readonly FieldPath[] = [
   "resourceVersion",
   "uid",
@@ -121,7 +120,7 @@ export const ofTheWrite: readonly FieldPath[] = [
   "selfLink",
 ].map((name) => fieldPath("metadata", name));
 
-/** Managers by identity, each with the paths that only one side gives them. */
+/** Finds, per manager, the paths that it owns in only one of the prediction and the response. */
 function owners(predicted: readonly ManagedFieldsEntry[], server: readonly ManagedFieldsEntry[]): readonly Difference[] {
   const ours = new Map(predicted.map((entry) => [identityText(entry), entry]));
   const theirs = new Map(server.map((entry) => [identityText(entry), entry]));

@@ -1,10 +1,8 @@
 /**
- * Who keeps the live value of a field once the manifest no longer sets it, and which fields an object cannot do without: for quick-fixes that drop
- * them.
- *
- * kubectl, when it applies server-side, first turns every Update record that holds the last-applied annotation into the applier's own: what only
- * such a record holds then goes. Flux does so with all that kubectl wrote. An object without any record gets one at its first apply,
- * before-first-apply, which holds all it had.
+ * Helps quick fixes that drop a field: finds the managers that would keep its live value, and the required fields. Before a server-side
+ * apply, kubectl takes over every Update entry that owns the last-applied annotation, so fields owned only by those entries are removed.
+ * Flux does the same with all of kubectl's entries. An object without managedFields gets a before-first-apply entry that owns all its
+ * existing fields.
  */
 
 import { lastAppliedAnnotation, lastAppliedPath } from "../apply/lastApplied.ts";
@@ -22,7 +20,7 @@ import type { FieldConflict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { requiredIn } from "./validation/builtIn.ts";
 
-/** Everybody else who holds a conflicting path, by what becomes of their hold. */
+/** The other owners of a conflicting path, split by whether they keep it after the apply. */
 export function keepersOf(snapshot: Snapshot, { path, managers }: Pick<FieldConflict, "path" | "managers">): Keepers {
   const { live, applier } = snapshot;
   const entries = recordsForApply(snapshot);
@@ -67,7 +65,7 @@ export function isRequired({ apiVersion, kind }: ManifestObject, path: FieldPath
   );
 }
 
-/** What the server misses only in some cases, or under another name: paths by kind. */
+/** Paths, by kind, that are conditionally required or that the server reports under a different name. */
 const alsoRequired: readonly { readonly kinds: RegExp; readonly paths: readonly string[] }[] = [
   { kinds: /^CustomResourceDefinition$/, paths: [".spec.group", ".spec.names", ".spec.scope", ".spec.versions"] },
   { kinds: /^DaemonSet$/, paths: [".spec.selector"] },

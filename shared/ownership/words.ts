@@ -1,6 +1,6 @@
 /**
- * How things are named in every message and hover, so that all say the same: objects, owners, fields, values, ages, counts. The sentences
- * around them stand in the files that say them. Plain text; whoever shows it as Markdown escapes it.
+ * Formats objects, owners, fields, values, ages and counts consistently for all messages and hovers. Callers build the sentences. The
+ * output is plain text and must be escaped for Markdown.
  */
 
 import { kubectlManager } from "../apply/lastApplied.ts";
@@ -14,14 +14,14 @@ import { isOwnEntry } from "./owners.ts";
 import { hiddenBytes } from "./secrets.ts";
 import type { LiveAnswer, LiveSource, Snapshot } from "./snapshot.ts";
 
-/** "Deployment shop/web"; what was only assumed, namespace or context, is named with where it comes from. */
+/** An object's display name, "Deployment shop/web". An assumed namespace or context is shown with its source. */
 export function objectName(snapshot: Pick<Snapshot, "object" | "live" | "kind">): string {
   const source = clusterOf(snapshot);
   const name = nameInNamespace(snapshot);
   return source?.contextAssumed && !(snapshot.kind.namespaced && source.namespaceAssumed) ? `${name} in context ${source.context}` : name;
 }
 
-/** The same where the context is named anyway. */
+/** Like `objectName`, for messages that already name the context. */
 export function nameInNamespace({ object, live, kind }: Pick<Snapshot, "object" | "live" | "kind">): string {
   const name = object.name ?? object.generateName ?? "";
   const source = clusterOf({ live });
@@ -42,23 +42,22 @@ function clusterOf({ live }: Pick<Snapshot, "live">) {
 }
 
 /**
- * Who set something, as a sentence names them: "the autoscaler", "Flux and kubectl edit". Whoever applies this file is "this file", whatever the
- * record says; `max` as in `listed`.
+ * Lists owners for a sentence: "the autoscaler", "Flux and kubectl edit". The file's applier is always "this file". `max` as in `listed`.
  */
 export function whoSet(snapshot: Pick<Snapshot, "applier" | "names">, owners: readonly ManagerIdentity[], max?: number): string {
   return listed([...new Set(owners.map((owner) => (isOwnEntry(snapshot, owner) ? "this file" : plainName(owner, snapshot.names))))], max);
 }
 
 /**
- * The verdict on what only a server-side apply refuses. Where the user chooses with each command how to apply, or nobody knows who applies, that
- * is said.
+ * The verdict for an error that only server-side apply raises. It is qualified if the applier is unknown or the user chooses the method per
+ * command.
  */
 export function serverSideFailure({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
   const isOpen = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
   return isOpen ? "failsServerSide" : "fails";
 }
 
-/** How likely it is that a manager applies the object, where nobody knows who does. */
+/** Describes the evidence for a candidate when the applier is unknown. */
 export function likelyApplier({ manager, fields }: { readonly manager: string; readonly fields: number }): string {
   return `"${manager}" set ${counted(fields, "field")} of it`;
 }
@@ -99,17 +98,14 @@ export function staleText(live: LiveAnswer, now: number): string | undefined {
   return `stale, read ${age(live.readAt, now)}: ${live.stale.message}`;
 }
 
-/** "read 5 minutes ago"; of a saved object when it was written. */
+/** "read 5 minutes ago", or for a saved object the time that its file was written. */
 export function readText({ source, readAt }: Extract<LiveAnswer, { readonly state: "live" }>, now: number): string {
   return source.from === "file" ? `written ${age(readAt, now)}` : `read ${age(readAt, now)}`;
 }
 
 export const ignoredStatus: Statement = { verdict: "ignores", detail: "status: only controllers write it" };
 
-/**
- * A field as a colleague would call it where its line is in view: `replicas`, `data.level`, from the innermost list item on
- * `containers[web].image`.
- */
+/** A short field name for use next to its line: `replicas`, `data.level`, or from the innermost list item, `containers[web].image`. */
 export function shortPath(path: FieldPath): string {
   const item = path.findLastIndex(({ kind }) => kind !== "field");
   const start = item < 1 ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1 : item - 1;
@@ -124,7 +120,7 @@ function shortStep(step: PathElement): string {
   return `[${name.length > maxName ? `${name.slice(0, maxName - 1)}…` : name}]`;
 }
 
-/** Items are named to recognise them; the squiggle tells which is meant. */
+/** Item names can be truncated because the diagnostic's range identifies the item. */
 const maxName = 30;
 
 /** A value in one short line, as compact JSON. Secret values print as their length. */
@@ -134,7 +130,7 @@ export function shortValue(value: Value, max = 60): string {
   return typeof value === "string" ? `${text.slice(0, max - 2)}…"` : `${text.slice(0, max - 1)}…`;
 }
 
-/** Stops growing once it is long enough; what lies deeper is not looked at. */
+/** Prints a value, and stops traversing it once the length budget is used up. */
 function compact(value: Value, budget: number): string {
   if (typeof value === "string") {
     const bytes = hiddenBytes(value);
@@ -155,19 +151,19 @@ function enclosed<T>(open: string, items: Iterable<T>, close: string, budget: nu
 }
 
 /**
- * Text that others wrote, made fit to be shown: no control character reaches a terminal or an editor (it could move the cursor or recolour the
- * output), and nothing turns the writing direction, so that what is read is what is there.
+ * Sanitizes untrusted text for display. Replaces control characters, which could move the cursor or recolour a terminal, and invisible or
+ * bidirectional characters, which could disguise the text.
  */
 export function visible(text: string): string {
   return text.replace(/[\p{Cc}\u061c\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]/gu, "\ufffd");
 }
 
-/** The same, on one line. */
+/** Sanitizes untrusted text and collapses it to one line. */
 export function oneLine(text: string): string {
   return visible(text.replace(/\s+/g, " "));
 }
 
-/** How long ago: "just now", "5 minutes ago", "3 hours ago", "12 days ago". Text that is no time comes back as it is. */
+/** How long ago: "just now", "5 minutes ago", "3 hours ago", "12 days ago". An invalid timestamp is returned unchanged. */
 export function age(time: string | number, now: number): string {
   const then = typeof time === "number" ? time : Date.parse(time);
   if (Number.isNaN(then)) return String(time);
@@ -191,12 +187,12 @@ export function counted(count: number, noun: string): string {
   return `${count} ${plural(count, noun, `${noun}s`)}`;
 }
 
-/** Of two words or sentences the one for this number. */
+/** Chooses the singular or plural form. */
 export function plural(count: number, one: string, other: string): string {
   return count === 1 ? one : other;
 }
 
-/** What is said most often, and how often; of several the first. */
+/** The most frequent string and its count; the first wins a tie. */
 export function commonest(texts: readonly string[]): { readonly text: string; readonly count: number } {
   const counts = new Map<string, number>();
   for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);

@@ -46,8 +46,8 @@ import {
 } from "./workloads.ts";
 
 /**
- * By type and field. `required`: what the server says of a new object without it, "" where that is not all it says. `allowed`: the texts that
- * it may hold, as the server lists them.
+ * Keyed by type and field. `required`: the server's error for a new object without the field, or "" if it reports further errors.
+ * `allowed`: the valid values, as the server lists them.
  */
 export interface RequiredTable {
   readonly version: string;
@@ -63,12 +63,12 @@ function entriesOf(types: ByType, { type: { named = "" } }: SchemaType): Readonl
   return Object.hasOwn(types, named) ? (types[named] ?? {}) : {};
 }
 
-/** The fields that a struct of a built-in kind must have, each with what the server says without it. */
+/** The required fields of a built-in struct, each with the server's error for omitting it. */
 export function requiredIn(type: SchemaType): Iterable<readonly [field: string, answer: string]> {
   return Object.entries(entriesOf(table.required, type));
 }
 
-/** What is wrong in a struct of a built-in kind, beside fields that are missing. */
+/** Validates a built-in struct, except for required fields. */
 export function* validateStruct(node: Node, value: ValueMap): Iterable<InvalidField> {
   yield* notAllowed(node, value);
   yield* plainTexts(node, value);
@@ -77,7 +77,7 @@ export function* validateStruct(node: Node, value: ValueMap): Iterable<InvalidFi
   for (const rule of rules.get(getStructName(node.type)) ?? []) yield* rule(node, value);
 }
 
-/** Texts that the server does not take in a field of a built-in kind. */
+/** Reports unsupported enum values in a built-in kind. */
 function* notAllowed(node: Node, value: ValueMap): Iterable<InvalidField> {
   for (const [key, list] of Object.entries(entriesOf(table.allowed, node.type))) {
     const text = value.get(key);
@@ -89,7 +89,7 @@ function* notAllowed(node: Node, value: ValueMap): Iterable<InvalidField> {
   }
 }
 
-/** Bytes are written as base64. */
+/** Reports byte fields that are not valid base64. */
 function* plainTexts(node: Node, value: ValueMap): Iterable<InvalidField> {
   const problem = { kind: "noBase64" } as const;
   for (const [key, bytes] of value) {
@@ -102,7 +102,7 @@ function* plainTexts(node: Node, value: ValueMap): Iterable<InvalidField> {
   }
 }
 
-/** By the type's name without its version. */
+/** Validators by unversioned type name. */
 const rules: ReadonlyMap<string, readonly Validator[]> = new Map<string, readonly Validator[]>([
   ...Object.entries(alternatives).map(([type, fields]): [string, readonly Validator[]] => [
     type,

@@ -4,19 +4,19 @@ import { field } from "../../fieldpath/pathElement.ts";
 import type { ValueMap } from "../../fieldpath/value.ts";
 import { getStructName, type InvalidField, isUnset, missing, type Node } from "./model.ts";
 
-/** Structs that say one of several things, by the type's name without its version. */
+/** The alternative fields of union structs, by unversioned type name. */
 export const alternatives: Readonly<Record<string, readonly string[]>> = {
   "api.core.EnvVarSource": ["configMapKeyRef", "fieldRef", "fileKeyRef", "resourceFieldRef", "secretKeyRef"],
   "api.core.Probe": ["exec", "grpc", "httpGet", "tcpSocket"],
   "api.core.LifecycleHandler": ["exec", "httpGet", "sleep", "tcpSocket"],
 };
 
-/** At most one of several fields, or none of another where a field has this value. */
+/** Either at most one of several fields may be set, or one field's value forbids another field. */
 export type ExclusionRule =
   | { readonly oneOf: readonly string[] }
   | { readonly field: string; readonly is: string; readonly excludes: string };
 
-/** By the type's name without its version. */
+/** Exclusion rules by unversioned type name. */
 export const exclusionRules: ReadonlyMap<string, ExclusionRule> = new Map<string, ExclusionRule>(
   Object.entries({
     "api.apps.DeploymentStrategy": { field: "type", is: "Recreate", excludes: "rollingUpdate" },

@@ -11,7 +11,7 @@ import { partsOf, valueBelow } from "../../typed/atPath.ts";
 export interface InvalidField {
   readonly path: FieldPath;
   readonly problem: Problem;
-  /** The server's words behind its name for the field: "Required value"; "" where they are not known. */
+  /** The server's error text after the field path, such as "Required value"; "" if unknown. */
   readonly answer: string;
   /** The server's name for the field: `spec.ports[0].port`. */
   readonly name: string;
@@ -20,9 +20,9 @@ export interface InvalidField {
 export type Problem =
   | { readonly kind: "missing" }
   | ({ readonly kind: "notAllowed" } & BrokenBound)
-  /** `other` has the name too. */
+  /** The item at `other` has the same name. */
   | { readonly kind: "sameName"; readonly value: Value; readonly other: FieldPath }
-  /** A Service with several ports needs a name for each; `other`: one that stays beside it. */
+  /** A Service with several ports needs a name for each; `other`: a second port that remains. */
   | { readonly kind: "unnamedPort"; readonly other: FieldPath }
   | { readonly kind: "noSuchVolume"; readonly value: Value }
   /** None of these fields is set. */
@@ -35,7 +35,7 @@ export type Problem =
   | { readonly kind: "noBase64" }
   | { readonly kind: "selectsOthers"; readonly label: string; readonly value: Value };
 
-/** A value on the way through an object. */
+/** A value visited during validation, with its path, type and live counterpart. */
 export interface Node {
   readonly path: FieldPath;
   readonly name: string;
@@ -58,7 +58,7 @@ export function missing({ path, name }: Node, key: string, answer: string): Inva
   return { path: [...path, field(key)], name: name === "" ? key : `${name}.${key}`, problem: { kind: "missing" }, answer };
 }
 
-/** Each with the live item that it belongs to. */
+/** The nodes of a list's items, each paired with its live item. */
 export function itemsOf({ path, name, type, live }: Node, items: ValueList): readonly Node[] {
   return partsOf(items, type).flatMap(({ element, value, type: below }, index) => {
     const other = live === undefined ? undefined : valueBelow(live, element, type);
@@ -83,7 +83,7 @@ export function listIn(node: Node, value: ValueMap, key: string): readonly Node[
   return isList(items) && type !== undefined ? itemsOf(childOf(node, key, items, type), items) : [];
 }
 
-/** Names in a list that tells its items apart by something else. */
+/** Rejects duplicate names in a list whose merge key is not the name. */
 export function sameNames(key: string): Validator {
   return function* (node, value) {
     const seen = new Map<Value, Node>();
@@ -98,7 +98,7 @@ export function sameNames(key: string): Validator {
   };
 }
 
-/** A struct that says nothing without one of these fields. */
+/** Requires at least one of these fields. */
 export function anyOf(fields: readonly string[], answer: string): Validator {
   return function* ({ path, name }, value) {
     if (fields.every((key) => isUnset(value.get(key)))) yield { path, name, problem: { kind: "noneOf", fields }, answer };

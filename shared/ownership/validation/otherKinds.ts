@@ -18,7 +18,7 @@ export function* servicePorts(node: Node, value: ValueMap): Iterable<InvalidFiel
   yield* sameNames("ports")(node, value);
 }
 
-/** A rule is about resources, or about paths that are none. */
+/** An RBAC rule needs resources or non-resource URLs. */
 export function* resources(node: Node, value: ValueMap): Iterable<InvalidField> {
   const isEmpty = (key: string): boolean => (value.get(key) as ValueList | undefined)?.length === 0 || isUnset(value.get(key));
   if (!isEmpty("nonResourceURLs")) return;
@@ -26,7 +26,7 @@ export function* resources(node: Node, value: ValueMap): Iterable<InvalidField> 
   if (isEmpty("resources")) yield missing(node, "resources", "Required value: resource rules must supply at least one resource");
 }
 
-/** `more`: operators beside those that every selector has; how many values those take is left to the server. */
+/** `more`: operators allowed in addition to the standard ones. Their value counts are not checked. */
 export function selectorValues(more: readonly string[]): Validator {
   const known = ["In", "NotIn", "Exists", "DoesNotExist", ...more];
   return function* (node, value) {
@@ -52,7 +52,7 @@ export function selectorValues(more: readonly string[]): Validator {
   };
 }
 
-/** A claim says how much it wants. Of one that is there the server says more than that. */
+/** A PersistentVolumeClaim must request storage. For an existing claim the server reports further errors. */
 export function* storage(node: Node, value: ValueMap): Iterable<InvalidField> {
   const resources = value.get("resources");
   if (!isMap(resources) || !isUnset(valueAt(resources, "requests", "storage"))) return;
@@ -60,25 +60,25 @@ export function* storage(node: Node, value: ValueMap): Iterable<InvalidField> {
   yield { path, name: `${node.name}.resources[storage]`, problem: { kind: "missing" }, answer: "" };
 }
 
-/** A claim never asks for less than before, even where it got more, and for nothing else before it has anything. */
+/** A claim's storage request cannot shrink, even if its capacity is larger, and cannot change before the claim is bound. */
 export function* size(node: Node, value: ValueMap): Iterable<InvalidField> {
   const steps = ["spec", "resources", "requests", "storage"];
   const [now, before, capacity, phase] = [
     valueAt(value, ...steps),
     ...[steps, ["status", "capacity", "storage"], ["status", "phase"]].map((at) => valueAt(node.live, ...at)),
   ];
-  // The templates of a StatefulSet are no claims yet.
+  // Skip a StatefulSet's volumeClaimTemplates, which are not claims yet.
   if (node.path.length > 0 || now === undefined || before === undefined || phase === undefined) return;
   const isBound = phase === "Bound";
   const against = (amount: Value | undefined): number => compareQuantities(String(now), String(amount)) ?? 0;
-  // What could not grow may shrink again, to more than there is.
+  // After a failed expansion the request may shrink, as long as it stays above the capacity.
   const least = (compareQuantities(String(capacity), String(before)) ?? 0) < 0 ? capacity : before;
   if (isBound ? against(before) >= 0 || against(capacity) > 0 : against(before) === 0) return;
   const problem = { kind: "notAllowed", value: now, keyword: isBound ? "minimum" : "unbound", bound: least ?? null, answer: "" } as const;
   yield { path: steps.map(field), name: steps.join("."), problem, answer: "" };
 }
 
-/** An Ingress leads somewhere. */
+/** An Ingress needs a default backend or rules. */
 export function* backends(node: Node, value: ValueMap): Iterable<InvalidField> {
   if (!isUnset(value.get("defaultBackend")) || listIn(node, value, "rules").length > 0) return;
   yield missing(node, isUnset(valueAt(node.live ?? null, "defaultBackend")) ? "rules" : "defaultBackend", "");
@@ -88,12 +88,12 @@ export function* backend(node: Node, value: ValueMap): Iterable<InvalidField> {
   if (isUnset(value.get("service")) && isUnset(value.get("resource"))) yield missing(node, "service", "");
 }
 
-/** The server names the backend around it. */
+/** The server reports a missing port at the enclosing backend. */
 export function* backendPort(node: Node, value: ValueMap): Iterable<InvalidField> {
   if (["name", "number"].every((key) => isUnset(valueAt(value, "port", key)))) yield missing(node, "port", "");
 }
 
-/** Each type of limit stands there once. */
+/** Each limit type may occur only once. */
 export function* limitTypes(node: Node, value: ValueMap): Iterable<InvalidField> {
   const seen = new Set<Value | undefined>();
   for (const limit of listIn(node, value, "limits")) {
@@ -106,7 +106,7 @@ export function* limitTypes(node: Node, value: ValueMap): Iterable<InvalidField>
   }
 }
 
-/** Where the binding has no namespace of its own, its accounts say theirs. */
+/** Service accounts in a cluster-scoped binding need a namespace. */
 export function* accounts(node: Node, value: ValueMap): Iterable<InvalidField> {
   for (const subject of listIn(node, value, "subjects")) {
     const isAccount = valueAt(subject.value, "kind") === "ServiceAccount";
@@ -114,7 +114,7 @@ export function* accounts(node: Node, value: ValueMap): Iterable<InvalidField> {
   }
 }
 
-/** The types of a definition's fields. The server calls their place otherwise than the file does. */
+/** Validates the field types in a CRD. The server reports them at a different path than the file's. */
 export function* schemaType(node: Node, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type") ?? "";
   const [around] = node.path.slice(-2);
@@ -122,7 +122,7 @@ export function* schemaType(node: Node, value: ValueMap): Iterable<InvalidField>
   if (typeof type === "string" && type !== "" && !schemaTypes.includes(type))
     yield { ...missing(node, "type", ""), problem: { kind: "notAllowed", value: type, keyword: "enum", bound: schemaTypes, answer: "" } };
   else if (type === "" && isField && !isFreeSchema(node, value)) yield missing(node, "type", "");
-  // The schema of a definition doesn't say that its own items are schemas too.
+  // The schema of the CRD kind does not declare these children as schemas, so descend explicitly.
   for (const key of ["items", "additionalProperties"]) yield* schemasBelow(node, key, value.get(key));
 }
 
@@ -146,7 +146,7 @@ function* schemasBelow(node: Node, key: string, value: Value | undefined): Itera
 
 const schemaTypes = ["array", "boolean", "integer", "number", "object", "string"];
 
-/** Where one of the two is missing, the server names the other. */
+/** If the service's name or namespace is missing, the server's error names the other field. */
 export function* webhookService(node: Node, value: ValueMap): Iterable<InvalidField> {
   if (isUnset(value.get("name"))) yield { ...missing(node, "name", "Required value"), name: `${node.name}.namespace` };
   if (isUnset(value.get("namespace"))) yield { ...missing(node, "namespace", "Required value"), name: `${node.name}.name` };
@@ -163,7 +163,7 @@ export function priority(key: string, max: number): Validator {
   };
 }
 
-/** What the pods of a namespace may do. */
+/** Validates a namespace's Pod Security labels. */
 export function* podSecurity(node: Node, value: ValueMap): Iterable<InvalidField> {
   for (const mode of ["enforce", "audit", "warn"]) {
     const label = `pod-security.kubernetes.io/${mode}`;
@@ -177,7 +177,7 @@ export function* podSecurity(node: Node, value: ValueMap): Iterable<InvalidField
 
 const securityLevels = ["privileged", "baseline", "restricted"];
 
-/** Of every object, and of the pods that it makes. */
+/** Validates the labels of an object or pod template. */
 export function* labels(node: Node, value: ValueMap): Iterable<InvalidField> {
   const [own, before] = [value.get("labels"), valueAt(node.live ?? null, "labels") ?? null];
   for (const [label, text] of isMap(own) ? own : []) {

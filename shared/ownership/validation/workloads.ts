@@ -9,7 +9,7 @@ import { isList, isMap, type ValueMap, valueAt } from "../../fieldpath/value.ts"
 import { fieldType } from "../../schema/resolve.ts";
 import { childOf, type InvalidField, inside, isUnset, listIn, missing, type Node, type Validator } from "./model.ts";
 
-/** What containers mount is one of the pod's volumes, or of a StatefulSet's claims. */
+/** A volume mount must refer to a pod volume or a StatefulSet claim template. */
 export function mounts(...toPod: readonly string[]): Validator {
   return (node, value) => mountsIn(toPod.reduce<Node | undefined>(inside, node), value);
 }
@@ -47,7 +47,7 @@ export function* selected(node: Node, value: ValueMap): Iterable<InvalidField> {
   }
 }
 
-/** What a container asks for is no more than its limit. */
+/** A container's resource requests must not exceed its limits. */
 export function* requests(node: Node, value: ValueMap): Iterable<InvalidField> {
   const [asked, limits] = [valueAt(value, "resources", "requests"), valueAt(value, "resources", "limits") ?? null];
   for (const [resource, amount] of isMap(asked) ? asked : []) {
@@ -71,7 +71,7 @@ export function* containerNames(node: Node, value: ValueMap): Iterable<InvalidFi
   }
 }
 
-/** A port of the node leads to one container. */
+/** Host ports must be unique within a pod. */
 export function* hostPorts(node: Node, value: ValueMap): Iterable<InvalidField> {
   const seen = new Set<string>();
   for (const container of listIn(node, value, "containers")) {
@@ -87,7 +87,7 @@ export function* hostPorts(node: Node, value: ValueMap): Iterable<InvalidField> 
   }
 }
 
-/** Whether pods may be started anew is up to who makes them. */
+/** The allowed restart policies depend on the workload kind. */
 export function restarts(allowed: readonly string[]): Validator {
   return function* (node, value) {
     const policy = valueAt(value, "template", "spec", "restartPolicy") ?? "Always";
@@ -95,7 +95,7 @@ export function restarts(allowed: readonly string[]): Validator {
     const list = allowed.map(quote).join(", ");
     const path = [...node.path, ...["template", "spec", "restartPolicy"].map(field)];
     const unsupported = `Unsupported value: ${quote(String(policy))}: supported values: ${list}`;
-    // Of a policy that no pod has the server says more.
+    // For an unknown policy the server reports further errors.
     const isKnown = ["OnFailure", "Never"].includes(String(policy));
     const answer = policy === "Always" ? `Required value: valid values: ${list}` : isKnown ? unsupported : "";
     const problem = { kind: "notAllowed", value: policy, keyword: "enum", bound: allowed, answer } as const;
@@ -129,7 +129,7 @@ export function* utilization(node: Node, value: ValueMap): Iterable<InvalidField
   yield missing(childOf(node, "target", target, type), "averageUtilization", answer);
 }
 
-/** How often a Job runs never changes, but where its pods are numbered. */
+/** A Job's completions are immutable unless it is an Indexed Job. */
 export function* completions(node: Node, value: ValueMap): Iterable<InvalidField> {
   const [now = null, before] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
   if (isMap(now) || isList(now) || typeof before !== "number" || now === before || value.get("completionMode") === "Indexed") return;
@@ -137,7 +137,7 @@ export function* completions(node: Node, value: ValueMap): Iterable<InvalidField
   yield { ...missing(node, "completions", answer), problem: { kind: "notAllowed", value: now, keyword: "frozen", bound: before, answer } };
 }
 
-/** The server says more of what is wrong in it. Counterpart in Go: robfig/cron's ParseStandard. */
+/** Validates a cron schedule, with less detail than the server's error. Counterpart in Go: robfig/cron's ParseStandard. */
 export function* schedule(node: Node, value: ValueMap): Iterable<InvalidField> {
   const text = value.get("schedule");
   if (typeof text !== "string" || text === "" || /^\s*@|TZ=/.test(text) || text.length > 200) return;
@@ -150,7 +150,7 @@ export function* schedule(node: Node, value: ValueMap): Iterable<InvalidField> {
   yield { ...missing(node, "schedule", ""), problem: { kind: "notAllowed", value: text, keyword: "schedule", bound: null, answer: "" } };
 }
 
-/** Minutes, hours, days, months, days of the week: the least and the most; names are left to the server. */
+/** The ranges for minute, hour, day, month and weekday. Names are not checked. */
 const scheduleParts = [
   [0, 59],
   [0, 23],
