@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
+import { kubectlClientSide } from "../../shared/ownership/managers.ts";
 import { createReleaseUnit, findChartFile } from "../deployers/helm/discovery.ts";
 import { parseChartReference } from "../files/configuredReleases.ts";
 import { type ConfiguredRelease, createProjectConfigs } from "../files/projectConfig.ts";
@@ -77,10 +78,15 @@ async function namespaceOf({ kubeconfig, context }: CheckOptions, cluster: Envir
   return "problem" in described ? undefined : described.namespace;
 }
 
-/** The release that the live objects name, if it is not the guessed one. The plan must have states. */
-export function findOtherRelease({ unit, objects }: Plan): string | undefined {
-  const names = objects.map(({ states }) => stringAt(states?.before?.object, "metadata", "annotations", "meta.helm.sh/release-name"));
-  return names.includes(unit.name) ? undefined : names.find((name) => name !== undefined);
+/** Better flags for a release whose name was guessed, if the live objects contradict the guess. The plan must have states. */
+export function correctGuess(flags: ChartFlags, { unit, objects }: Plan): ChartFlags | undefined {
+  const existing = objects.flatMap(({ states }) => states?.before ?? []);
+  const names = existing.flatMap(({ object }) => stringAt(object, "metadata", "annotations", "meta.helm.sh/release-name") ?? []);
+  if (names.length > 0) return names.includes(unit.name) ? undefined : { ...flags, release: names[0] };
+  const isApplied = existing.every(({ managedFields }) =>
+    managedFields.some(({ manager, operation }) => operation === "Apply" || manager === kubectlClientSide),
+  );
+  return isApplied && 2 * existing.length > objects.length && !flags.detectsTool ? { ...flags, detectsTool: true } : undefined;
 }
 
 /** A guessed release of which nothing exists may be installed under another name. */

@@ -11,7 +11,7 @@ import type { Plan, PlanOptions } from "../model/plan.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import { openService } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
-import { findOtherRelease, noteMissingRelease } from "./chart.ts";
+import { correctGuess, noteMissingRelease } from "./chart.ts";
 import { cannotRead, cannotReadAll, givenDefinitions, type Input, type Inputs, readInputs } from "./inputs.ts";
 import type { Environment, PlanRun } from "./model.ts";
 import { notes } from "./notes.ts";
@@ -103,9 +103,12 @@ async function planWith(
         return void say(
           `error: ${cannotRead(options.chart?.folder ?? options.kustomize ?? "", [gap.reason, gap.nextStep ?? []].flat().join(". "))}`,
         );
-      const release = isSubject && subject.isReleaseGuessed ? findOtherRelease(plan) : undefined;
-      if (release !== undefined && options.chart !== undefined)
-        return await planWith(saved, { ...options, chart: { ...options.chart, release } }, environment, request);
+      const chart = isSubject && subject.isReleaseGuessed && options.chart !== undefined ? correctGuess(options.chart, plan) : undefined;
+      if (chart !== undefined && chart.release === undefined)
+        say(
+          "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, say --release NAME",
+        );
+      if (chart !== undefined) return await planWith(saved, { ...options, chart }, environment, request);
       if (isSubject && subject.isReleaseGuessed) noteMissingRelease(plan).forEach(say);
       plans.push(request.reduce?.(plan, nameOf) ?? plan);
     }

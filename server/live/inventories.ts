@@ -80,6 +80,9 @@ export function createInventories(graph: Graph, { live, releases, cluster, now }
         : live.findSaved(target, deployer.manager, (one) => isBy(controller, one) && isWrittenBy(deployer, one));
       const prunes = deployer.prunePolicy({ controller }, null).keptBecause === undefined;
       if (keys.length > 0 || !prunes || answer?.state === "absent") return { keys };
+      // Saved objects stand for the cluster. Those that the deployer wrote without tracking them are never pruned.
+      const isUntracked = (one: Value): boolean => isWrittenBy(deployer, one) && deployer.findTracker(one, { controller }) === undefined;
+      if (!isElsewhere && live.findSaved(target, deployer.manager, isUntracked).length > 0) return { keys };
       const reason = `${describeController(controller)} ${isElsewhere ? "applies another folder in this cluster" : "was not read from the cluster"}`;
       return { keys, gap: { reason, nextStep: "Compare with the cluster that runs it, or save it with the live objects" } };
     },

@@ -88,3 +88,20 @@ test("--helm takes the release from .field-ownership.yaml where no flag names it
   expect(said).toContain("Apply of store will fail: the autoscaler sets replicas");
   expect(code).toBe(1);
 });
+
+test("a chart whose objects kubectl applies is taken for a release only if one is named", async () => {
+  const files = {
+    ".field-ownership.yaml": "paths: []\n",
+    "shop/templates/secret.yaml": "",
+    "live.yaml": `apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: shop\n  managedFields:
+    - { manager: kubectl, operation: Apply, apiVersion: apps/v1, fieldsType: FieldsV1, fieldsV1: { "f:spec": { "f:replicas": {} } } }\nspec: {replicas: 3}\n`,
+  };
+  expect(await check("--live live.yaml", "--helm shop", files)).toEqual({
+    code: 0,
+    said: expect.stringMatching(/no Helm release owns.*1 unchanged; no findings/s),
+  });
+  expect(await check("--live live.yaml --release shop", "--helm shop", files)).toEqual({
+    code: 1,
+    said: expect.stringContaining("[release-ownership]"),
+  });
+});

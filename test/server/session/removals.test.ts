@@ -68,7 +68,7 @@ test.each([
   const session = start(dropped, { ".field-ownership.yaml": `paths:\n- {path: '**', ${rule}}\n` });
   expect(await messagesOf(session)).toEqual(messages);
   const hover = await session.hoverAt("web.yaml", dropped.indexOf("ConfigMap"));
-  expect(hover?.markdown.includes("missing here is not checked")).toBe(messages.length === 0);
+  expect(hover?.markdown.includes("removals are not checked")).toBe(messages.length === 0);
 });
 
 test("a manager that a comment names applies the complete object, unless it is configured otherwise", async () => {
