@@ -32,10 +32,10 @@ export interface PlanRequest extends PlanOptions {
 /** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
 export async function planInputs(options: CheckOptions, environment: Environment, request: PlanRequest = {}): Promise<PlanRun | undefined> {
   const saved = await readInputs(options.live === undefined ? [] : [options.live], { ...environment, recursive: options.recursive });
-  const [recording, ...others] = saved.inputs;
-  if (recording === undefined || others.length > 0 || !isSavedCluster(recording.text))
-    return planWith(saved, options, environment, request);
-  const cluster = parseSavedCluster(recording.text);
+  const recording = saved.inputs.find(({ text }) => isSavedCluster(text));
+  if (recording === undefined) return planWith(saved, options, environment, request);
+  const cluster =
+    saved.inputs.length === 1 ? parseSavedCluster(recording.text) : { problem: "save wrote it, so give it to --live by itself" };
   if ("problem" in cluster) return void printLine(environment.stderr, `error: ${cannotRead(recording.name, cluster.problem)}`);
   const withoutMasked = createMaskedValueFilter(cluster);
   const { reduce = (plan) => plan } = request;
@@ -67,7 +67,7 @@ async function planWith(
   const fatal = [...saved.problems, ...crds.problems, ...released.problems];
   for (const problem of [...subject.problems, ...fatal]) say(`error: ${problem}`);
   const { unit } = subject;
-  const inputs = subject.inputs.filter(({ text }) => !isSavedCluster(text));
+  const inputs = subject.inputs.filter(({ text }) => subject.inputs.length === 1 || !isSavedCluster(text));
   if (fatal.length > 0 || (inputs.length === 0 && unit === undefined)) return undefined;
 
   const repositoryRoots = findRepositoryRoots(
