@@ -1,12 +1,13 @@
-/** Names and shapes of the messages that only our own client and server exchange, and how the one starts the other. */
+/** The custom LSP messages between the extension and its language server, and the server's launch options. */
 
 /**
- * For the server's Node. V8 begins with 1 MB for new objects and clears it several times per keystroke, which takes a third of the server's time;
- * left to itself it would go on to 130 MB (see `server/lsp/main.ts`). All functions are compiled at the start, since only those are kept for the next.
+ * Node flags for the server. V8's initial 1 MB young generation is collected several times per keystroke, costing a third of the server's
+ * time; unconstrained it would grow to 130 MB (see `server/lsp/main.ts`). Functions are compiled eagerly because the compile cache stores
+ * only those compiled at startup.
  */
 export const serverFlags: readonly string[] = ["--min-semi-space-size=8", "--no-lazy"];
 
-/** Node keeps the compiled code beside the bundle, so it goes with that version of the extension. Where it can't write there, it does without. */
+/** Puts Node's compile cache next to the bundle, so it is removed with that extension version. Node skips it if it is not writable. */
 export function serverVariables(bundle: string): Readonly<Record<string, string>> {
   return { NODE_COMPILE_CACHE: `${bundle}.compiled` };
 }
@@ -24,58 +25,58 @@ export interface Status {
   readonly text: string;
   /** At most three lines of plain text. */
   readonly tooltip: string;
-  /** Some of its objects were applied client-side. */
+  /** Whether any of the document's objects were applied client-side and can be migrated. */
   readonly canMove?: true;
 }
-/** `question`: something waits for the user. */
+/** `question`: user input is needed. */
 export type StatusIcon = "fails" | "changes" | "unchanged" | "question" | "notConnected" | "unreachable" | "information";
 
 /** Client to server: what the status item's menu offers for a document; the cursor tells which of its objects is meant. */
 export const menuRequest = "fieldOwnership/menu";
 export interface Menu {
-  /** The row that the status asks about. */
+  /** The menu row that needs the user's input. */
   readonly opensAt?: "appliedBy" | "comparedWith" | "overlay" | "release";
   /** What makes the apply fail, in any file of the unit. */
   readonly errors: readonly { readonly message: string; readonly uri: string; readonly position: TextPosition }[];
   /** How many there are; the list may be cut short. */
   readonly errorCount: number;
-  /** Absent where the file holds nothing that is applied as it stands. */
+  /** Absent if the file has no objects that are applied as written. */
   readonly appliedBy?: AppliedBy;
   readonly comparedWith: ComparedWith;
-  /** Path of the `.field-ownership.yaml` that holds for the file. */
+  /** Path of the `.field-ownership.yaml` that applies to the file. */
   readonly ruleFile?: string;
-  /** Path of the kustomization as part of which the file is applied: choices are for that. */
+  /** The path of the kustomization that includes the file. Menu choices apply to that kustomization. */
   readonly partOf?: string;
-  /** What the file may be applied as part of, where there are several. */
+  /** The overlays that include the file, if there are several. */
   readonly overlays?: readonly OverlayChoice[];
-  /** The release of Helm 3 whose last manifest decides what an upgrade removes; until it is read, that is guessed. */
+  /** The Helm 3 release whose last manifest determines what an upgrade removes. Removals are estimated until it is read. */
   readonly release?: { readonly name: string; readonly namespace: string; readonly isKnown: boolean };
-  /** Whether the cluster could be asked what it would do. */
+  /** Whether a server-side dry run is available. */
   readonly canCheck: boolean;
   readonly hasLive: boolean;
   /** Whether the object was applied client-side. */
   readonly canMove: boolean;
-  /** Whether its cluster is one that the user did not connect to. */
+  /** Whether the user has yet to connect to the file's cluster. */
   readonly canConnect: boolean;
 }
 export interface OverlayChoice {
-  /** Of its folder, or of the file by which Flux or Argo CD apply that. */
+  /** The path of the overlay's folder, or of the Flux or Argo CD manifest that deploys it. */
   readonly path: string;
-  /** It is the one that is meant now. */
+  /** Whether this overlay is currently selected. */
   readonly isNow: boolean;
-  /** What an apply of the file would do there, where that is not decided: "Apply will fail: 2 apply conflicts". */
+  /** The predicted result in this overlay, while none is selected: "Apply will fail: 2 apply conflicts". */
   readonly would?: string;
 }
 export interface AppliedBy {
-  /** "server-side as team-cd", or that nobody knows. */
+  /** "server-side as team-cd", or a note that the applier is unknown. */
   readonly text: string;
-  /** How it is known. */
+  /** How the applier was determined. */
   readonly evidence: string;
-  /** The likeliest first. */
+  /** Candidate appliers, most likely first. */
   readonly choices: readonly ApplierChoice[];
-  /** A comment in the file says it, here: nothing else counts then. */
+  /** The position of a comment that declares the applier. It overrides all other sources. */
   readonly comment: TextPosition | undefined;
-  /** A `.field-ownership.yaml` says who applies the file, so settings don't count. */
+  /** Whether `.field-ownership.yaml` sets the applier, overriding editor settings. */
   readonly isRuled: boolean;
 }
 export interface ApplierChoice {
@@ -87,21 +88,21 @@ export interface ApplierChoice {
   readonly detail: string;
 }
 export interface ComparedWith {
-  /** "prod-eu / shop", or why there is nothing. */
+  /** "prod-eu / shop", or why there is nothing to compare with. */
   readonly text: string;
   /** The context in use. */
   readonly context?: string;
-  /** Of the user's own kubeconfig. */
+  /** The contexts in the user's own kubeconfig. */
   readonly contexts: readonly string[];
-  /** The one in whose place a chosen context is used; see ChosenContextsParams. */
+  /** The context that a chosen context replaces; see ChosenContextsParams. */
   readonly insteadOf: string;
   readonly isChosen: boolean;
-  /** Absent where the file names its namespace itself, or its kind has none. */
+  /** Absent if the file sets its own namespace or the kind is cluster-scoped. */
   readonly namespace?: {
     readonly name: string;
-    /** "shop (from context prod-eu)"; empty where nobody knows it. */
+    /** "shop (from context prod-eu)"; empty if unknown. */
     readonly text: string;
-    /** A `.field-ownership.yaml` says it, so settings don't count. */
+    /** Whether `.field-ownership.yaml` sets the namespace, overriding editor settings. */
     readonly isRuled: boolean;
   };
 }
@@ -110,14 +111,14 @@ export interface TextPosition {
   readonly character: number;
 }
 
-/** What the user chose of a file in its menu. */
+/** A choice that the user made in a file's menu. */
 export type FileChoice =
   | Pick<ApplierChoice, "manager" | "applyWith">
   | { readonly namespace: string }
   | { readonly overlay: string }
   | { readonly release: string; readonly namespace?: string; readonly values?: string; readonly chart?: string; readonly version?: string };
 
-/** Client to server: how a choice for some paths is written into the text of a `.field-ownership.yaml`; null where it cannot be read. */
+/** Client to server: compute the edits that save a choice in `.field-ownership.yaml`. Returns null if the file is invalid. */
 export const ruleEditsRequest = "fieldOwnership/ruleEdits";
 export interface RuleEditsParams {
   readonly text: string;
@@ -126,7 +127,7 @@ export interface RuleEditsParams {
 }
 export type RuleEditsAnswer = readonly { readonly start: TextPosition; readonly end: TextPosition; readonly newText: string }[] | null;
 
-/** Client to server: contexts that the user chose on this machine, each by the name of the one in whose place it is used ("": the current one). */
+/** Client to server: the user's local context overrides, keyed by the context that each replaces ("" for the current one). */
 export const chosenContextsNotification = "fieldOwnership/chosenContexts";
 export interface ChosenContextsParams {
   readonly contexts: Readonly<Record<string, string>>;
@@ -135,13 +136,13 @@ export interface ChosenContextsParams {
 /** Client to server: the workspace was trusted. Until then nothing is executed and no kubeconfig is read. */
 export const trustedNotification = "fieldOwnership/trusted";
 
-/** Client to server: which documents are visible now; only those ask the cluster. */
+/** Client to server: which documents are visible now; only those query the cluster. */
 export const visibleNotification = "fieldOwnership/visible";
 export interface VisibleParams {
   readonly uris: readonly string[];
 }
 
-/** Client to server: nothing that is remembered counts any more; live objects, kinds and files are read again. */
+/** Client to server: clear all caches and reload live objects, schemas and files. */
 export const refreshNotification = "fieldOwnership/refresh";
 
 /** Client to server: the cluster that a document is compared with. */
@@ -152,20 +153,20 @@ export interface TargetParams {
 export type TargetAnswer = TargetCluster | { readonly problem: string };
 export interface TargetCluster {
   readonly context: string;
-  /** Address of its server. */
+  /** The API server's address. */
   readonly server: string;
-  /** Digest of what the user connects to: whatever else would be run, read or reached for the same context makes another. */
+  /** A digest of the connection. It changes if the context would run, read or contact anything different. */
   readonly identity: string;
   readonly connected: boolean;
-  /** To be put to the user before connecting: what is run, read and reached, and who chose it. */
+  /** The consent prompt shown before connecting: what is run, read and contacted, and who chose it. */
   readonly question: string;
   readonly detail: string;
 }
 
-/** Client to server: answered as soon as the server gets to it, with whether a debugger is attached, which may hold it. */
+/** Client to server: a liveness check. Returns whether a debugger, which may pause the server, is attached. */
 export const aliveRequest = "fieldOwnership/alive";
 
-/** Client to server: the identities of all that the user is connected to. Nothing else is asked while `cluster.connect` is `ask`. */
+/** Client to server: the identities of the approved connections. No other cluster is queried while `cluster.connect` is `ask`. */
 export const connectedNotification = "fieldOwnership/connected";
 export interface ConnectedParams {
   readonly identities: readonly string[];
@@ -173,32 +174,32 @@ export interface ConnectedParams {
 
 /** Client to server: what a dry run of the object at a position would send where; sends nothing. */
 export const verifyPlanRequest = "fieldOwnership/verifyPlan";
-/** Client to server: send it. How it came out stands above the object and in its hover, too. */
+/** Client to server: send the dry run. The result also appears in the object's CodeLens and hover. */
 export const verifyRequest = "fieldOwnership/verify";
 export interface VerifyParams {
   readonly uri: string;
   readonly position: TextPosition;
 }
-/** With what the user agreed to: where it is no longer what would be sent, nothing is. */
+/** Includes the plan that the user approved. Nothing is sent if the plan has changed since. */
 export interface VerifySendParams extends VerifyParams {
   readonly agreed: PlannedDryRun;
 }
-/** What would be sent where, in words. */
+/** A description of a dry run, for the user to approve. */
 export interface PlannedDryRun {
   readonly object: string;
   readonly context: string;
-  /** Address of its server. */
+  /** The API server's address. */
   readonly server: string;
   /** "team-cd", "team-cd with force" */
   readonly as: string;
 }
-/** The question to put to the user, or why nothing can be sent. */
+/** The confirmation prompt, or why no dry run can be sent. */
 export type VerifyPlanAnswer =
   | {
       readonly question: string;
       readonly detail: string;
       readonly plan: PlannedDryRun;
-      /** Where the object stands. */
+      /** The object's position in the document. */
       readonly position: TextPosition;
     }
   | { readonly problem: string };
@@ -212,13 +213,13 @@ export interface VerifyAnswer {
 
 /** The command of the lens above an object, and of a link in a hover. */
 export const verifyCommand = "fieldOwnership.verify";
-/** The command of the status item, and of what stands above an object; its argument are the VerifyParams. */
+/** The command of the status bar item and of an object's CodeLens. Takes VerifyParams. */
 export const menuCommand = "fieldOwnership.showMenu";
 
-/** The command that shows the whole live object, with who set what; its argument are the VerifyParams, absent for the cursor. */
+/** The command that shows the live object with its field owners. Takes VerifyParams, or defaults to the cursor. */
 export const openLiveObjectCommand = "fieldOwnership.openLiveObject";
 
-/** Client to server: the whole live object as a document to read, of the object at a position or of the id that an earlier answer gave. */
+/** Client to server: get a live object as a read-only document, by manifest position or by an id from an earlier response. */
 export const liveObjectRequest = "fieldOwnership/liveObject";
 export type LiveObjectParams = (VerifyParams | { readonly uri: string; readonly id: string }) & {
   /** Asks for a manifest of this manager's fields instead. */
@@ -240,35 +241,35 @@ export type LiveObjectAnswer =
     }
   | NoLiveObject;
 export interface NoLiveObject {
-  /** Why there is none, and what to do, in one sentence. */
+  /** One sentence on why there is no live object and what to do. */
   readonly problem: string;
-  /** What helps with a click. */
+  /** The action to offer as a button. */
   readonly next?: "connect" | "chooseCluster";
 }
 
-/** The command that shows what the move to server-side apply does to an object; its argument are the VerifyParams, absent for the cursor. */
+/** The command that previews an object's migration to server-side apply. Takes VerifyParams, or defaults to the cursor. */
 export const previewMoveCommand = "fieldOwnership.previewMove";
 
-/** Client to server: the live object at a position before that move and after it. */
+/** Client to server: get the live object at a position before and after migration to server-side apply. */
 export const migrationRequest = "fieldOwnership/move";
-/** A live object as it is and as something would leave it, as YAML. */
+/** A live object before and after a predicted change, as YAML. */
 export type ComparedStates =
   | {
       /** "Deployment storefront" */
       readonly title: string;
       readonly before: string;
-      /** Begins with what changed. */
+      /** The predicted object, preceded by a summary of the changes. */
       readonly after: string;
     }
   | NoLiveObject;
 
-/** Client to server: the same for all objects of these files, as they are saved. Reads their live objects. */
+/** Client to server: predict the migration of all objects in these saved files. Reads their live objects. */
 export const migrateFilesRequest = "fieldOwnership/moveFiles";
 export interface MigrateFilesParams {
   readonly uris: readonly string[];
   /** Where the commands are to be run. */
   readonly folder: string;
-  /** The commands are wanted: first those that undo it are written to a new file in the folder. */
+  /** Whether to return the migration commands. The undo commands are first written to a new file in the folder. */
   readonly writesCommands: boolean;
 }
 export type MigrateFilesAnswer =
@@ -278,12 +279,12 @@ export type MigrateFilesAnswer =
       /** The objects that change, with the file that each is from. */
       readonly states: readonly (Exclude<ComparedStates, NoLiveObject> & { readonly file: string })[];
       readonly hasCommands: boolean;
-      /** The commands in their order, with what they do as comments; only where they were wanted. */
+      /** The commands in order, with explanatory comments. Present only if requested. */
       readonly script?: string;
     }
   | NoLiveObject;
 
-/** Client to server: the releases of Helm in the cluster with which a document is compared; none where the user has not connected to it. */
+/** Client to server: list the Helm releases in a document's cluster. Empty if the user has not connected to it. */
 export const helmReleasesRequest = "fieldOwnership/helmReleases";
 export interface SeenHelmRelease {
   readonly name: string;
@@ -301,12 +302,12 @@ export interface ExplainWriteParams extends VerifyParams {
   /** `replace`: PUT; else the kind of patch. */
   readonly how: "replace" | "apply" | "merge" | "strategic" | "json";
   readonly subresource: string;
-  /** What is written, as YAML or JSON; absent: the object as the document has it. */
+  /** The request body as YAML or JSON. Defaults to the object in the document. */
   readonly text?: string;
   readonly manager: string;
   readonly force: boolean;
 }
-/** Server to client: what it was given of live objects of these documents may be out of date. */
+/** Server to client: the live objects previously sent for these documents may be out of date. */
 export const liveObjectsNotification = "fieldOwnership/liveObjects";
 export interface LiveObjectsParams {
   readonly uris: readonly string[];
@@ -317,28 +318,25 @@ export const refreshCommand = "fieldOwnership.refresh";
 export const connectCommand = "fieldOwnership.connect";
 export const applyFixCommand = "fieldOwnership.applyFix";
 
-/** Client to server: make the edits of a fix, one of those that are offered at the position; answers why it could not, or null. */
+/** Client to server: apply one of the fixes offered at the position. Returns the reason for a failure, or null. */
 export const applyFixRequest = "fieldOwnership/applyFix";
 export interface ApplyFixParams extends VerifyParams {
   readonly title: string;
 }
 
-/** The command of a fix that is a command line for the user's own terminal; its argument are the CopyParams. */
+/** The command that copies a fix's command line to the clipboard. Takes CopyParams. */
 export const copyCommand = "fieldOwnership.copyText";
 export interface CopyParams {
   readonly text: string;
 }
 
-/**
- * The command of "Fix all" where that changes more than one field: shows the file beside the fixed text, which the user then writes. Its argument
- * are the PreviewParams.
- */
+/** The command for a "Fix all" that changes several fields: shows a diff for the user to accept. Takes PreviewParams. */
 export const previewFixesCommand = "fieldOwnership.previewFixes";
 export interface PreviewParams {
   /** The title of the action, which the diff repeats. */
   readonly title: string;
   readonly uri: string;
-  /** Of the text that the edits are for. */
+  /** The document version that the edits apply to. */
   readonly version: number;
   /** In text order, without overlaps. */
   readonly edits: readonly { readonly range: PreviewRange; readonly newText: string }[];
@@ -347,12 +345,12 @@ type PreviewRange = Readonly<Record<"start" | "end", VerifyParams["position"]>>;
 
 export interface InitializationOptions {
   readonly trusted: boolean;
-  /** Absent: the editor cannot connect, the user says `auto` in its settings. */
+  /** The approved connections. Absent if the editor cannot prompt, in which case the user sets `cluster.connect` to `auto`. */
   readonly connected?: readonly string[];
   readonly contexts?: ChosenContextsParams["contexts"];
   readonly settings: unknown;
-  /** URI of the folder with a page CODE.md for each rule; absent: there are none at hand. */
+  /** URI of the folder with a page CODE.md for each rule, if available. */
   readonly ruleDocs?: string;
-  /** URIs of documents that an earlier server hung on: not looked at until they are edited. */
+  /** URIs of documents that hung a previous server. They are skipped until edited. */
   readonly leftAlone?: readonly string[];
 }

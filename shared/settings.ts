@@ -1,4 +1,4 @@
-/** What the settings `fieldOwnership.*` may hold. */
+/** The types of the `fieldOwnership.*` settings. */
 export interface Settings {
   readonly "apply.manager": string;
   readonly "apply.with": "auto" | "server-side" | "client-side" | "helm3";
@@ -16,7 +16,7 @@ export interface Settings {
   readonly "tools.kubectl": string;
   readonly "tools.kustomize": string;
   readonly "tools.helm": string;
-  /** No setting: our client says here which choice of a cluster came with the workspace's files instead of the user's settings. */
+  /** Not a user setting: the client reports which cluster option came from workspace settings rather than user settings. */
   readonly "cluster.chosenByWorkspace"?: "kubeconfig" | "context";
 }
 
@@ -25,7 +25,7 @@ export interface Setting<T> {
   /** Markdown, shown in the settings editor. */
   readonly description: string;
   readonly values?: readonly T[];
-  /** The workspace may not choose it until it is trusted. */
+  /** The workspace's value is ignored until the workspace is trusted. */
   readonly restricted?: true;
   /** `application`: no workspace may choose it, trusted or not. `machine`: the same, but per machine.
    * `resource`: each folder of a workspace may choose its own. */

@@ -4,7 +4,7 @@ import { findConditionalRemovals } from "../../shared/ownership/conditionalRemov
 import type { Fix } from "./fix.ts";
 import { withText } from "./titles.ts";
 
-/** Writes down who applies the document, as a comment at its top: the likeliest names, and kubectl. */
+/** Declares the document's applier in a comment at its top. Offers the most likely managers, and kubectl. */
 export const applyAs: Fix = {
   id: "apply-as",
   codes: ["who-applies"],
@@ -50,7 +50,7 @@ function insertComment(text: string, at: number, comment: string): TextEdit {
   return { range: { start: at, end: at }, newText: `# ${comment}${text.includes("\r\n") ? "\r\n" : "\n"}` };
 }
 
-/** After a byte order mark and the `---` that starts the document; undefined in JSON, which has no comments. */
+/** The insertion offset, after a byte order mark and the `---` that starts the document; undefined in JSON, which has no comments. */
 function commentOffset(text: string): number | undefined {
   if (isJsonText(text)) return undefined;
   return /^\uFEFF?(?:---[^\n]*\n)?/.exec(text)?.[0].length ?? 0;

@@ -3,7 +3,7 @@ import { exportLeftovers } from "../../shared/ownership/exportLeftovers.ts";
 import { counted } from "../../shared/ownership/words.ts";
 import type { Fix } from "./fix.ts";
 
-/** Removes all that an export from a cluster left in the object: nothing of it is the manifest's to say. */
+/** Removes all server-set fields that an export from a cluster left in the manifest. */
 export const cleanExport: Fix = {
   id: "clean-export",
   codes: ["server-set-field", "stale-resource-version"],

@@ -3,8 +3,8 @@ import { writeValues } from "../../shared/manifest/writeValues.ts";
 import type { Fix } from "./fix.ts";
 
 /**
- * Has Flux create the object and leave it alone from then on. Offered where it is told to merge in vain: a list or map that counts as one field
- * is replaced as a whole all the same. Never preferred: what the file changes later does not reach the cluster.
+ * Makes Flux create the object and never update it. Offered when Flux's merge policy cannot help because the list or map is atomic. Never
+ * preferred, because later changes to the file no longer reach the cluster.
  */
 export const createOnly: Fix = {
   id: "create-only",

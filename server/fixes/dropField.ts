@@ -12,9 +12,9 @@ import type { Fix } from "./fix.ts";
 import { withField } from "./titles.ts";
 
 /**
- * Leaves the field to its owner: takes it, and a parent that this empties, out of the manifest. The live object keeps it, but the file must
- * still create the same object on an empty cluster. So this is preferred only where somebody fills the field in on every cluster; and, where
- * the user asks for it, for the replicas that an autoscaler sets.
+ * Leaves a field to its owner by removing it, and any emptied parent, from the manifest. The live object keeps the field, but the file must
+ * still create the same object on an empty cluster. The fix is therefore preferred only for fields that are injected on every cluster and,
+ * on explicit request, for autoscaled replicas.
  */
 export const dropField: Fix = {
   id: "drop-field",
@@ -36,8 +36,8 @@ export const dropField: Fix = {
 };
 
 /**
- * Whether the live object keeps the field, held by somebody who still writes it, and the manifest stays valid without. A client-side apply removes
- * what it sent before, even if somebody else sets it now. Helm 3 can't be kept from it, but an autoscaler writes its replicas again.
+ * Whether an active manager keeps the field in the live object and the manifest stays valid without it. A client-side apply removes a field
+ * it sent before, even if another manager now owns it. Helm 3 cannot avoid that, but an autoscaler restores its replicas.
  */
 export function canBeLeft(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { applier } = snapshot;
@@ -48,14 +48,14 @@ export function canBeLeft(snapshot: Snapshot, conflict: FieldConflict): boolean 
   return keepers.some((owner) => knownManager(owner)?.kind !== "nobody") && !isRequired(snapshot.object, conflict.path);
 }
 
-/** With how many replicas a new object starts until its autoscaler has looked at it; undefined where none sets the field. */
+/** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
 function scaledFrom(snapshot: Snapshot, { path, managers }: FieldConflict): string | undefined {
   if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => knownManager(owner)?.kind === "autoscaler")) return undefined;
   const start = defaultInPlace(snapshot, path);
   return typeof start === "string" ? undefined : shortValue(start.value);
 }
 
-/** "5 stays", where that is so. Where each apply takes the field by force, the live value is not theirs for long. */
+/** A remark for the title, such as "5 stays". If every apply forces the field, the live value may not be the other manager's. */
 function afterwards(snapshot: Snapshot, { conflict, taken }: Contested): readonly string[] {
   const { live } = conflict;
   if (taken) return ["others decide"];

@@ -87,7 +87,7 @@ function offersOf(fix: Fix, target: FixTarget): readonly Offer[] {
         ...proposal,
         id: fix.id,
         preferred,
-        // Of many removals made together nobody reads the edits of each.
+        // Lazy, because batched removals never read the individual edits.
         get edits() {
           return dropped?.edits ?? proposal.edits ?? [];
         },

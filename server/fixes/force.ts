@@ -19,12 +19,11 @@ import type { Fix, Proposal, SavedFile } from "./fix.ts";
 import { withField, withText } from "./titles.ts";
 
 /**
- * Takes the field over the way its deployer does, under the deployer's own name: with another name the next ordinary apply would be refused.
- * kubectl's command is that apply once more with force, so it takes every conflict of the file, and is offered only where the saved file is all
- * that this name sends for its objects. Never against an autoscaler, which writes its field again. Of a saved live object nobody knows the
- * context: the user's own command needs just the flag.
- *
- * Where a release applied all of this under another name before, that name is what is missing, not force.
+ * Forces the conflict with the deployer's own mechanism and manager name; under a different name the next normal apply would fail. The
+ * kubectl command repeats the apply with force and takes every conflicting field in the file, so it is offered only if the saved file
+ * contains everything this manager applies to its objects. Never offered against an autoscaler, which would revert the field. For a saved
+ * live object the context is unknown, so only the flag is offered. If a different manager name applied the whole object before, the remedy
+ * is that name rather than force.
  */
 export const force: Fix = {
   id: "force",
@@ -32,7 +31,7 @@ export const force: Fix = {
   offer({ snapshot, code, path, file, conflicting, preferredOnly }) {
     const { applier, object } = snapshot;
     if (preferredOnly) return [];
-    // That nothing is recorded is said of the whole object.
+    // A first-apply finding refers to the whole object, so use its first conflict.
     const conflict = code === "first-apply" ? predict(asUnrecorded(snapshot)).conflicts[0] : contestedAt(snapshot, path)?.conflict;
     const forcing = applier.decided ? forcingOf(applier.manager) : undefined;
     if (conflict === undefined || forcing === undefined || isAutoscaled(conflict)) return [];
@@ -74,7 +73,7 @@ function wasJustChanged({ object, kind, live, earlier }: Snapshot, path: FieldPa
   return !equalValues(valueAtPath(opened, path, kind.type) ?? null, valueAtPath(object.value, path, kind.type) ?? null);
 }
 
-/** kubectl's flag with the name under which all of the object was applied before, and would be again without this conflict. */
+/** Offers kubectl's flag for the manager name that applied the whole object before, which avoids this conflict. */
 function formerName(snapshot: Snapshot, { path, managers }: FieldConflict): readonly Proposal[] {
   const { applier, live } = snapshot;
   const [owner] = managers;
@@ -91,7 +90,7 @@ function conflictsOf({ objects }: SavedFile): readonly FieldConflict[] {
   return objects.flatMap((snapshot) => predict(snapshot).conflicts);
 }
 
-/** The deployer's apply of the file once more, with force; undefined where it would do anything else than take the conflicts. */
+/** Repeats the file's apply with force. Undefined if that would do more than take the conflicting fields. */
 function forcedApply(file: SavedFile): readonly [noun: "command" | "flag", copies: string] | undefined {
   const [first] = file.objects;
   if (first === undefined || !first.applier.decided) return undefined;
@@ -103,16 +102,16 @@ function forcedApply(file: SavedFile): readonly [noun: "command" | "flag", copie
   return copies === undefined ? undefined : ["command", copies];
 }
 
-/** Whether the file is applied by kubectl under this name, and holds all that the name sends for the object. */
+/** Whether kubectl applies the file as this manager, and the file contains everything the manager applies to the object. */
 function isWhole(snapshot: Snapshot, manager: string): boolean {
   const { applier, live, object, duplicates } = snapshot;
   if (!applier.decided || applier.manager !== manager || applier.with !== "server-side" || duplicates !== undefined) return false;
-  // What a chart was rendered to is applied by Helm.
+  // Rendered chart output is applied by Helm.
   if (holdsPlaceholder(object) || stringAt(object.value, "metadata", "labels", "app.kubernetes.io/managed-by") === "Helm") return false;
   return sendsAll(snapshot) && !(live.state === "live" && migratesByItself(live.live));
 }
 
-/** Whether an apply would be taken but for conflicts, and removes nothing that the same name sent before. */
+/** Whether the apply would succeed apart from conflicts, without removing fields that the same manager applied before. */
 function sendsAll(snapshot: Snapshot): boolean {
   const isJudged = !["refused", "undecided"].includes(predict(snapshot).verdict);
   return isJudged && !isPartial(snapshot) && droppedFields(snapshot).removed.length === 0;
@@ -122,16 +121,16 @@ function isAutoscaled({ managers }: FieldConflict): boolean {
   return managers.some((owner) => knownManager(owner)?.kind === "autoscaler");
 }
 
-/** Whether items of a list, or keys of a map, would be gone that others put there and don't put back. */
+/** Whether forcing would drop list items or map keys that other managers added and will not restore. */
 function dropsItems({ live, sent, managers }: FieldConflict): boolean {
   const isKept = managers.every((owner) => knownManager(owner)?.returns === "yes");
   return !isKept && (partChanges(live, sent)?.lacks.length ?? 0) > 0;
 }
 
-/** For CustomResourceDefinitions of a chart that came by kubectl: Helm then leaves them alone. */
+/** For a chart's CRDs that were installed with kubectl: makes Helm skip them. */
 const skipCrds: Proposal = { title: "Copy Helm's flag to skip the chart's crds folder", copies: "--skip-crds\n", declares: true };
 
-/** Of the ways that others than kubectl force. */
+/** Fix titles for the force options of tools other than kubectl. */
 const titles = {
   helm: "Copy Helm's force flags (whole release)",
   pulumi: "Copy Pulumi's annotation to force this object",
@@ -139,8 +138,8 @@ const titles = {
 } as const;
 
 /**
- * kubectl, applying server-side under whatever name, makes the records of client-side applies that name's own, and the apply then drops
- * what they held. Whoever has no record at all gets one that holds the annotation too.
+ * Whether kubectl's server-side apply, under any manager name, would migrate client-side entries and then drop their fields. An object
+ * without managedFields first gets an entry that also owns the last-applied annotation.
  */
 function migratesByItself({ object, managedFields }: LiveObject): boolean {
   if (stringAt(object, "metadata", "annotations", lastAppliedAnnotation) === undefined) return false;

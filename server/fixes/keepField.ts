@@ -9,7 +9,7 @@ import { counted, shortValue } from "../../shared/ownership/words.ts";
 import type { Fix, FixTarget } from "./fix.ts";
 import { withField } from "./titles.ts";
 
-/** Writes what the live object has and the file lacks into the file, so that it stays, and is owned. Never for Secrets. */
+/** Adds missing live fields to the file, so that they are kept and owned. Never offered for Secrets. */
 export const keepField: Fix = {
   id: "keep-field",
   codes: ["ignored-field", "removes-field", "keeps-field", "left-behind"],
@@ -36,7 +36,7 @@ interface Missing {
   readonly live: Value;
 }
 
-/** All that the finding tells of. */
+/** All missing fields that the finding covers. */
 function missing({ snapshot, code, path }: FixTarget): readonly Missing[] {
   if (code === "ignored-field") return unkeptFields(snapshot).filter((one) => one.whole === undefined && equalPaths(one.path, path));
   const leftovers = leftoversOf(snapshot);

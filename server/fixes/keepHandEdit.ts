@@ -6,7 +6,7 @@ import type { Fix } from "./fix.ts";
 import { additionTitle } from "./keepField.ts";
 import { liveLink, liveTitle } from "./useLiveValue.ts";
 
-/** Writes what somebody changed or added in the live object by hand into the manifest, so that the next apply keeps it. Never for Secrets. */
+/** Copies a manual edit from the live object into the manifest, so that the next apply keeps it. Never offered for Secrets. */
 export const keepHandEdit: Fix = {
   id: "keep-hand-edit",
   codes: ["edited-by-hand"],
@@ -14,7 +14,7 @@ export const keepHandEdit: Fix = {
     const { object, kind } = snapshot;
     const edits = preferredOnly ? [] : handEditsOf(snapshot);
     const edit = edits.find((candidate) => equalPaths(candidate.path, path));
-    // A Secret's live values are hidden from us.
+    // A Secret's live values are masked.
     if (edit === undefined || object.kind === "Secret") return [];
     const alike = edits.filter(({ sent, goes }) => sent === undefined && goes === edit.goes);
     const group = edit.sent === undefined ? (byAncestor(snapshot, alike).find((one) => one.includes(edit)) ?? [edit]) : [edit];

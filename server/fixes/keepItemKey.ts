@@ -9,17 +9,14 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix, FixTarget } from "./fix.ts";
 import { withText } from "./titles.ts";
 
-/**
- * Writes the merge key that the live item has, so that the item is that one and no other: the old key where it was changed, the missing one
- * where it was left out.
- */
+/** Restores a changed or omitted merge key, so that the manifest's item matches the live item. */
 export const keepItemKey: Fix = {
   id: "keep-item-key",
   codes: ["moved-item", "partial-key"],
   offer(target) {
     const { snapshot, code, preferredOnly } = target;
     const other = preferredOnly ? undefined : liveItem(target);
-    // It would be there twice.
+    // Do not create a duplicate item.
     if (other === undefined || valueAtPath(snapshot.object.value, other, snapshot.kind.type) !== undefined) return [];
     const writings = writingsFor(target, other);
     const edits = writings.length === 0 ? undefined : writeValues(snapshot.object, writings, snapshot.kind.type);

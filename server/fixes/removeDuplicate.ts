@@ -8,8 +8,8 @@ import type { Fix } from "./fix.ts";
 import { withField } from "./titles.ts";
 
 /**
- * Removes one of two equal list items, or one of two writes of a key: preferred where that one never counted, so that nothing changes. Of a
- * key kubectl sends the last; of an environment variable containers see the last; of items that are written alike either will do.
+ * Removes a duplicate list item or map key. Preferred if the removed one had no effect: kubectl sends the last duplicate key, containers
+ * see the last duplicate environment variable, and identical items are interchangeable.
  */
 export const removeDuplicate: Fix = {
   id: "remove-duplicate",
@@ -22,7 +22,7 @@ export const removeDuplicate: Fix = {
     const earlier = [{ path, nth: ordinal - 1 }];
     const removes = [{ path, nth: ordinal }];
     if (code === "yaml-duplicate-key") {
-      // Where the map itself is written twice, the key in its other text would go.
+      // If the parent map is itself duplicated, the edit would remove the key from the other copy.
       const around = locate(snapshot.object, path.slice(0, -1), snapshot.kind.type);
       if (own.effective || around.length > 1) return [];
       return {
@@ -49,7 +49,10 @@ export const removeDuplicate: Fix = {
   },
 };
 
-/** An environment variable of a container, of which only the last value counts, unless another one is made of an earlier. */
+/**
+ * Whether this is a container environment variable of which only the last value matters, because no other variable references an earlier
+ * one.
+ */
 function isHiddenVariable({ object, kind }: Snapshot, path: FieldPath): boolean {
   const [containers, , env, item] = path.slice(-4);
   if (containers?.kind !== "field" || !/^(?:initC|c)ontainers$/.test(containers.name)) return false;

@@ -4,8 +4,8 @@ import type { Fix } from "./fix.ts";
 import { withField } from "./titles.ts";
 
 /**
- * Takes a field out that the API server would refuse, ignore or fill in by itself, and a parent that this empties. Preferred where the same
- * object is created without it.
+ * Removes a field that the API server would reject, ignore or set itself, and any emptied parent. Preferred if the manifest creates the
+ * same object without it.
  */
 export const removeField: Fix = {
   id: "remove-field",

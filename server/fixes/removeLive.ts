@@ -15,7 +15,7 @@ import type { Fix, FixTarget } from "./fix.ts";
 import { withLive } from "./simulate.ts";
 import { withField } from "./titles.ts";
 
-/** A command that takes out of the live object what no apply of the file would: what somebody added there by hand, and what a former apply left. */
+/** Offers a command that removes live fields which no apply of the file would: manual additions and leftovers of earlier applies. */
 export const removeLive: Fix = {
   id: "remove-live",
   codes: ["edited-by-hand", "left-behind"],
@@ -45,8 +45,8 @@ function staying({ snapshot, code, path }: FixTarget): readonly FieldPath[] {
 }
 
 /**
- * The patch that removes them; undefined where one of them cannot be found. It goes through only while they stand where they were seen, with
- * the values that were seen. Hidden values are not in it: of a Secret the whole object must be as it was.
+ * Builds a JSON patch that removes the fields, or undefined if one is not found. The patch tests that their positions and values are
+ * unchanged. Secret values are never included; for a Secret it tests that the whole object is unchanged.
  */
 function removalPatch({ object, kind }: Snapshot, live: LiveObject, paths: readonly FieldPath[]): readonly Value[] | undefined {
   const places = paths.map((path) => placeOf(live.object, path, kind.type));
@@ -57,7 +57,7 @@ function removalPatch({ object, kind }: Snapshot, live: LiveObject, paths: reado
     object.kind === "Secret"
       ? [operation("test", ["metadata", "resourceVersion"], version)]
       : places.flatMap(({ tests: keys, steps, value }) => [...keys, operation("test", steps, value)]);
-  // From the end of a list to its start: what comes before an item keeps its place.
+  // Remove list items back to front, so that the remaining indexes stay valid.
   const removals = [...places].sort((a, b) => compareSteps(b.steps, a.steps)).map(({ steps }) => operation("remove", steps));
   return [...tests, ...removals];
 }
@@ -66,7 +66,7 @@ function removalPatch({ object, kind }: Snapshot, live: LiveObject, paths: reado
 interface Place {
   readonly steps: readonly (string | number)[];
   readonly value: Value;
-  /** Operations that test whether the items on the way are the ones that are meant. */
+  /** JSON patch tests that verify the identity of each list item on the path. */
   readonly tests: readonly Value[];
 }
 
@@ -103,7 +103,7 @@ function indexIn(list: readonly Value[], element: FieldPath[number], type: Snaps
   );
 }
 
-/** In the order of the object; items by their index. */
+/** Orders JSON pointer paths, comparing list indexes numerically. */
 function compareSteps(a: Place["steps"], b: Place["steps"]): number {
   for (let at = 0; at < Math.min(a.length, b.length); at++) {
     const [one, other] = [a[at], b[at]];

@@ -7,8 +7,8 @@ import type { Fix, FixTarget } from "./fix.ts";
 import { withText } from "./titles.ts";
 
 /**
- * Gives an undeclared field the near name that the schema declares. The key's quotes stay. Preferred where the cluster's own schema says so,
- * and the value is one for a field of that name; a newer cluster may know the field. It is a guess, so never done by itself.
+ * Renames an unknown field to a similar name from the schema, keeping the key's quotes. Preferred if the value fits that field and the
+ * schema is the cluster's own, since a newer cluster may know the original name. It is a guess, so it is never applied automatically.
  */
 export const renameField: Fix = {
   id: "rename-field",

@@ -5,7 +5,7 @@ import { typeAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix } from "./fix.ts";
 import { withText } from "./titles.ts";
 
-/** Writes a scalar so that kubectl sends the type that the schema wants: quotes a plain one, or takes the quotes off. */
+/** Adds or removes quotes so that kubectl sends the scalar type that the schema expects. */
 export const retypeValue: Fix = {
   id: "retype-value",
   codes: ["wrong-type", "yaml-problem", "yaml-1.1-value"],
@@ -27,12 +27,12 @@ export const retypeValue: Fix = {
         ? `${quotes ? "Add" : "Remove"} the quotes in the file`
         : withText(shown, (value) => `Change the file to ${value}`);
     const link = shown === undefined ? `${quotes ? "Add" : "Remove"} the quotes` : withText(shown, (value) => `Change to ${value}`);
-    // Only the quotes come and go: a value of a Secret is no part of the edit. No plain number, boolean or date has a character to escape.
+    // Edit only the quotes, so that no Secret value is part of the edit. Plain numbers, booleans and dates need no escaping.
     const edit = (from: number, to: number): TextEdit => ({ range: { start: from, end: to }, newText: quotes ? '"' : "" });
     const edits = quotes ? [edit(start, start), edit(end, end)] : [edit(start, start + 1), edit(end - 1, end)];
     return { title, link, preferred: code !== "yaml-1.1-value", edits };
   },
 };
 
-/** What reads as the type when it stands without quotes. */
+/** Patterns of unquoted scalars that parse as each type. */
 const fits = { numeric: /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/, boolean: /^(?:true|false)$/ } as const;

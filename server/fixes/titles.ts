@@ -1,4 +1,4 @@
-/** How the titles of fixes name fields and values: a menu shows about 60 characters, and the squiggle stands on the field anyway. */
+/** Shortens field names and values for fix titles. A menu shows about 60 characters, and the diagnostic already marks the field. */
 
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
@@ -8,8 +8,8 @@ import { shortPath, shortValue } from "../../shared/ownership/words.ts";
 export const maxTitle = 60;
 
 /**
- * A title with as much of the field's name as there is room for, from its end: "livenessProbe.initialDelaySeconds". `remarks` follow in brackets
- * behind a whole name, the first ones only where there is room for all.
+ * Builds a title with the longest suffix of the field name that fits: "livenessProbe.initialDelaySeconds". `remarks` follow a complete name
+ * in parentheses; the first ones are included only if all fit.
  */
 export function withField(path: FieldPath, title: (name: string) => string, remarks: readonly string[] = []): string {
   const whole = title(nameOf(path));
@@ -20,17 +20,17 @@ export function withField(path: FieldPath, title: (name: string) => string, rema
   return title(names.find((name) => name.length <= room) ?? cut(nameOf(path.slice(-1)), room));
 }
 
-/** An item alone is called by its key: `LOG_LEVEL`, not `[LOG_LEVEL]`. */
+/** A list item is named by its bare key: `LOG_LEVEL`, not `[LOG_LEVEL]`. */
 function nameOf(path: FieldPath): string {
   return shortPath(path).replace(/^\[(.*?)\]/, "$1");
 }
 
-/** A title with as much of the text as there is room for, from its start. */
+/** Builds a title with the longest prefix of the text that fits. */
 export function withText(text: string, title: (text: string) => string): string {
   return title(cut(text, maxTitle - title("").length));
 }
 
-/** A title with a value in it; of a long text the part in which it differs from the other value: "…:1.5.0". */
+/** Builds a title with a value. A long string is cut to the part that differs from the other value: "…:1.5.0". */
 export function withValue(value: Value, other: Value | undefined, title: (value: string) => string): string {
   const room = maxTitle - title("").length;
   // Two characters are for the quotes or ellipses.

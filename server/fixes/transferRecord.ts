@@ -17,9 +17,9 @@ import { withLive } from "./simulate.ts";
 import { withText } from "./titles.ts";
 
 /**
- * A command that makes a former record of ours, under another name or operation, part of the record that today's applies write: it finishes
- * a rename, and is the migration from client-side apply. A record of nobody's, as a restore or an object's first apply leaves it, just goes once
- * we have one of our own. No value changes; what the manifest lacks goes at the next apply, and the title counts it.
+ * Offers a command that merges the applier's former managedFields entry (another name or operation) into its current one. This completes a
+ * manager rename or a migration from client-side apply. An orphaned entry from a restore or first apply is deleted instead, once the
+ * applier has its own. No values change, but the next apply removes the fields that the manifest lacks; the title counts them.
  */
 export const transferRecord: Fix = {
   id: "hand-over",
@@ -35,7 +35,7 @@ export const transferRecord: Fix = {
     if (after === before || version === undefined) return [];
     const copies = patchCommand(live, [
       operation("replace", ["metadata", "managedFields"], encodeManagedFields(after) ?? []),
-      // The server refuses it for any other version than the one that it was worked out for.
+      // Makes the server reject the patch if the object has changed since it was computed.
       operation("replace", ["metadata", "resourceVersion"], version),
     ]);
     if (copies === undefined) return [];
@@ -51,7 +51,7 @@ function titleOf(records: readonly ManagedFieldsEntry[], removed: number): strin
   return withText(names, (text) => `${title} of ${text}`);
 }
 
-/** The records behind the finding that are ours, a client-side apply's or nobody's. */
+/** The finding's managedFields entries that are the applier's, from a client-side apply, or orphaned. */
 function formerRecords({ snapshot, code, path }: FixTarget): readonly ManagedFieldsEntry[] {
   if (code === "left-behind") {
     const leftover = leftoversOf(snapshot).find((candidate) => equalPaths(candidate.path, path));
@@ -72,7 +72,7 @@ function isNobodys(record: ManagedFieldsEntry): boolean {
   return knownManager(record)?.kind === "nobody";
 }
 
-/** All records, once this one is part of the applier's own; undefined where it cannot be. */
+/** The managedFields after merging `from` into the applier's entry; undefined if they cannot be merged. */
 function recordsAfter(
   { applier, object }: Snapshot,
   managedFields: readonly ManagedFieldsEntry[],
@@ -80,9 +80,9 @@ function recordsAfter(
 ): readonly ManagedFieldsEntry[] | undefined {
   if (!applier.decided || applier.with !== "server-side" || from.subresource !== "" || isApplyOf(applier.manager, from)) return undefined;
   const own = managedFields.find((entry) => isApplyOf(applier.manager, entry));
-  // Before there is one, the first apply has to be forced.
+  // If the applier has no entry yet, its first apply must be forced instead.
   if (isNobodys(from)) return own && managedFields.filter((entry) => entry !== from);
-  // Records of two versions of a kind cannot be put together: a path may mean another field.
+  // Entries of different API versions cannot be merged, because the same path may mean a different field.
   if ((own?.apiVersion ?? object.apiVersion) !== from.apiVersion || !managedFields.includes(from)) return undefined;
   const { time } = own ?? from;
   const fields = own === undefined ? from.fields : union(own.fields, from.fields);

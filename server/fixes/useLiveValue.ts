@@ -17,9 +17,9 @@ import type { Fix, Proposal } from "./fix.ts";
 import { withField, withText, withValue } from "./titles.ts";
 
 /**
- * Writes the live value into the manifest, so that the field is owned together with whoever holds it, or stays what it must be. Scalars, and
- * maps and lists entry by entry, with their comments; never the values of a Secret, which are hidden. Preferred where both mean the same.
- * Of a list that has items of its own the file can also get only those that it lacks.
+ * Writes the live value into the manifest, to share ownership of the field or leave an immutable field unchanged. Maps and lists are edited
+ * entry by entry to keep comments. Secret values are masked and never written. Preferred if the values are equivalent. For a list with
+ * items of its own, the fix can also add just the missing items.
  */
 export const useLiveValue: Fix = {
   id: "use-live-value",
@@ -42,7 +42,7 @@ export const useLiveValue: Fix = {
   },
 };
 
-/** Whether the live value is meant for this very object and no other that the file creates: what the cluster fills in, or makes up a name for. */
+/** Whether the live value is specific to this instance of the object, such as an injected value or a generated name. */
 function isOfThisObject(snapshot: Snapshot, code: string, path: FieldPath, live: Value): boolean {
   const managers = contestedAt(snapshot, path)?.conflict.managers ?? [];
   if (isFilledAnyway(snapshot, path, managers)) return true;
@@ -56,13 +56,13 @@ interface Way extends Pick<Proposal, "title" | "link"> {
   readonly value: Value;
 }
 
-/** What to write: the live value, or of a list what the file lacks of it. */
+/** The alternatives to offer: the whole live value, or only the list items that the file lacks. */
 function ways(path: FieldPath, live: Value, sent: Value, same: boolean): readonly Way[] {
   const whole = { value: live, title: liveTitle(path, live, sent, same), link: liveLink(live, sent) };
   const missing = !same && isList(live) && isList(sent) ? missingItems(live, sent) : [];
   if (!isList(sent) || !isList(live) || missing.length === 0) return [whole];
   const addition = { title: missingTitle(path, missing.length), link: "Add to file" };
-  // Where the file has nothing of its own, it says the same then.
+  // If the file has no items of its own, adding the missing ones gives the live list.
   const isWithin = sent.every((item) => live.some((other) => equalValues(item, other)));
   if (isWithin && missing.length + sent.length === live.length) return [{ ...addition, value: live }];
   // In a command line the position gives a word its meaning, so only a flag with its value can be appended.
@@ -77,12 +77,12 @@ export function liveTitle(path: FieldPath, live: Value, sent: Value, same = fals
   return withValue(live, sent, (value) => `Use the live value ${value}${remark}`);
 }
 
-/** The same as a link. */
+/** The fix's link text in a hover. */
 export function liveLink(live: Value, sent: Value): string {
   return isMap(live) || isList(live) ? "Use the live value" : withValue(live, sent, (value) => `Change to ${value}`);
 }
 
-/** The live items that the file lacks: none of its own has their name. */
+/** The live items whose name matches no item in the file. */
 function missingItems(live: ValueList, sent: ValueList): ValueList {
   const own = new Set(sent.map(itemIdentity));
   return live.filter((item) => !own.has(itemIdentity(item)));
@@ -114,7 +114,7 @@ function rewritten(snapshot: Snapshot, path: FieldPath, sent: Value, live: Value
   const at = (key: string): FieldPath => [...path, field(key)];
   const gone = [...sent.keys()].filter((key) => !live.has(key));
   const added = [...live].filter(([key]) => !sent.has(key));
-  // What is added stands behind the last key, which must not go then.
+  // New entries are inserted after the last key, so that key must not be removed.
   const last = [...sent.keys()].at(-1) ?? "";
   if (gone.length === sent.size || (added.length > 0 && !live.has(last))) return undefined;
   const dropped = dropFields(object, gone.map(at), kind.type);
@@ -127,7 +127,7 @@ function rewritten(snapshot: Snapshot, path: FieldPath, sent: Value, live: Value
     const own = sent.get(key);
     return own === undefined || equalValues(own, value) ? [] : rewritten(snapshot, at(key), own, value);
   });
-  // What comes through an alias or a merge key stands elsewhere too.
+  // A value from a YAML alias or merge key is shared with other fields.
   const place = locate(object, path, kind.type).find(({ effective }) => effective);
   const isOwn = place !== undefined && place.through === undefined && place.anchor === undefined;
   const edits = [written, ...changed].filter((some) => some !== undefined);
@@ -135,7 +135,7 @@ function rewritten(snapshot: Snapshot, path: FieldPath, sent: Value, live: Value
   return isWhole ? [...dropped.edits, ...edits.flat()] : undefined;
 }
 
-/** The edits within the items, where each of them is still the same one; undefined otherwise. */
+/** Edits each list item in place. Undefined unless all items keep their identity. */
 function itemByItem(snapshot: Snapshot, path: FieldPath, sent: ValueList, live: ValueList): readonly TextEdit[] | undefined {
   if (sent.length !== live.length) return undefined;
   const edits = sent.map((own, index) => {

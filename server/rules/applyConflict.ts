@@ -71,7 +71,7 @@ function reasonText(snapshot: Snapshot, conflict: FieldConflict): string {
   return lacks.length > 0 ? set : `${set}, and the file has its items in another order`;
 }
 
-/** The server's own name for all that was there before it kept records. */
+/** The manager name that the server gives to fields that existed before it tracked managedFields. */
 const beforeFirstApply = "before-first-apply";
 
 /** Go's zero values, which the server leaves out of many fields. */
@@ -79,19 +79,19 @@ function isZero(value: Value | undefined): value is Value {
   return value === null || value === false || value === 0 || value === "";
 }
 
-/** Whether all of them change fields for somebody: kubectl edit, a dashboard, a script. */
+/** Whether all managers are manual clients: kubectl edit, a dashboard, a script. */
 export function isEdit(managers: readonly ManagedFieldsEntry[]): boolean {
   return managers.length > 0 && managers.every((owner) => ["hand", "library"].includes(knownManager(owner)?.kind ?? ""));
 }
 
-/** Who will write the field again does it now; all others did it once. */
+/** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */
 export function sets(managers: readonly ManagedFieldsEntry[]): string {
   return managers.length === 1 && managers.every((owner) => !["hand", "library", "nobody"].includes(knownManager(owner)?.kind ?? ""))
     ? "sets"
     : "set";
 }
 
-/** What this file changes inside an atomic list or map, to be marked in the text; at most five places. */
+/** Up to five related locations for the file's changes inside an atomic list or map. */
 export function differingPlaces({ path, live, sent }: FieldConflict): NonNullable<Found["related"]> {
   if (isList(sent) && isList(live)) {
     const added = [...sent.entries()].filter(([, item]) => !live.some((other) => equalValues(other, item)));
@@ -106,7 +106,7 @@ export function differingPlaces({ path, live, sent }: FieldConflict): NonNullabl
   return changed.slice(0, 5);
 }
 
-/** What to do, where there is one safe way. */
+/** The advice for a conflict, if there is a single safe resolution. */
 function adviceOn(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
   const { path, managers, live } = conflict;
   const { applier } = snapshot;
@@ -151,12 +151,12 @@ function adviseChoice(snapshot: Snapshot, { managers, live, sent }: FieldConflic
   return force === undefined ? follow : `${follow}, or overwrite it with ${force}`;
 }
 
-/** Whether each of them fills the field in by itself, on every cluster that it runs in. */
+/** Whether all managers set the field automatically on every cluster that they run in. */
 export function isStandingWriter(managers: readonly ManagedFieldsEntry[]): boolean {
   return managers.every((owner) => ["autoscaler", "controller", "injector"].includes(knownManager(owner)?.kind ?? ""));
 }
 
-/** Whether a deployer under another name applied this very file before, and the one of today never applied the object. */
+/** Whether a deployer with a different manager name applied this same file, and the current applier never has. */
 function appliedAllOfIt({ applier, live, object, kind }: Snapshot, owner: ManagedFieldsEntry): boolean {
   const isDeployer = ["release", "deployer"].includes(knownManager(owner)?.kind ?? "");
   if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;

@@ -17,7 +17,7 @@ import { qualifyFinding } from "../../shared/ownership/unknownInputs.ts";
 import type { Found, Rule } from "./rule.ts";
 import { rules } from "./rules.ts";
 
-/** Everything the rules have to say about one object. */
+/** Runs all rules on one object and returns their findings. */
 export function check(snapshot: Snapshot): readonly Finding[] {
   if (snapshot.document.kind !== "objects") return [];
   const findings = new Map([...findCommonFindings(snapshot), ...runRules(snapshot)]);
@@ -54,7 +54,7 @@ function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
     rule.check(snapshot, prediction, (found) => {
       const place = placeInText(snapshot, found);
       const field = printPath(found.path);
-      // What is said of the object as a whole does not compete with other rules.
+      // Findings about the whole object are keyed by rule, so they do not displace each other.
       const key = field === ".kind" ? code : `${place.ordinal} ${field}`;
       const earlier = findings.get(key);
       if (earlier?.severity === "error") return;
@@ -72,12 +72,12 @@ function qualifyByVersion(snapshot: Snapshot, rule: Rule, { severity, detail }: 
   return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
 }
 
-/** What the user wants to hear of a text. */
+/** The user's severities and suppressions, with the text that may contain ignore comments. */
 interface Wishes extends Pick<Snapshot, "levels" | "ignores"> {
   readonly text: string;
 }
 
-/** What a rule says at a place of a text, with the severity that the user chose; undefined where it is to be kept silent. */
+/** Builds a finding at a text range with the configured severity; undefined if it is suppressed. */
 export function foundInText(
   wishes: Wishes,
   { code, severity: usual }: Rule,
@@ -88,12 +88,12 @@ export function foundInText(
   return { ...defaults, ...found, code, severity, message: composeMessage(found) };
 }
 
-/** What holds of a finding where its rule says nothing else. */
+/** Defaults for the properties that a rule omits from a finding. */
 const defaults = { ordinal: 0, related: [], managers: [], certainty: { kind: "certain" } } as const;
 
 /**
- * Where the squiggle goes: to the field's key; for a list item to its first line; for an absent field to the key of the nearest ancestor that
- * the text has. A value that comes from a YAML anchor is marked where it is used, and the anchor is named as related.
+ * The diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest ancestor. A value that comes
+ * from a YAML anchor is marked where it is used, and the anchor is named as related.
  */
 function placeInText(snapshot: Snapshot, found: Found): Pick<Finding, "range" | "ordinal" | "related"> {
   const { document, object } = snapshot;
@@ -118,7 +118,7 @@ function nearestAncestor(snapshot: Snapshot, path: FieldPath): FieldLocation | u
   return undefined;
 }
 
-/** Where a field is written; of several places the one of this ordinal, else the one that counts. */
+/** Locates a field. With several occurrences, picks the one with this ordinal, or else the effective one. */
 function locationOf({ object, kind }: Snapshot, path: FieldPath, ordinal?: number): FieldLocation | undefined {
   const locations = locate(object, path, kind.type);
   const found = locations.find((location) => location.ordinal === ordinal) ?? locations.find((location) => location.effective);
@@ -157,7 +157,7 @@ function ignoredCodes(text: string, offset: number): readonly string[] {
   return lines.flatMap((line) => /#\s*field-ownership-ignore:\s*([a-z0-9.-]+)\s+\S/.exec(line)?.[1] ?? []);
 }
 
-/** Nobody writes more comments above one field. */
+/** The maximum number of comment lines scanned above a field. */
 const maxLines = 50;
 
 function lineStart(text: string, offset: number): number {

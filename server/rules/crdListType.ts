@@ -40,5 +40,5 @@ export const crdListType: Rule = {
   },
 };
 
-/** For a version: definitions of operators may have hundreds of such lists. */
+/** Limit per CRD version, because operator CRDs may have hundreds of such lists. */
 const maxFindings = 5;

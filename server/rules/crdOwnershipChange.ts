@@ -50,10 +50,10 @@ export const crdOwnershipChange: Rule = {
 
 const keepMerging = "Keep the live merge settings if several managers write these objects";
 
-/** For a version: what changes beyond that is said once. */
+/** Limit per CRD version; further changes are summarized in one finding. */
 const maxFindings = 5;
 
-/** What becomes of the records, as tried on a real server. */
+/** Describes the effect on managedFields, as observed on a real server. */
 function describeChange({ name, what, live, sent, becomes }: MergeChange): Statement {
   const item = what === "list" ? "an item" : "a key";
   const consequence = {

@@ -49,7 +49,7 @@ export const duplicateItem: Rule = {
   },
 };
 
-/** What a patch does to the items of one key; undefined where the cluster has them as the file does. */
+/** Describes how a patch damages items with a duplicate key; undefined if the result matches the file. */
 function harmDone({ object, kind }: Snapshot, path: FieldPath, after: Value): string | undefined {
   const list = path.slice(0, -1);
   const type = typeAtPath(kind.type, list);

@@ -28,17 +28,17 @@ export const editedByHand: Rule = {
   check(snapshot, { result }, report) {
     if (!snapshot.applier.decided) return;
     const edits = handEditsOf(snapshot);
-    // Without force the server refuses it: where that is no conflict that may be claimed, nobody knows.
+    // An unforced server-side apply fails instead of reverting the edit. Without a reportable conflict, the outcome is unknown.
     const undoes = snapshot.applier.with !== "server-side" || snapshot.applier.force === true;
-    // Of a custom resource Helm 3 sends only what changed in the chart.
+    // For a custom resource Helm 3 sends only what changed in the chart.
     const stays = ({ path, live }: HandEdit): boolean =>
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
     for (const edit of edits) if (edit.sent !== undefined && undoes && !stays(edit)) report(describeChanged(snapshot, edit));
-    // What the file excludes has a finding of its own: to keep it would be no way out.
+    // A field that the file excludes has its own finding, and keeping it would not help.
     const excluded = exclusionsOf(snapshot).map(({ stays }) => printPath(stays));
-    // What goes with what the file no longer has is told with that.
+    // An edit below a removed field is reported with that removal.
     const { removed } = droppedFields(snapshot);
-    // So may what has no use any more, as a Service's `externalTrafficPolicy` once its type is another.
+    // The server may also drop a field that no longer applies, such as `externalTrafficPolicy` after a Service's type changes.
     const isUseless = (path: FieldPath): boolean =>
       result !== undefined && valueAtPath(result.object, path, snapshot.kind.type) === undefined;
     const missing = edits.filter(

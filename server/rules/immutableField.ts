@@ -57,7 +57,7 @@ function describe(snapshot: Snapshot, change: ImmutableChange): Omit<Found, "pat
   return { verdict: "changes", detail, severity: "warning", advice: "If your version fails instead, delete the object first" };
 }
 
-/** "image can't change once the object exists (live a, file b)"; a definition may say why in its own words. */
+/** "image can't change once the object exists (live a, file b)"; a CRD rule may supply its own message. */
 function reasonText(snapshot: Snapshot, change: ImmutableChange): string {
   const { path, reason, frozen, byDefinition } = change;
   const whole = isWhole(change) ? "" : ` is part of ${frozen.replace(/^\.(?:spec\.)?/, "")}, which`;
@@ -68,14 +68,14 @@ function reasonText(snapshot: Snapshot, change: ImmutableChange): string {
 function differenceText(snapshot: Snapshot, { path, live, sent }: ImmutableChange): string {
   if (sent === undefined) return `live ${shortValue(live, 40)}, no longer in the file`;
   if (live === null) return `new in the file: ${shortValue(sent, 40)}`;
-  // Where an item came or went, that is the change. The items themselves differ also by the defaults that the server filled in.
+  // If items were added or removed, report just the counts, because the items also differ by server defaults.
   if (isList(live) && isList(sent) && live.length !== sent.length)
     return `live ${counted(live.length, "item")}, file ${counted(sent.length, "item")}`;
-  // What means the same is refused too: the server compares what is written.
+  // Equivalent values are rejected too, because the server compares them literally.
   return partChanges(live, sent) === undefined ? valuesText(live, sent) : changeText(snapshot, { path, live, sent });
 }
 
-/** Whether the frozen field itself changes, not a part of it; list items in the paths are not compared. */
+/** Whether the immutable field itself changes, not a part of it; list items in the paths are not compared. */
 function isWhole({ path, frozen }: ImmutableChange): boolean {
   const [own, whole] = [printPath(path), frozen].map((text) => text.replaceAll(/\[[^[\]]*\]/g, "[]"));
   return own === whole;

@@ -131,7 +131,7 @@ const adviceByKeyword: Readonly<Record<string, string>> = {
   limit: "Lower the request, or raise the limit",
 };
 
-/** What a value may be, by the keyword of the schema or the check that refuses it. */
+/** Describes the allowed values, keyed by the failed schema keyword or check. */
 const bounds: Readonly<Record<string, (bound: string) => string>> = {
   enum: (values) => `, allowed: ${values.replace(/^\[|\]$/g, "")}`,
   minimum: (min) => `, and must be at least ${min}`,
@@ -152,12 +152,12 @@ const bounds: Readonly<Record<string, (bound: string) => string>> = {
   maxProperties: (max) => `, and takes no more than ${max} keys`,
 };
 
-/** Whether the item stands in the file, not only in the cluster. */
+/** Whether the item is in the file, not only in the cluster. */
 function isHere({ object, kind }: Snapshot, at: FieldPath): boolean {
   return valueAtPath(object.value, at.slice(0, -1), kind.type) !== undefined;
 }
 
-/** Of an item of the same name that only the cluster has: that it stays, and who set it. */
+/** Explains that a live-only item with the same name remains, and names its managers. */
 function stayingText(snapshot: Snapshot, at: FieldPath, name: string): string | undefined {
   const { live, kind, applier } = snapshot;
   if (isHere(snapshot, at) || live.state !== "live") return undefined;

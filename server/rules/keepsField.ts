@@ -62,11 +62,11 @@ function describeItems({ list, items, record }: UncoveredItems): Found {
 interface UncoveredItems {
   readonly list: FieldPath;
   readonly items: readonly { readonly path: FieldPath }[];
-  /** The manager's record. It names the list as one, which it was when it was atomic or empty, and so covers no items. */
+  /** The manager's managedFields entry. It owns the list as a leaf, from when it was atomic or empty, and so covers no items. */
   readonly record: ManagedFieldsEntry;
 }
 
-/** Only items that nobody else holds, and only where the manifest still has other items of the list. */
+/** Finds uncovered items that no other manager owns, in lists that still have other items in the manifest. */
 function uncoveredItems(snapshot: Snapshot): readonly UncoveredItems[] {
   const { applier, kind, live, object, duplicates } = snapshot;
   if (duplicates !== undefined || kind.schemaSource === "deduced" || !applier.decided || live.state !== "live") return [];

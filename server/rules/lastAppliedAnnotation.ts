@@ -23,7 +23,7 @@ export const annotationTooLarge: Rule = {
     const { applier, live } = snapshot;
     if (!applier.decided) return;
     const isClientSide = applier.with === "client-side";
-    // kubectl is taken for whoever applies a new object, and server-side for its way.
+    // For a new object, kubectl and server-side apply are only assumptions.
     const isAssumed = live.state === "absent" && applier.inferred && applier.manager === kubectlManager;
     if (!(isClientSide || isAssumed) || longAnnotation(snapshot) === undefined) return;
     report({

@@ -25,13 +25,13 @@ export const lostItem: Rule = {
     const { applier, live, kind, object } = snapshot;
     if (!applier.decided || applier.with === "server-side" || live.state !== "live" || result === undefined) return;
     if (kind.schemaSource === "deduced") return;
-    // Of items that are there twice the rule duplicate-item speaks.
+    // The duplicate-item rule reports duplicates.
     const told = findValidationErrors(snapshot).flatMap((validationError) =>
       validationError.kind === "duplicate" ? [validationErrorPath(validationError)] : [],
     );
     for (const path of pathsOf(difference(recordedLeaves([object.value], kind), recordedLeaves([result.object], kind)))) {
       const existing = existingPart(result.object, path, kind.type).length;
-      // Where the whole list is gone, its items are.
+      // If the whole list is lost, report its items.
       const item = path.slice(0, path[existing]?.kind === "field" && path[existing + 1]?.kind === "key" ? existing + 2 : existing + 1);
       if (item.at(-1)?.kind !== "key" || told.some((other) => equalPaths(other, item)) || touchesPlaceholder(object, item, kind.type))
         continue;

@@ -68,7 +68,7 @@ export const namespaceTerminating: Rule = {
   },
 };
 
-/** "shop", or where the file names none also where that is from: "shop (from context prod)". */
+/** "shop", or "shop (from context prod)" if the file has no namespace. */
 function namespaceText(source: Extract<LiveSource, { readonly from: "cluster" }>): string {
   return source.namespaceAssumed ? `${source.namespace ?? "default"} (${namespaceOrigin(source)})` : (source.namespace ?? "");
 }

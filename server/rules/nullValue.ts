@@ -65,7 +65,7 @@ function defaultOf(snapshot: Snapshot, after: Value, path: FieldPath): Value | u
   return typeof filled === "string" || filled.value === null ? undefined : filled.value;
 }
 
-/** We applied the empty field before, and it has become its default. */
+/** Whether the applier already applied the empty field, and the server defaulted it. */
 function isApplied({ live, applier, kind }: Snapshot, path: FieldPath, value: Value): boolean {
   if (live.state !== "live" || !applier.decided) return false;
   const current = valueAtPath(live.live.object, path, kind.type);
@@ -84,7 +84,7 @@ function othersBelow({ live, applier, kind, object }: Snapshot, path: FieldPath)
   return below.map(({ owner }) => owner.entry).filter((entry) => !isApplyOf(applier.manager, entry) && entry !== own);
 }
 
-/** What is written empty, down to the items of keyed lists: no other list has parts that somebody else may have filled. */
+/** Finds empty values. Only keyed lists are searched, because other managers cannot own parts of other lists. */
 function emptyFields(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; written: Value }[] {
   if (type === undefined || leftAlone.some((one) => isAtOrBelow(path, one))) return [];
   if (value === null) return path.at(-1)?.kind === "field" ? [{ path, written: null }] : [];
@@ -95,5 +95,5 @@ function emptyFields(value: Value, type: SchemaType | undefined, path: FieldPath
   );
 }
 
-/** Templates write empty labels and annotations, to which others always add some. */
+/** Skipped paths. Templates often emit empty labels and annotations, and other managers routinely add to them. */
 const leftAlone = [fieldPath("status"), fieldPath("metadata")];

@@ -66,8 +66,8 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): Found {
 }
 
 /**
- * How a client-side apply is kept from resetting a field that the file leaves to others. Helm's note of what it sent last can't be edited, so there
- * it happens once.
+ * Advises how to stop a client-side apply from resetting a field that the file leaves to others. Helm's stored release cannot be edited, so
+ * with Helm the reset happens once.
  */
 function wayOut(snapshot: Snapshot, group: Group<RemovedField>): string | undefined {
   const { applier } = snapshot;

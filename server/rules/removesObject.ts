@@ -54,7 +54,7 @@ export function describeRemoval(
   };
 }
 
-/** For the hover, which has nothing else to say of an object that stands in no file. */
+/** The hover text for a removed object, which no longer has a manifest. */
 export function explainRemoval(object: RemovedObject): readonly string[] {
   if (object.keptBecause !== undefined) return [`It stays in the cluster, and ${object.tool} no longer updates it`];
   return [`${object.tool} deletes it once it applies these files`, adviseKeeping(object, undefined)];

@@ -44,7 +44,7 @@ function isInTemplate(path: FieldPath): boolean {
 
 interface ReorderedList {
   readonly path: FieldPath;
-  /** The others who apply two or more of its items. */
+  /** Other managers that apply two or more of the list's items. */
   readonly others: readonly ManagedFieldsEntry[];
 }
 
@@ -71,7 +71,7 @@ function reorderedLists(snapshot: Snapshot, { result, verdict }: Prediction): re
   return [...found.values()];
 }
 
-/** Lists of which a record holds two items or more. */
+/** Finds the lists that have at least two items in the field set. */
 function* listsIn(set: FieldSet, path: FieldPath = []): Generator<FieldPath, void, undefined> {
   if (set.members.filter(({ kind }) => kind === "key" || kind === "value").length > 1) yield path;
   for (const { element, set: below } of set.children) yield* listsIn(below, [...path, element]);
@@ -81,7 +81,7 @@ function severalItems(value: Value | undefined): boolean {
   return isList(value) && value.length > 1;
 }
 
-/** Both hold equal items, and not in the same order. */
+/** Whether two lists have the same items in a different order. */
 function isReordered(before: Value | undefined, after: Value | undefined): boolean {
   if (!isList(before) || !isList(after) || before.length !== after.length || equalValues(before, after)) return false;
   const left = [...before];

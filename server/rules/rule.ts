@@ -8,23 +8,23 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 export interface Rule {
   /** Kebab-case; never changes. */
   readonly code: string;
-  /** Unless the user chose another; `off`: silent unless chosen. */
+  /** The default severity. A rule that is `off` must be enabled by the user. */
   readonly severity: Severity | "off";
-  /** Reports what the rule has to say; plain and synchronous. */
+  /** Reports the rule's findings synchronously. */
   check(snapshot: Snapshot, prediction: Prediction, report: (found: Found) => void): void;
 }
 
 /**
- * What a rule says. Where its squiggle goes follows from the path; `.kind` stands for the whole object. An absent field is marked at its
- * nearest ancestor in the text, so a rule about absent fields reports once per ancestor. Without `certainty` it is certain.
+ * A finding as a rule reports it. The path determines its range; `.kind` means the whole object. An absent field is marked at its nearest
+ * ancestor, so rules report absent fields once per ancestor. `certainty` defaults to certain.
  */
 export interface Found extends Statement, Pick<Finding, "path">, Partial<Pick<Finding, "managers" | "certainty" | "causePath">> {
-  /** Instead of the rule's own severity. */
+  /** Overrides the rule's default severity. */
   readonly severity?: Severity;
-  /** Which place of the path is meant, where the text has several; without it the one that kubectl sends. */
+  /** Which occurrence of the path is meant. Defaults to the one that kubectl sends. */
   readonly ordinal?: number;
-  /** The place in the text, where the path does not name it. */
+  /** An explicit text range, if the path does not identify it. */
   readonly range?: Range;
-  /** Values below the path that are worth pointing at, each with a few words. */
+  /** Related locations below the path, each with a short message. */
   readonly related?: readonly { readonly path: FieldPath; readonly ordinal?: number; readonly message: string }[];
 }

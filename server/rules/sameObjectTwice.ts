@@ -36,7 +36,7 @@ export const sameObjectTwice: Rule = {
   },
 };
 
-/** What the document before this one sets and this one lacks; nothing where the schema is a guess. */
+/** The fields that the previous declaration sets and this one lacks. Empty if the schema is deduced. */
 function lostFields({ duplicates, object, kind }: Snapshot): readonly { readonly path: FieldPath }[] {
   const before = duplicates?.before;
   if (before === undefined || kind.schemaSource === "deduced") return [];

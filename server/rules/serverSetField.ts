@@ -55,7 +55,7 @@ export const serverSetField: Rule = {
   },
 };
 
-/** We applied it before: applying it again changes nothing. */
+/** Whether the applier already applied the field, so that applying it again changes nothing. */
 function isApplied({ live, applier }: Snapshot, path: FieldPath): boolean {
   if (live.state !== "live" || !applier.decided) return false;
   return live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry) && has(entry.fields, path));

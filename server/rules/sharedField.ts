@@ -41,7 +41,7 @@ interface SharedField {
   readonly managers: ManagedFieldsEntry[];
 }
 
-/** The manifest's leaves that others hold, by records of its own version: another version's paths may mean other fields. */
+/** The manifest's leaf fields that other managers own. Entries of other API versions are skipped, since their paths may differ. */
 function sharedFields({ object, kind }: Snapshot, entries: readonly ManagedFieldsEntry[], manager: string): Iterable<SharedField> {
   const leaves = recordedLeaves([object.value], kind);
   const found = new Map<string, SharedField>();

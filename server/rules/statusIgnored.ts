@@ -26,7 +26,7 @@ export const statusIgnored: Rule = {
   },
 };
 
-/** Empty all the way down, or what Go writes for what was not set; empty lists only in a definition, where controller-gen writes them. */
+/** Whether a value holds only empty maps and Go zero values. Empty lists count only in a CRD, where controller-gen emits them. */
 function saysNothing(value: Value, { kind }: Snapshot["object"]): boolean {
   const inside = (below: Value): boolean => {
     if (isMap(below)) return [...below.values()].every(inside);

@@ -24,7 +24,7 @@ export const takesOver: Rule = {
     const isPatch = applier.decided && applier.with !== "server-side";
     for (const conflict of overwrittenFields(snapshot)) {
       const { path, live, sent, managers, certainty } = conflict;
-      // What a client-side apply undoes of edits is told as that, and every apply does it.
+      // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
       if ((partChanges(live, sent)?.lacks ?? []).length > 0 || (isPatch && isEdit(managers))) continue;
       const spelling = sameMeaning(snapshot, conflict)?.advice;
       report({

@@ -1,4 +1,4 @@
-/** Rules about the text itself. They speak whatever is known of the live object. */
+/** Rules about the YAML text itself. They do not depend on the live object. */
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { pathAt } from "../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestObject, ManifestProblem } from "../../shared/manifest/model.ts";
@@ -60,7 +60,7 @@ function textProblems(snapshot: Snapshot, code: ManifestProblem["code"]): readon
   });
 }
 
-/** A document's problems by the root of the object that they stand in, or of the first one; copies of an object share their root. */
+/** Groups a document's problems by the root node of their object, or else of the first object. Copies of an object share the root. */
 const byObject = memoize(({ objects, problems }: ManifestDocument) => {
   const found = new Map<ManifestObject["source"]["root"], ManifestProblem[]>();
   for (const problem of problems) {

@@ -50,7 +50,7 @@ export const unreadableOwners: Rule = {
 
 const resetPatch = '{"metadata":{"managedFields":[{}]}}';
 
-/** A record of the object's group at a version that is not served. */
+/** Finds a managedFields entry whose version of the object's API group is not served. */
 function unservedRecord({ kind, object }: Snapshot, records: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
   const group = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
   return records.find(({ apiVersion }) => apiVersion.startsWith(group) && kind.served?.includes(apiVersion) === false);

@@ -37,7 +37,7 @@ export const wrongType: Rule = {
   },
 };
 
-/** A value that has the type of the schema, but not the form that Kubernetes reads. */
+/** Describes a value that has the right type but a format that Kubernetes cannot parse. */
 function describeUnreadable({ object, kind }: Snapshot, path: FieldPath): Statement {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   const name = typeAtPath(kind.type, path)?.type.named ?? "";
@@ -53,7 +53,7 @@ const forms: ReadonlyMap<string, string> = new Map([
   ["IntOrString", "an integer or a string"],
 ]);
 
-/** "1GiB", "1gi" and "512 MB" with the suffix that Kubernetes knows; undefined where none is near. */
+/** Corrects the suffix of quantities such as "1GiB", "1gi" and "512 MB"; undefined if no valid suffix is similar. */
 function intendedQuantity(text: string): string | undefined {
   const [, amount, suffix = ""] = /^([0-9]{1,20}(?:\.[0-9]{1,20})?) ?([kmgtpe]i?)b?$/i.exec(text.trim()) ?? [];
   if (amount === undefined) return undefined;

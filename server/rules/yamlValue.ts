@@ -35,10 +35,10 @@ export const yamlValue: Rule = {
 
 const misleading = /^(?:y|n|yes|no|on|off|[-+]?0[0-7_]+)$/i;
 
-/** The same anywhere in a text. Most texts hold none and need no closer look. */
+/** A quick pre-check for misleading scalars anywhere in the text. Most documents have none. */
 const mayHold = /[\s:,[{-](?:y|n|yes|no|on|off|[-+]?0[0-7_]+)[ \t]*(?:[\r\n,\]}#]|$)/i;
 
-/** To find the place of each takes as long as its map or list. */
+/** Limited because locating each value takes time linear in the size of its map or list. */
 const max = 100;
 
 /** The numbers and booleans of a value where its schema takes any scalar. */

@@ -1,9 +1,9 @@
 /**
- * Tells by its looks whether a text could have objects for a cluster. Nothing is started for a text that has none: values, workflows,
- * Compose files, and files that look like an object but are read by a tool on its own computer.
+ * A quick heuristic for whether a text contains Kubernetes objects. It avoids starting any work for values files, workflows, Compose files
+ * and local tool configuration that only looks like an object.
  */
 
-/** API groups that no cluster has. The tool is named where the group doesn't say it. */
+/** API groups of tool configuration, which no cluster serves. */
 const toolGroups: ReadonlySet<string> = new Set([
   "apiserver.config.k8s.io",
   "audit.k8s.io",
@@ -29,7 +29,7 @@ const toolGroups: ReadonlySet<string> = new Set([
   "test.gatekeeper.sh",
 ]);
 
-/** Whether a tool reads it instead of a cluster. */
+/** Whether the object is configuration for a local tool rather than a cluster resource. */
 export function isForTool(apiVersion: string, kind: string): boolean {
   if (apiVersion === "v1") return kind === "Config"; // a kubeconfig
   return toolGroups.has(apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/"))));
@@ -48,7 +48,7 @@ const blockKey = {
   apiVersion: /^["']?apiVersion["']?[ \t]*:[ \t]+["']?([^\s"']+)/m,
   kind: /^["']?kind["']?[ \t]*:[ \t]+["']?([^\s"']+)/m,
 };
-/** Inside of braces, as in JSON. */
+/** Key patterns for flow style and JSON. */
 const flowKey = {
   apiVersion: /\bapiVersion["']?\s*:\s*["']?([^\s"',}]+)/,
   kind: /\bkind["']?\s*:\s*["']?([^\s"',}]+)/,

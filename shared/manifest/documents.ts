@@ -1,6 +1,6 @@
 /**
- * A file's text → its documents → the trees that kubectl reads from each: one of YAML, or a stream of JSON values.
- * Invariant: the documents tile the text; each but the first starts with its separator line.
+ * Splits a file into documents and parses each as kubectl does: as one YAML tree or a stream of JSON values.
+ * Invariant: the documents cover the text without gaps; each but the first starts with its separator line.
  * Counterpart in Go: apimachinery YAMLReader and YAMLOrJSONDecoder.
  */
 import { YamlError, type YamlNode } from "../yaml/node.ts";
@@ -13,12 +13,12 @@ export interface DocumentText {
   readonly text: string;
 }
 
-/** The documents of a text, split as kubectl does at every line that starts with `---`, whatever stands behind. None where it is empty. */
+/** Splits a text as kubectl does, at every line that starts with `---`, whatever follows. An empty text has no documents. */
 export function splitDocuments(text: string): DocumentText[] {
   return documentStarts(text).map((start, index, starts) => ({ start, text: documentText(text, start, starts[index + 1]) }));
 }
 
-/** Where each of them starts. */
+/** The start offset of each document. */
 export function documentStarts(text: string): number[] {
   const starts: number[] = [];
   let start = 0;
@@ -30,25 +30,25 @@ export function documentStarts(text: string): number[] {
   return starts;
 }
 
-/** One of them. A slice keeps the whole file version in memory that it was cut from; joining and cutting again makes a string of its own. */
+/** Copies one document's text. A plain slice would keep the whole file in memory; concatenating and slicing again forces a copy. */
 export function documentText(text: string, start: number, end?: number): string {
   return ` ${text.slice(start, end)}`.slice(1);
 }
 
-/** What was read of one document. */
+/** The parse result of one document. */
 export interface DocumentTrees {
   /** The roots, in text order. */
   readonly roots: readonly YamlNode[];
   readonly error: YamlError | undefined;
-  /** Where reading ended: what follows is lost, or is where the error is. */
+  /** The offset at which parsing stopped. The rest is ignored or contains the error. */
   readonly end: number;
   readonly json: boolean;
   readonly sawTemplate: boolean;
 }
 
 /**
- * The trees of a document's text. A last line without line break counts as one with it. `withSeparator`: the separator line at
- * the start of the text is YAML to kubectl too, which matters for `---#comment` only.
+ * Parses a document, treating its last line as terminated. `withSeparator`: kubectl also parses the leading separator line as YAML, which
+ * matters only for `---#comment`.
  */
 export function readTrees(text: string, withSeparator = false): DocumentTrees {
   if (looksLikeJson(text)) {
@@ -63,7 +63,7 @@ export function readTrees(text: string, withSeparator = false): DocumentTrees {
   return { roots: root === undefined ? [] : [root], error, end, json: false, sawTemplate };
 }
 
-/** JSON values one after the other; the error is where the next one fails. */
+/** Parses consecutive JSON values up to the first error. */
 export function readJsonStream(text: string): DocumentTrees {
   const roots: YamlNode[] = [];
   let end = 0;
@@ -92,5 +92,5 @@ export function separatorLine(text: string): { readonly end: number; readonly pr
   return { end, problem: new YamlError("syntax", "only a comment may follow --- on its line: kubectl refuses the file", start, last + 1) };
 }
 
-/** What Go does not trim. */
+/** Matches a character that Go does not treat as whitespace. */
 const notBlank = /[^\s\x85]|\ufeff/;

@@ -1,9 +1,8 @@
 /**
- * Takes fields out of a manifest's text.
- * Invariants: what is left parses and is the old value without these fields and without the parents that this emptied; a field that is
- * written twice goes wherever it is written; text that an anchor shares with other fields is never touched. Lines without a removed entry stay
- * byte for byte as they are, but for a comma that would be left behind a last entry; comments on the removed lines and those indented below
- * the removed entry go.
+ * Removes fields from a manifest's text.
+ * Invariants: the result parses to the old value minus these fields and any emptied parents. All occurrences of a duplicated field are
+ * removed. Text shared through an anchor is never edited. Other lines are unchanged, except for a comma that would become trailing.
+ * Comments on removed lines, or indented below a removed entry, are removed too.
  */
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { SchemaType } from "../schema/model.ts";
@@ -13,16 +12,16 @@ import { type Way, waysTo, writesOfKey } from "./locate.ts";
 import type { ManifestObject, Range, TextEdit } from "./model.ts";
 
 export interface DroppedFields {
-  /** In text order, without overlaps; worked out when they are asked for. */
+  /** In text order, without overlaps; computed lazily. */
   readonly edits: readonly TextEdit[];
-  /** What was left in, and why, as the end of a sentence. */
+  /** The fields that could not be removed, each with a reason phrased to end a sentence. */
   readonly refused: readonly { readonly path: FieldPath; readonly reason: string }[];
 }
 
-/** What to take out: a field wherever it is written, or one of several equal list items, or one of several writes of a key. */
+/** A field to remove: all its occurrences, or one duplicate list item or map key. */
 export interface Removal {
   readonly path: FieldPath;
-  /** Which of several; undefined: all. */
+  /** The occurrence to remove; undefined removes all. */
   readonly nth?: number | undefined;
 }
 
@@ -35,7 +34,7 @@ export function dropFields(object: ManifestObject, paths: readonly FieldPath[], 
   );
 }
 
-/** The edits for all of them at once: parents that they empty together go too. */
+/** Computes the edits for all removals together, including parents that they jointly empty. */
 export function drop(object: ManifestObject, removals: readonly Removal[], type: SchemaType): DroppedFields {
   const { root, text } = object.source;
   const removed = new Removed();
@@ -60,7 +59,7 @@ export function drop(object: ManifestObject, removals: readonly Removal[], type:
   };
 }
 
-/** The entries that go, and how many of each collection; what was added since it was last kept can be undone. */
+/** Tracks the removed entries and their count per collection. Additions since the last commit can be rolled back. */
 class Removed {
   readonly entries = new Set<Entry>();
   readonly #counts = new Map<CollectionNode, number>();
@@ -94,10 +93,10 @@ class Removed {
   }
 }
 
-/** Why a field cannot be taken out; does not leave this file. */
+/** Thrown if a field cannot be removed; always caught in this file. */
 class Refusal extends Error {}
 
-/** The places of the field; where a parent is written twice, only those in the one that counts. */
+/** The occurrences of a field. If a parent is duplicated, only those in the effective one. */
 function placesOf(root: YamlNode, { path, nth }: Removal, type: SchemaType): readonly Way[] {
   const ways = waysTo(root, path, type).filter(({ before }) => before?.effective !== false);
   const through = ways.find((way) => way.through !== undefined)?.through;
@@ -113,7 +112,7 @@ function placesOf(root: YamlNode, { path, nth }: Removal, type: SchemaType): rea
   return found;
 }
 
-/** Takes the entry, then each parent that is empty without it, wherever that is written. */
+/** Removes the entry, then every occurrence of each parent that becomes empty. */
 function take(place: Way, removed: Removed): void {
   takeEntries(place, [place.entry], removed);
   for (let at = place; removed.isEmpty(at.container); ) {
@@ -173,7 +172,7 @@ function removalEdits(text: string, root: YamlNode, removed: ReadonlySet<Entry>)
   return merged(ranges).map((range) => ({ range: withoutDanglingBreak(text, range), newText: "" }));
 }
 
-/** In block style an entry has its lines to itself, but for the first one behind its parent's dash. */
+/** In block style each entry has its own lines, except a first entry that follows its parent's dash. */
 function blockRanges(text: string, { entries }: CollectionNode, removed: ReadonlySet<Entry>): Range[] {
   const ranges: Range[] = [];
   for (const [index, entry] of entries.entries()) {
@@ -194,7 +193,7 @@ function blockRanges(text: string, { entries }: CollectionNode, removed: Readonl
   return ranges;
 }
 
-/** In flow style the commas between the entries that stay must stay, and no more. */
+/** In flow style, keep exactly the commas between the remaining entries. */
 function flowRanges(text: string, { entries }: CollectionNode, removed: ReadonlySet<Entry>): Range[] {
   const ranges: Range[] = [];
   const lastKept = entries.findLastIndex((entry) => !removed.has(entry));
@@ -233,7 +232,7 @@ function merged(ranges: readonly Range[]): Range[] {
   return result;
 }
 
-/** A file without line break at its end stays one without. */
+/** Preserves the absence of a final newline. */
 function withoutDanglingBreak(text: string, { start, end }: Range): Range {
   const atEnd = end === text.length && !text.endsWith("\n") && start === startOfLine(text, start);
   return atEnd ? { start: start - lineBreakBefore(text, start), end } : { start, end };
@@ -243,7 +242,7 @@ function endOf({ key, value }: Entry): number {
   return Math.max(value.end, key?.end ?? 0);
 }
 
-/** The start of the line behind the entry and the comments that are indented deeper than it. */
+/** The start of the line after the entry and the comments that are indented deeper than it. */
 export function endWithComments(text: string, entry: Entry, column: number): number {
   let end = nextLine(text, endOf(entry));
   for (let line = end; line < text.length; line = nextLine(text, line)) {

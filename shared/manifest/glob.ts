@@ -1,7 +1,8 @@
 /**
- * Globs as editors write them: `**` any folders, `*` and `?` within one name, `{a,b}` alternatives. Paths have forward slashes.
- * Our own, since Node's `path.matchesGlob` is experimental in the oldest Node we run on, and a glob comes from whoever wrote the workspace:
- * as a regular expression a hostile one would take for ever. Invariant: the time is bounded by the lengths of glob and path, multiplied.
+ * An editor-style glob: `**` matches any folders, `*` and `?` match within a name, `{a,b}` lists alternatives. Paths use forward slashes.
+ * Implemented here because `path.matchesGlob` is experimental in the oldest supported Node, and an untrusted glob compiled to a regular
+ * expression could backtrack catastrophically.
+ * Invariant: matching takes O(glob length × path length) time.
  */
 
 export interface Glob {
@@ -9,7 +10,7 @@ export interface Glob {
   test(path: string): boolean;
 }
 
-/** More than anybody writes. */
+/** Limits for untrusted globs, far above realistic use. */
 const maxLength = 1_000;
 const maxAlternatives = 100;
 
@@ -40,7 +41,7 @@ function matchesName(pattern: string, name: string): boolean {
   return matches(pattern, name, "*", (wanted, character) => wanted === "?" || wanted === character);
 }
 
-/** Of several stars only the last one is ever lengthened: what an earlier one leaves to it is enough. */
+/** Wildcard matching that backtracks only to the most recent star, which is sufficient. */
 function matches<T>(pattern: Indexed<T>, things: Indexed<T>, star: T, fits: (wanted: T, thing: T) => boolean): boolean {
   let [wanted, at] = [0, 0];
   let afterStar = -1;
@@ -71,7 +72,7 @@ function alternativesOf(glob: string): readonly string[] {
   return isBalanced(glob) ? expand(glob) : [glob];
 }
 
-/** Without braces; of too many, one more than may be. */
+/** Expands brace alternatives, stopping at one more than the limit. */
 function expand(glob: string): readonly string[] {
   const open = glob.indexOf("{");
   if (open < 0) return [glob];
@@ -88,7 +89,7 @@ function expand(glob: string): readonly string[] {
   return choices.flatMap((choice) => rests.map((rest) => glob.slice(0, open) + choice + rest)).slice(0, maxAlternatives + 1);
 }
 
-/** Otherwise braces are text like any other. */
+/** Whether the braces are balanced. Unbalanced braces match literally. */
 function isBalanced(glob: string): boolean {
   let depth = 0;
   for (const character of glob) {

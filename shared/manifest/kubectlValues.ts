@@ -1,5 +1,5 @@
 /**
- * A whole file's text → the objects that kubectl would send, or the first reason why it refuses the file.
+ * Parses a file into the objects that kubectl would send, or the first reason why it refuses the file.
  * Counterpart in Go: cli-runtime's StreamVisitor and FlattenListVisitor.
  */
 import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
@@ -12,7 +12,7 @@ import { looksLikeJson } from "../yaml/parseJson.ts";
 import { type DocumentTrees, readJsonStream, readTrees, separatorLine, splitDocuments } from "./documents.ts";
 
 export interface KubectlDocuments {
-  /** Lists flattened, empty documents left out; where there is an error, what can be read all the same. */
+  /** The objects, with lists flattened and empty documents skipped. After an error, those that are still readable. */
   readonly documents: Value[];
   readonly error?: string;
 }
@@ -68,7 +68,7 @@ export function objectsOf(value: Value): { readonly objects: readonly Value[]; r
   return error === undefined ? { objects } : { objects, error };
 }
 
-/** An item of a list with what it takes from the list; undefined where it is no object. */
+/** A list item with the kind and apiVersion inherited from its list; undefined if it is not an object. */
 export function itemOf(item: Value, kind: string, apiVersion: string): Value | undefined {
   if (item !== null && !(item instanceof Map)) return undefined;
   const itemKind = stringAt(item, "kind") ?? "";
@@ -80,8 +80,8 @@ export function itemOf(item: Value, kind: string, apiVersion: string): Value | u
 }
 
 /**
- * A text that starts as JSON is read as a stream of JSON values. If the first or second value is none, the rest is YAML; after two
- * values there is no way back.
+ * A text that starts as JSON is read as a stream of JSON values. If the first or second value is invalid, the rest is YAML; after two
+ * values there is no fallback to YAML.
  */
 function* treesIn(text: string): Generator<Pick<DocumentTrees, "roots" | "error">, void, undefined> {
   let rest = text;
@@ -102,7 +102,7 @@ function* treesIn(text: string): Generator<Pick<DocumentTrees, "roots" | "error"
 
 interface MetadataProblem {
   readonly path: FieldPath;
-  /** What the field must be. */
+  /** A description of the expected type. */
   readonly wanted: string;
 }
 

@@ -1,13 +1,13 @@
 /**
- * Offset in a text ⇄ line and column, both counted from 0; columns in UTF-16 units, as JavaScript's strings and the protocols count them.
- * Lines end with LF, CRLF or a lone CR. An offset outside the text means the nearest end of it.
+ * A zero-based line and column. Columns count UTF-16 code units, as in JavaScript and LSP. Lines end with LF, CRLF or a lone CR. Offsets
+ * outside the text are clamped.
  */
 export interface Position {
   readonly line: number;
   readonly column: number;
 }
 
-/** Answers in time logarithmic in the number of lines; made once per text. */
+/** Converts between offsets and positions in O(log lines). Build it once per text. */
 export interface LineIndex {
   readonly lineCount: number;
   positionAt(offset: number): Position;
@@ -16,7 +16,6 @@ export interface LineIndex {
   lineText(line: number): string;
 }
 
-/** The lines of a text. */
 export function lineIndex(text: string): LineIndex {
   const starts = lineStarts(text);
   const endOf = (line: number): number => {
@@ -41,7 +40,7 @@ export function lineIndex(text: string): LineIndex {
   };
 }
 
-/** Where the line of an offset starts. For one or two lines: many are asked of a `lineIndex`. */
+/** The start of the line that contains an offset. For many lookups, use `lineIndex`. */
 export function startOfLine(text: string, offset: number): number {
   let at = offset;
   while (at > 0 && !isLineBreak(text.charCodeAt(at - 1))) at--;

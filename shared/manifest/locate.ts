@@ -1,7 +1,7 @@
 /**
- * Field path ⇄ places in the text. A path has several places where a key is written twice, list items are equal, or a merge key (`<<`) writes it
- * too. In a map later writes win, and what `<<` writes counts at the place of the `<<`.
- * Invariant: the answers depend on the text and the schema only.
+ * Maps between field paths and text locations. A path has several locations if a key or list item is duplicated, or a merge key (`<<`) also
+ * sets it. Later map entries win, and merged entries count at the position of the `<<`.
+ * Invariant: results depend only on the text and the schema.
  */
 import { printJson } from "../fieldpath/json.ts";
 import { comparePathElements, equalPaths, type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
@@ -23,7 +23,7 @@ import type { FieldLocation, ManifestObject, Range } from "./model.ts";
 
 type Source = Pick<ManifestObject, "source">;
 
-/** The places of a path in text order; none where the text does not hold it. `[]` is the object itself. */
+/** The locations of a path in text order; empty if it is absent. `[]` is the object itself. */
 export function locate({ source: { root } }: Source, path: FieldPath, type: SchemaType): readonly FieldLocation[] {
   if (path.length === 0) {
     const range = rangeOf(root);
@@ -37,20 +37,20 @@ export function locate({ source: { root } }: Source, path: FieldPath, type: Sche
   return found;
 }
 
-/** Of many equal items each is asked for by its ordinal: the same path again and again. */
+/** Caches the last lookup, because the same path is looked up once per duplicate item. */
 const lastAsked: WeakMap<YamlNode, { readonly path: FieldPath; readonly type: SchemaType; readonly found: readonly FieldLocation[] }> =
   new WeakMap();
 
 export interface PathAtOffset {
   readonly path: FieldPath;
-  /** Which place of the path, in the numbering of `locate`. */
+  /** Which occurrence of the path, in the numbering of `locate`. */
   readonly ordinal: number;
   readonly part: "key" | "value" | "item";
 }
 
 /**
- * The path at an offset: at keys, values, anchors, dashes and brackets, not in the blanks and comments between entries. An alias is the field that
- * it stands for, `<<` and what it merges the map that it stands in.
+ * The path at an offset on a key, value, anchor, dash or bracket, but not in whitespace or comments between entries. An alias resolves to
+ * the field that uses it; `<<` and its value resolve to the enclosing map.
  */
 export function pathAt(object: Source, offset: number, type: SchemaType): PathAtOffset | undefined {
   const found = pathBelow(object.source.root, offset, [], type);
@@ -60,8 +60,8 @@ export function pathAt(object: Source, offset: number, type: SchemaType): PathAt
 }
 
 /**
- * The other fields that the text at an offset stands for, since aliases and merge keys use what is anchored around it. `path`: of the field at the
- * offset itself. A key that is written over where it is merged is not used there.
+ * The other fields that reuse the anchored text at an offset through aliases or merge keys. `path`: the field at the offset itself. Merged
+ * keys that are overridden are excluded.
  */
 export function usesAt(object: Source, offset: number, path: FieldPath, type: SchemaType): readonly FieldPath[] {
   const anchored = anchoredAt(object.source.root, offset);
@@ -76,13 +76,13 @@ export function usesAt(object: Source, offset: number, path: FieldPath, type: Sc
   });
 }
 
-/** What counts at a path. `shared`: an edit of it would change other places too. */
+/** The effective node at a path. `shared`: editing it would change other fields too. */
 export interface WrittenNode<N = ScalarNode | CollectionNode> {
   readonly node: N;
   readonly shared: boolean;
 }
 
-/** The scalar at a path as it is written: its quotes, or their absence, tell what kubectl made of it. `shared` too where it has a tag or anchor. */
+/** The scalar node at a path, whose quoting determines how kubectl parses it. A tag or anchor also makes it `shared`. */
 export function scalarAt(object: Source, path: FieldPath, type: SchemaType): WrittenNode<ScalarNode> | undefined {
   const { node, shared } = nodeAt(object, path, type) ?? {};
   if (node?.kind !== "scalar") return undefined;
@@ -100,20 +100,20 @@ export function nodeAt({ source: { root } }: Source, path: FieldPath, type: Sche
   return { node, shared };
 }
 
-/** One way from the root of an object to a place that writes a field. */
+/** One occurrence of a field in the YAML tree, linked to its ancestors. */
 export interface Way {
-  /** The way to the container. */
+  /** The occurrence of the parent. */
   readonly before: Way | undefined;
   /** The map or list that writes the field, or into which `<<` merges it. */
   readonly container: CollectionNode;
   readonly entry: Entry;
-  /** The first alias or `<<` on the way. */
+  /** The first alias or `<<` between the root and this field. */
   readonly through: { readonly kind: "alias"; readonly use: AliasNode } | { readonly kind: "merge"; readonly use: Entry } | undefined;
-  /** False where something written later replaces the field, or one around it. */
+  /** False if a later entry overrides the field or an ancestor. */
   readonly effective: boolean;
 }
 
-/** All ways to a path, none for `[]`: what else follows a path through the text rests on this. */
+/** Finds all occurrences of a path; none for `[]`. All other path lookups build on this. */
 export function waysTo(root: YamlNode, path: FieldPath, type: SchemaType): readonly Way[] {
   const found: Way[] = [];
   const descend = (node: YamlNode, depth: number, at: SchemaType | undefined, before: Way | undefined): void => {
@@ -133,12 +133,12 @@ export function waysTo(root: YamlNode, path: FieldPath, type: SchemaType): reado
   return found;
 }
 
-/** A place where a map or list writes what stands at one path element. */
+/** A map or list entry that matches one path element. */
 interface Written {
   readonly entry: Entry;
-  /** The `<<` entry of the map through which it comes. */
+  /** The `<<` entry that merges it in, if any. */
   readonly merge: Entry | undefined;
-  /** False where something written later replaces it. */
+  /** False if a later entry overrides it. */
   readonly effective: boolean;
 }
 
@@ -148,7 +148,7 @@ function writesOf(container: CollectionNode, element: PathElement, type: SchemaT
   return itemsAt(container, element, type).map((entry) => ({ entry, merge: undefined, effective: true }));
 }
 
-/** The places that write a key of a map, in the order in which they are read. */
+/** The entries that set a map key, in evaluation order. */
 export function writesOfKey(map: MapNode, name: string): readonly Written[] {
   const found: Written[] = [];
   for (const entry of entriesFor(map, name)) {
@@ -166,7 +166,7 @@ export function writesOfKey(map: MapNode, name: string): readonly Written[] {
   return found.map((write, index) => (index === winner || !write.effective ? write : { ...write, effective: false }));
 }
 
-/** The entries that may write the key: a long map is searched once, for all its keys. */
+/** The entries that may set the key. Large maps are indexed once. */
 function entriesFor(map: MapNode, name: string): readonly Entry[] {
   if (map.entries.length < 16 || map.value === undefined) return map.entries;
   let index = byName.get(map);
@@ -196,7 +196,7 @@ function itemsAt(list: ListNode, element: PathElement, type: SchemaType | undefi
   return found.filter(([, at]) => isIt(at)).map(([at]) => list.entries[at] as Entry);
 }
 
-/** Equal for equal elements, also where one is from FieldsV1, whose numbers print otherwise. */
+/** A lookup key that is equal for equal path elements, including those from FieldsV1, whose numbers print differently. */
 function nameOf(element: PathElement): string {
   if (element.kind === "key") return element.keys.map(({ name, value }) => `${name}=${printJson(value)}`).join();
   return element.kind === "value" ? printJson(element.value) : String(element.kind === "field" ? element.name : element.index);
@@ -212,7 +212,7 @@ function grouped<T>(all: readonly T[], keyOf: (one: T) => string): ReadonlyMap<s
   return groups;
 }
 
-/** Null where a merge key (`<<`) writes into the map: then its own entries do not tell all. */
+/** Map entries by key. Null if the map has a merge key (`<<`), because its own entries are then incomplete. */
 const byName: WeakMap<MapNode, ReadonlyMap<string, readonly Entry[]> | null> = new WeakMap();
 const byElement: WeakMap<readonly PathElement[], ReadonlyMap<string, readonly (readonly [number, PathElement])[]>> = new WeakMap();
 const noItems: ValueList = [];
@@ -270,14 +270,14 @@ function endWithColon({ key, value }: Entry): number {
   return Math.max(value.end, (key?.end ?? -1) + 1);
 }
 
-/** What stands in a merged map is a field of the map that it is merged into. */
+/** A field of a merged map belongs to the map that it is merged into. */
 function pathInMerge({ value }: Entry, offset: number, path: FieldPath, type: SchemaType | undefined): PathPart {
   const sources = value.kind === "list" ? value.entries.map((item) => item.value) : [value];
   const source = sources.find(({ start, end }) => start <= offset && offset <= end);
   return (source === undefined ? undefined : pathBelow(source, offset, path, type)) ?? { path, part: "value" };
 }
 
-/** The innermost node around an offset that aliases stand for. */
+/** The innermost node around an offset that an alias refers to. */
 function anchoredAt(root: YamlNode, offset: number): YamlNode | undefined {
   let found: YamlNode | undefined;
   for (let node: YamlNode | undefined = root; node !== undefined; ) {

@@ -14,8 +14,8 @@ export interface TextEdit {
 }
 
 /**
- * One `---` section of a file. All offsets are relative to its own text, so a document that did not change needs no
- * second look when the text above it grows.
+ * One `---` section of a file. All offsets are relative to its own text, so a document that did not change is not parsed again when the
+ * text above it grows.
  */
 export interface ManifestDocument {
   readonly text: string;
@@ -29,7 +29,7 @@ export interface ManifestDocument {
   readonly objects: readonly ManifestObject[];
 }
 
-/** Trouble with the text itself. */
+/** A syntax or structure problem in the manifest's text. */
 export interface ManifestProblem {
   readonly code:
     | "syntax"
@@ -54,17 +54,17 @@ export interface ManifestObject {
   /** The object as kubectl would send it. */
   readonly value: Value;
   readonly range: Range;
-  /** The text that the object stands in, and its tree; the values in it are as written, also those of Secrets. */
+  /** The source text and its YAML tree. Secret values are not masked here. */
   readonly source: { readonly text: string; readonly root: MapNode };
-  /** `# field-manager: NAME` and `# apply-with: WAY` of this document. */
+  /** `# field-manager: NAME` and `# apply-with: METHOD` of this document. */
   readonly directives: Directives;
-  /** Values of it are hidden, as those of Secrets are. */
+  /** Whether the object contains masked values, as a Secret does. */
   readonly hidesValues?: boolean;
-  /** Flux fills in `${VAR}` wherever it stands in the object. */
+  /** Whether Flux substitutes `${VAR}` throughout the object. */
   readonly substituted?: boolean;
 }
 
-/** What comments say about who applies. */
+/** Applier settings declared in manifest comments. */
 export interface Directives {
   readonly manager?: string;
   readonly applyWith?: string;
@@ -72,21 +72,21 @@ export interface Directives {
   readonly partial?: boolean;
 }
 
-/** Where a field stands in the text. A path has several places where a key is written twice or through an alias or merge key. */
+/** A field's location in the text. Duplicate keys, aliases and merge keys can give a path several locations. */
 export interface FieldLocation {
   readonly path: FieldPath;
-  /** 0 for the first place of this path, in text order. */
+  /** 0 for the first occurrence of this path, in text order. */
   readonly ordinal: number;
   /** Absent for list items, and for what comes through an alias or merge key. */
   readonly key: Range | undefined;
-  /** The value; what comes through an alias or merge key stands at the place of its use. */
+  /** The value's range or, if it comes from an alias or merge key, the range of that reference. */
   readonly value: Range;
   /** Key, value and the list item's dash. */
   readonly entry: Range;
-  /** The text stands in an anchor's definition and this is one of its uses: an edit there would change other places too. */
+  /** Set if the value comes from an anchor, so that editing it would change other fields too. */
   readonly through: "alias" | "merge" | undefined;
-  /** Where the value is defined, if it stands at an anchor elsewhere. */
+  /** Where the value is defined, if it comes from an anchor elsewhere. */
   readonly anchor: Range | undefined;
-  /** False for the lost one of two equal keys. */
+  /** False for a duplicate key that is overridden. */
   readonly effective: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * One document's text → what it is, the objects in it, and what is wrong with it.
- * Invariant: never throws, never marks more than one line, and leaves alone what is no object to apply.
+ * Parses one YAML document into its classification, objects and problems.
+ * Invariant: never throws, marks at most one line per problem, and ignores documents that are not objects to apply.
  */
 import { printPath } from "../fieldpath/printPath.ts";
 import { isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
@@ -17,7 +17,7 @@ import type { Directives, ManifestDocument, ManifestObject, ManifestProblem, Ran
 /** Longer texts would hold up the editor. */
 const maxLength = 3 * 1024 * 1024;
 
-/** The document of one text that `splitDocuments` gave. */
+/** Parses one of the documents that `splitDocuments` returns. */
 export function parseDocument(text: string): ManifestDocument {
   if (text.length > maxLength) {
     const message = "documents over 3 MiB are not checked";
@@ -58,7 +58,7 @@ function plain(text: string, kind: ManifestDocument["kind"], problems: readonly 
   return { text, kind, problems, objects: [] };
 }
 
-/** The document's object, or the items of a list; those without a name are none. */
+/** The document's object, or the items of a list; those without a name are skipped. */
 function objectsIn(text: string, node: YamlNode, value: Value): ManifestObject[] {
   const kind = stringAt(value, "kind") ?? "";
   const apiVersion = stringAt(value, "apiVersion") ?? "";
@@ -135,7 +135,6 @@ export function directivesOf(text: string): Directives {
   return directives;
 }
 
-/** A problem of the text, an error unless said otherwise. */
 function problem(
   code: ManifestProblem["code"],
   message: string,
@@ -151,7 +150,7 @@ export function lostKeyProblem(text: string, { entry, name }: LostKey): Omit<Man
   return { severity: "warning", message, range: wordRange(text, key.start, key.end) };
 }
 
-/** The part of a range on its first line; of an empty range the word behind it, at the end of the text the last character. */
+/** Clips a range to its first line. An empty range becomes the next word, or the last character at the end of the text. */
 export function wordRange(text: string, start: number, end: number): Range {
   if (start >= text.trimEnd().length) return lastCharacter(text);
   const word = start === end ? (/^[^\s:,]+/.exec(text.slice(start, start + 100))?.[0].length ?? 1) : end - start;

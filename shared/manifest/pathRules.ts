@@ -1,7 +1,7 @@
 /**
- * The text of a `.field-ownership.yaml` → what it says of which paths, and what is wrong with it.
- * Invariant: never throws. What is merely unknown is a warning and left out, so that a newer file still works here; what cannot be
- * understood is an error, and then no rule of the file is to be used: the one that names the right cluster may be missing.
+ * Parses `.field-ownership.yaml` into path rules and problems.
+ * Invariant: never throws. Unknown settings are skipped with a warning, for forward compatibility. Invalid content is an error that
+ * disables all of the file's rules, because the broken rule may be the one that selects the right cluster.
  */
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
@@ -17,40 +17,40 @@ import type { ManifestProblem, Range, TextEdit } from "./model.ts";
 import { lostKeyProblem, wordRange } from "./parseDocument.ts";
 import { printFlow } from "./printYaml.ts";
 
-/** What is said of the files whose path matches. */
+/** The settings for files that match a path glob. */
 export interface PathRule {
-  /** A glob, relative to the folder of the file that it stands in. */
+  /** A glob, relative to the config file's folder. */
   readonly path: string;
   readonly context?: string;
   readonly namespace?: string;
   readonly manager?: string;
   readonly applyWith?: (typeof ways)[number];
   readonly force?: boolean;
-  /** Whether the manager sends more than these files say of their objects. */
+  /** Whether the manager applies more fields than these files contain. */
   readonly partial?: boolean;
-  /** Folder of the kustomization as part of which these files are meant, relative to the folder of this file. */
+  /** The folder of the kustomization to check these files in, relative to the config file's folder. */
   readonly overlay?: string;
-  /** The name of the Helm release that the chart in the folder of `path` is. */
+  /** The Helm release name for the chart at `path`. */
   readonly release?: string;
   /** The release's chart where `path` names its values instead. `range` is that of the key `version`, or else `chart`. */
   readonly chart?: { readonly reference: string; readonly version?: string; readonly range: Range };
-  /** Files with its values, relative to the folder of this file; the last wins. */
+  /** The release's values files, relative to the config file's folder; the last wins. */
   readonly values?: readonly string[];
   /** The severity of findings, by code. */
   readonly severities?: Readonly<Record<string, (typeof levels)[number]>>;
   readonly ignores?: readonly PathIgnore[];
-  /** What stands behind a manager's name, in the user's own words. */
+  /** Display names by field manager name. */
   readonly aliases?: Readonly<Record<string, string>>;
-  /** Other names that are ours. */
+  /** Additional field manager names that belong to the user. */
   readonly us?: readonly string[];
 }
 
-/** Findings that are to be kept silent. */
+/** A suppression of findings. */
 interface PathIgnore {
   readonly code: string;
-  /** One field, printed as kubectl does; absent: all of them. */
+  /** A field path in kubectl's notation; if absent, all fields. */
   readonly field?: string;
-  /** YYYY-MM-DD: the last day on which it holds. */
+  /** The last day on which the suppression applies, as YYYY-MM-DD. */
   readonly until?: string;
 }
 
@@ -60,13 +60,13 @@ export interface PathRules {
   readonly problems: readonly RulesProblem[];
 }
 
-/** Trouble with the file itself. */
+/** A problem in the config file itself. */
 export type RulesProblem = Omit<ManifestProblem, "code">;
 
 export const ways = ["server-side", "client-side", "helm3"] as const;
 const levels = ["error", "warning", "information", "hint", "off"] as const;
 
-/** Reads the one document of the file; an empty text says nothing of anything. */
+/** Parses the config file's single document. An empty file has no rules. */
 export function readPathRules(text: string): PathRules {
   try {
     const { roots, error } = readTrees(text);
@@ -87,7 +87,7 @@ export function readPathRules(text: string): PathRules {
   }
 }
 
-/** What the user chose for the files that a pattern names: who applies them, their namespace, or what they are a part of. Written in this order. */
+/** A user's choice for the files that match a glob: their applier, namespace or apply unit. Keys are written in this order. */
 export type ChosenRule = Pick<PathRule, "path"> &
   (
     | Required<Pick<PathRule, "manager" | "applyWith">>
@@ -97,8 +97,8 @@ export type ChosenRule = Pick<PathRule, "path"> &
   );
 
 /**
- * The edits that say it in the text of a `.field-ownership.yaml`, which keep all that the user wrote there. It comes last, where it counts before
- * all others. Undefined where the text cannot be read.
+ * The edits that add a rule to `.field-ownership.yaml`, preserving existing content. The rule goes last, so it takes precedence. Undefined
+ * if the file is invalid.
  */
 export function addRule(text: string, rule: ChosenRule): readonly TextEdit[] | undefined {
   const isBroken = readPathRules(text).problems.some(({ severity }) => severity === "error");
@@ -110,13 +110,13 @@ export function addRule(text: string, rule: ChosenRule): readonly TextEdit[] | u
   return Object.entries(rule).every(([key, value]) => String(last.get(key)) === String(value)) ? edits : undefined;
 }
 
-/** In text order. */
+/** The edits that write the rule, in text order. */
 function ruleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | undefined {
   const newline = text.includes("\r\n") ? "\r\n" : "\n";
   const printed = Object.entries(rule).map(([key, value]) => `${key}: ${printFlow(value)}`);
   const item = (column: number): string => `${" ".repeat(column)}- ${printed.join(`${newline}${" ".repeat(column + 2)}`)}`;
   const insert = (at: number, newText: string, end = at): readonly TextEdit[] => [{ range: { start: at, end }, newText }];
-  /** On lines of its own, whether or not the line before it is finished. */
+  /** Inserts whole lines, terminating the previous line if necessary. */
   const insertLines = (at: number, lines: string): readonly TextEdit[] =>
     insert(at, at === 0 || text[at - 1] === "\n" ? `${lines}${newline}` : `${newline}${lines}`);
 
@@ -141,7 +141,7 @@ function ruleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | undefi
   return insertLines(endWithComments(text, last, column), item(column));
 }
 
-/** Where the last rule says just this of the same path, it says something else from now on. */
+/** Updates the last rule in place if it has the same path and sets exactly these keys. */
 function sameRule({ value }: Entry, { path, ...chosen }: ChosenRule): readonly TextEdit[] | undefined {
   const said = new Map(
     value.kind === "map" ? value.entries.map(({ key, value: own }) => [key?.kind === "scalar" ? key.text : "", own]) : [],
@@ -232,7 +232,7 @@ class Reading {
     return { reference, ...(version !== undefined && { version }), range: this.rangeOf(key) };
   }
 
-  /** What findings look like is no reason to use nothing of the file: mistakes here are warnings. */
+  /** Invalid severities are only warnings, because presentation settings should not disable the whole file. */
   private severities(at: FieldPath, value: Value): PathRule["severities"] {
     if (!isMap(value)) return this.leftOut(at, "severities must be a map of codes");
     const entries = [...value].flatMap(([code, written]) => {
@@ -281,7 +281,7 @@ class Reading {
     });
   }
 
-  /** One text, or a list of them. */
+  /** Reads a string or a list of strings. */
   private texts(at: FieldPath, value: Value): readonly string[] | undefined {
     const texts = isList(value) ? value : [value];
     if (texts.every((one) => typeof one === "string")) return texts;

@@ -1,7 +1,7 @@
 /**
- * Values that something fills in before the manifest is applied: what stands there now says nothing about what is sent. Claimed only where
- * somebody does that: `$(POD_IP)` is Kubernetes' own syntax, and `${HOME}` in a script or `<html>` in a page are text.
- * Invariant: reads the text, not the object's value, which hides the values of Secrets; takes time in proportion to it, whoever wrote it.
+ * Detects placeholders that are substituted before the apply, so that the sent value is unknown. Only likely substitutions count:
+ * `$(POD_IP)` is Kubernetes syntax, and `${HOME}` in a script or `<html>` in a page is literal text.
+ * Invariant: reads the source text, because the object's value has Secrets masked, and takes linear time even on hostile input.
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
@@ -12,7 +12,7 @@ import { targetOf, type YamlNode } from "../yaml/node.ts";
 import { waysTo } from "./locate.ts";
 import type { ManifestObject } from "./model.ts";
 
-/** Whether the value at a path, or one below it, or a name on the way to it, is filled in later. */
+/** Whether a placeholder occurs at or below a path, or in one of its keys. */
 export function touchesPlaceholder(object: ManifestObject, path: FieldPath, type: SchemaType): boolean {
   if (!mayTouch(object.source)) return false;
   if (hasPlaceholderName(path)) return true;
@@ -20,7 +20,7 @@ export function touchesPlaceholder(object: ManifestObject, path: FieldPath, type
   return waysTo(object.source.root, path, type).some(({ entry }) => nodeHoldsPlaceholder(object, entry.value, entry.name));
 }
 
-/** Whether it is filled in later and may then be what is live, so that nobody can say that it differs. */
+/** Whether the value has a placeholder that could resolve to the live value, so that no difference can be reported. */
 export function mayBecomeLive(object: ManifestObject, path: FieldPath, type: SchemaType, live: Value | undefined): boolean {
   if (!touchesPlaceholder(object, path, type)) return false;
   if (object.hidesValues === true || hasPlaceholderName(path)) return true;
@@ -28,14 +28,14 @@ export function mayBecomeLive(object: ManifestObject, path: FieldPath, type: Sch
   return sent === undefined || (live !== undefined && canComeOf(sent, live));
 }
 
-/** Whether anything in the object is filled in later. */
+/** Whether the object contains any placeholder. */
 export function holdsPlaceholder(object: ManifestObject): boolean {
   return mayTouch(object.source) && nodeHoldsPlaceholder(object, object.source.root, undefined);
 }
 
 /**
- * Whether a name, namespace, kind or version is filled in later. Wider than for values, in which such characters may mean themselves: no name
- * has them, so half a placeholder is enough, and the braces of a template.
+ * Whether a name, namespace, kind or version contains a placeholder. Looser than the check for values: valid names never contain these
+ * characters, so an opening delimiter or template braces are enough.
  */
 export function isPlaceholderName(text: string): boolean {
   return ["${", "$(", "{{"].some((opening) => text.includes(opening)) || encloses(text, "<", ">") || encloses(text, "__", "__");
@@ -46,15 +46,15 @@ function encloses(text: string, opening: string, closing: string): boolean {
   return start >= 0 && text.lastIndexOf(closing) > start + opening.length;
 }
 
-/** `${VAR}`, `<VAR>` or `__VAR__` and nothing else: what envsubst, sed and people fill in. */
+/** A value that is exactly `${VAR}`, `<VAR>` or `__VAR__`, to be replaced by envsubst, sed or hand. */
 const wholePlaceholder = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A-Za-z]\w*__)$/;
-/** Only Helm knows these words. */
+/** Template expressions specific to Helm. */
 const helmWords = /\{\{-?[ \t]*(?:\$?\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|(?:include|template|tpl)[ \t])/;
 const variable = /\$\{\w[^{}]*\}/;
-/** With the `$` that makes Flux leave it alone. */
+/** Also matches the extra `$` that escapes a variable for Flux. */
 const variables = /\$?\$\{\w[^{}]*\}/g;
 
-/** `name`: the field that holds the text. Of an image `${TAG}` may be a part: no image has such characters, so somebody fills them in. */
+/** `name`: the field that holds the string. In an image, an embedded `${TAG}` counts too, because it cannot be literal there. */
 function isPlaceholder({ substituted }: ManifestObject, text: string, name: string | undefined): boolean {
   if (wholePlaceholder.test(text.trim()) || isHelmValue(text)) return true;
   return (substituted === true || name === "image") && variable.test(text);
@@ -75,7 +75,7 @@ function nodeHoldsPlaceholder(object: ManifestObject, node: YamlNode, name: stri
   );
 }
 
-/** What is known by a name is not known while that is filled in later. */
+/** Whether a map key or merge key on the path is a placeholder, which makes the field's identity unknown. */
 function hasPlaceholderName(path: FieldPath): boolean {
   return path.some((element) => {
     if (element.kind === "field") return wholePlaceholder.test(element.name);
@@ -87,7 +87,7 @@ function hasPlaceholderName(path: FieldPath): boolean {
   });
 }
 
-/** Whether filling in may turn the one value into the other. What a live map has besides may be defaults. */
+/** Whether substitution could turn the sent value into the live one. Extra live map keys may be defaults. */
 function canComeOf(sent: Value, live: Value): boolean {
   if (isMap(sent))
     return isMap(live) && [...sent].every(([key, value]) => isPlaceholderName(key) || canComeOf(value, live.get(key) ?? null));
@@ -97,7 +97,7 @@ function canComeOf(sent: Value, live: Value): boolean {
   return !isMap(live) && !isList(live) && hasInOrder(String(live), fixedParts(sent));
 }
 
-/** What stands around that which is filled in. */
+/** The literal parts around the placeholders. */
 function fixedParts(text: string): readonly string[] {
   if (isHelmValue(text)) return [text.slice(0, text.indexOf("{{")), text.slice(text.lastIndexOf("}}") + 2)];
   const parts = [""];
@@ -126,7 +126,7 @@ function hasInOrder(text: string, [first = "", ...others]: readonly string[]): b
   return at <= text.length - last.length;
 }
 
-/** Most objects hold none at all; found out once. What an alias brings may stand elsewhere. */
+/** A cached pre-check, since most objects have no placeholders. An alias may refer to one outside the object. */
 function mayTouch(source: ManifestObject["source"]): boolean {
   let known = texts.get(source);
   if (known === undefined) {

@@ -1,6 +1,6 @@
 /**
- * A value as YAML text that kubectl reads back as the same value. The `yaml` package writes it.
- * Invariant: each string is read back by our own reader as soon as it is written, and quoted where that would read anything else.
+ * Prints a value as YAML that kubectl reads back as the same value. The `yaml` package writes it.
+ * Invariant: each string is read back by our own parser as soon as it is written, and quoted where that would read anything else.
  */
 import {
   type CreateNodeOptions,
@@ -17,33 +17,33 @@ import { evaluate } from "../yaml/evaluate.ts";
 import { YamlError } from "../yaml/node.ts";
 import { parseYaml } from "../yaml/parseYaml.ts";
 
-/** How a text is laid out. */
+/** YAML formatting options. */
 export interface YamlLayout {
-  /** Blanks by which a map stands further in than its key. */
+  /** The number of spaces by which nested maps are indented. */
   readonly indent: number;
-  /** Lists stand further in than their key, too. */
+  /** Whether lists are indented below their key too. */
   readonly indentSeq: boolean;
-  /** Longer texts begin below their key. Absent: none does. */
+  /** Strings longer than this start on the line below their key. No limit if absent. */
   readonly longestBesideKey?: number;
 }
 
-/** On lines of its own, the last one ended. */
+/** Prints block-style YAML with a final newline. */
 export function printYaml(value: Value, layout: YamlLayout): string {
   const { longestBesideKey, ...style } = layout;
   return new Document(value, readingWith(longestBesideKey)).toString({ ...writing, ...style });
 }
 
-/** On one line, fit to stand in brackets. */
+/** Prints a value on one line, valid inside a flow collection. */
 export function printFlow(value: Value): string {
   return new Document([value], readingWith()).toString({ ...writing, collectionStyle: "flow", flowCollectionPadding: false }).slice(1, -2);
 }
 
-/** The same of a key with its value. */
+/** Prints a key and its value in flow style. */
 export function printFlowEntry(name: string, value: Value): string {
   return printFlow(new Map([[name, value]])).slice(1, -1);
 }
 
-/** Whether the text is JSON, or may as well be: then all that is written into it is. */
+/** Whether the text looks like JSON, in which case edits must be JSON too. */
 export function isJsonText(text: string): boolean {
   return /^\uFEFF?\s*[[{]/.test(text);
 }
@@ -56,7 +56,7 @@ const checkedText = (longest: number): ScalarTag => ({
     if (inFlow && text.includes("\n")) return quoted(text);
     const scalar = text.length > longest ? Object.assign(new Scalar(text), { type: Scalar.BLOCK_LITERAL }) : item;
     const written = stringTag.stringify?.(scalar, context, onComment, onChompKeep) ?? quoted(text);
-    // As it would stand in a map that is not nested.
+    // Dedent the string as if it were in a top-level map.
     const shifted = written.replaceAll(`\n${indent.slice(indentStep.length)}`, "\n");
     const entry = implicitKey ? `${shifted}: ` : `x: ${shifted}\n`;
     return holds(inFlow ? `{${entry}}` : entry, implicitKey ? text : "x", implicitKey ? null : text) ? written : quoted(text);
@@ -69,7 +69,7 @@ function readingWith(longest: number = Number.POSITIVE_INFINITY): DocumentOption
     version: "1.1",
     aliasDuplicateObjects: false,
     merge: false,
-    // Else each map would be an ordered one, a type that kubectl does not know, and a key `<<` would be no text.
+    // Otherwise every Map would print as !!omap, which kubectl does not support, and a `<<` key would not be a plain string.
     customTags: (tags) =>
       tags.filter((tag) => typeof tag === "string" || !/:(omap|merge)$/.test(tag.tag)).map((tag) => (tag === stringTag ? texts : tag)),
   };
@@ -77,7 +77,7 @@ function readingWith(longest: number = Number.POSITIVE_INFINITY): DocumentOption
 
 const writing: ToStringOptions = { lineWidth: 0, doubleQuotedMinMultiLineLength: Number.POSITIVE_INFINITY };
 
-/** Whether kubectl reads a map of this one entry. */
+/** Whether kubectl parses the text as a map with exactly this entry. */
 function holds(text: string, name: string, value: Value): boolean {
   try {
     const { root, error } = parseYaml(text, 0);
@@ -89,7 +89,7 @@ function holds(text: string, name: string, value: Value): boolean {
   }
 }
 
-/** As in JSON, with escapes for what may not stand in YAML as it is. */
+/** Quotes a string as JSON does, also escaping characters that YAML does not allow literally. */
 function quoted(text: string): string {
   const asCode = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return JSON.stringify(text).replace(/[\x7f-\xa0\u2028\u2029\ufeff\ufffe\uffff]/g, asCode);

@@ -1,7 +1,7 @@
 /**
- * A text that does not parse → the same text with spaces in place of what is wrong, so that all else stays where it is and can be read.
- * Invariant: bounded work; what was passed over is named, since a text that lacks it says nothing about it.
- * No counterpart in Go: kubectl refuses the whole document.
+ * Recovers from syntax errors by replacing the broken parts with spaces, so that the rest parses at the same offsets.
+ * Invariant: work is bounded, and the blanked ranges are returned because their content is unknown rather than absent. There is no
+ * counterpart in Go: kubectl rejects the whole document.
  */
 import { evaluate } from "../yaml/evaluate.ts";
 import { YamlError } from "../yaml/node.ts";
@@ -12,15 +12,15 @@ import type { Range } from "./model.ts";
 
 export interface RecoveredText {
   readonly text: string;
-  /** What is blank now. */
+  /** The ranges that were replaced with spaces. */
   readonly gaps: readonly Range[];
 }
 
-/** More than a user breaks at once; each costs up to a whole read. */
+/** The limit on parse attempts, each of which may read the whole text. Users rarely make more errors at once. */
 const maxReads = 8;
 const maxLength = 128 * 1024;
 
-/** Undefined where it would take too much. */
+/** Returns the recovered text, or undefined if recovery exceeds the limits. */
 export function recover(text: string): RecoveredText | undefined {
   if (text.length > maxLength) return undefined;
   let reached: Attempt = { text, gaps: [], error: errorIn(text) };
@@ -66,8 +66,8 @@ function errorIn(text: string): YamlError | undefined {
 }
 
 /**
- * What may be wrong where reading ended, the likeliest first: a quote or bracket that is not closed, or all that follows it on its line, the
- * value on the line, the line, the line above it.
+ * Candidate ranges for a parse error, most likely first: an unclosed quote or bracket, the rest of its line, the value on the error's line,
+ * that line, and the line above.
  */
 function suspects(text: string, error: number): readonly Range[] {
   const start = startOfLine(text, error);
@@ -84,7 +84,7 @@ function suspects(text: string, error: number): readonly Range[] {
   ];
 }
 
-/** The last quoted text that began on an earlier line than it ended, and the innermost bracket that is open at an offset. */
+/** The offsets of the last multi-line quoted string and of the innermost bracket that is open at an offset. */
 function openedBefore(text: string, offset: number): readonly number[] {
   const open: number[] = [];
   let quote: number | undefined;
@@ -102,7 +102,7 @@ function openedBefore(text: string, offset: number): readonly number[] {
   return [...(quote === undefined ? [] : [quote]), ...open.slice(-1)];
 }
 
-/** A line with what is indented below it, which would be another's without it. The dash of a list item stays as long as the item does. */
+/** The range of a line and its indented block, which would otherwise attach to another key. A surviving list item keeps its dash. */
 function withBlock(text: string, start: number): Range {
   const line = text.slice(start, endOfLine(text, start));
   if (line.trim() === "") return { start, end: start + line.length };

@@ -1,7 +1,7 @@
 /**
  * Writes values into a manifest's text, in place of a scalar or a list, or as new keys and items at the end of their map or list.
- * Invariants: the result is read again, and offered only if it says these values; text that an anchor shares is never touched; a hidden value of a
- * Secret is never written.
+ * Invariants: the result is parsed again, and offered only if it contains these values; text that an anchor shares is never touched; a
+ * masked value of a Secret is never written.
  */
 
 import { equalValues } from "../fieldpath/compare.ts";
@@ -19,11 +19,11 @@ import type { ManifestObject, TextEdit } from "./model.ts";
 import { parseDocument } from "./parseDocument.ts";
 import { isJsonText, printFlow, printFlowEntry, printYaml, type YamlLayout } from "./printYaml.ts";
 
-/** What to write where. */
+/** A value to write at a field path. */
 export interface Writing {
   readonly path: FieldPath;
   readonly value: Value;
-  /** Where it is to be read afterwards, if elsewhere: a merge key names its own item. */
+  /** The path to verify afterwards, if different: changing a merge key changes the item's path. */
   readonly readAt?: FieldPath;
 }
 
@@ -33,7 +33,7 @@ export function writeValues(object: ManifestObject, writings: readonly Writing[]
   return edits !== undefined && says(object, writings, edits, type) ? edits : undefined;
 }
 
-/** The same, not read again yet: for edits that are part of others. Whoever has all of them asks `says` once. */
+/** Like `writeValues` but unverified, for composing larger edits. The caller must verify the combined edits with `says`. */
 export function untriedEdits(object: ManifestObject, writings: readonly Writing[], type: SchemaType): readonly TextEdit[] | undefined {
   if (object.hidesValues && writings.some(({ value }) => holdsHidden(value))) return undefined;
   const edits: TextEdit[] = [];
@@ -48,7 +48,7 @@ export function untriedEdits(object: ManifestObject, writings: readonly Writing[
   return edits;
 }
 
-/** What stands for a hidden value begins with a control character, which no written value does. */
+/** Whether a value contains a mask token. Tokens start with a control character, unlike real values. */
 function holdsHidden(value: Value): boolean {
   return isMap(value) || isList(value) ? [...value.values()].some(holdsHidden) : typeof value === "string" && value.startsWith("\u0001");
 }
@@ -62,7 +62,7 @@ function editFor(object: ManifestObject, { path, value }: Writing, type: SchemaT
     const newText = isJsonText(object.source.text) ? printJson(value) : printLike(node.style, value);
     return { range: { start: node.start, end: node.end }, newText };
   }
-  // A map that is written already cannot be written again beside itself.
+  // The field already exists, so inserting it would duplicate the key.
   if (locate(object, path, type).length > 0) {
     const own = isList(value) ? collectionAt(object, path, type) : undefined;
     return own?.kind === "list" && isList(value) ? rewriteList(object.source, own, value) : undefined;
@@ -71,7 +71,7 @@ function editFor(object: ManifestObject, { path, value }: Writing, type: SchemaT
   return parent === undefined ? undefined : insertion(object.source, parent, path, value);
 }
 
-/** A text that was in quotes stays in such quotes, as far as they can hold it. */
+/** Prints a value in the original quoting style, if that style can represent it. */
 function printLike(style: string, value: Value): string {
   if (typeof value !== "string" || style === "plain") return printFlow(value);
   return style === "single" && /^[\x20-\x7e]*$/.test(value) ? `'${value.replaceAll("'", "''")}'` : JSON.stringify(value);
@@ -83,7 +83,7 @@ function collectionAt(object: ManifestObject, path: FieldPath, type: SchemaType)
   return found === undefined || found.shared || found.node.kind === "scalar" ? undefined : found.node;
 }
 
-/** A new last entry. */
+/** The edit that appends an entry to a map or list. */
 export function insertion(source: YamlText, parent: CollectionNode, path: FieldPath, value: Value): TextEdit | undefined {
   const { text } = source;
   const last = path.at(-1);
@@ -116,7 +116,7 @@ export interface YamlText {
   readonly root: YamlNode;
 }
 
-/** On lines of their own, as far in as this, laid out and ended as the text around them; the last one is not ended. */
+/** Prints a block at the given indentation, with the document's layout and line endings but no final newline. */
 export function printLines({ text, root }: YamlText, value: Value, indent: number): string {
   const lines = printYaml(value, layoutOf(text, root)).replace(/\n$/, "").split("\n");
   return lines.map((line) => (line === "" ? line : " ".repeat(indent) + line)).join(newlineOf(text));
@@ -126,7 +126,7 @@ export function newlineOf(text: string): string {
   return text.includes("\r\n") ? "\r\n" : "\n";
 }
 
-/** How far the first map and the first list of a text stand further in than their keys; where there is none, as kubectl prints them. */
+/** Detects the indentation from the document's first nested map and list. Defaults to kubectl's style. */
 function layoutOf(text: string, root: YamlNode): YamlLayout {
   const steps = new Map<string, number>();
   const column = ({ start }: Entry): number => start - startOfLine(text, start);
@@ -144,7 +144,7 @@ function layoutOf(text: string, root: YamlNode): YamlLayout {
   return { indent: map, indentSeq: list > 0 };
 }
 
-/** Whether the text after the edits says these values. */
+/** Whether the edited text parses to the intended values. */
 export function says(object: ManifestObject, writings: readonly Writing[], edits: readonly TextEdit[], type: SchemaType): boolean {
   const text = applyEdits(object.source.text, edits);
   const after = parseDocument(text).objects.find(
@@ -158,8 +158,8 @@ export function says(object: ManifestObject, writings: readonly Writing[], edits
 }
 
 /**
- * The edit that makes a written list hold other items; undefined where it cannot be done item by item. An item that stays keeps its text, with the
- * comments above, behind and below it, wherever it goes.
+ * The edit that replaces a list's items; undefined if it cannot be done item by item. Retained items keep their text and surrounding
+ * comments, even when they move.
  */
 export function rewriteList(source: YamlText, list: ListNode, items: ValueList): TextEdit | undefined {
   if (list.anchor !== undefined || list.tag !== undefined || list.entries.length === 0 || items.length === 0) return undefined;
@@ -178,7 +178,7 @@ function inBrackets(text: string, list: ListNode, items: ValueList): TextEdit | 
   return { range: { start: first.start, end: last.value.end }, newText };
 }
 
-/** Each item has its lines to itself. */
+/** Rewrites a block-style list. */
 function onLines(source: YamlText, list: ListNode, items: ValueList): TextEdit | undefined {
   const { text } = source;
   const start = startOfLine(text, list.entries[0]?.start ?? 0);
@@ -197,7 +197,7 @@ function onLines(source: YamlText, list: ListNode, items: ValueList): TextEdit |
   return { range: { start, end }, newText: text.slice(start, end).endsWith("\n") ? `${lines}${newline}` : lines };
 }
 
-/** The texts of the items in their new order, each written one used once. */
+/** The text of each item in the new order, reusing each existing item's source at most once. */
 function arranged(list: ListNode, items: ValueList, textOf: (entry: Entry) => string, printed: (item: Value) => string): readonly string[] {
   const left = new Map<string, Entry[]>();
   for (const [at, entry] of list.entries.entries()) {
