@@ -1,8 +1,8 @@
 /**
- * From the documents of open files to findings, each step a derived value: who applies a document's objects, what else is known of them, and
- * what the rules say. A keystroke costs one document. Snapshots are large and kept for the documents last looked at only.
- * What all documents together say, a folder's vote and what is applied together, is published once each was looked at: computed when somebody
- * asks, it would keep a hover waiting for all of a long file. Work is done in slices, so that other questions are answered in between.
+ * Computes findings for open files in derived steps: each object's applier, its other facts, then the rule results. A keystroke
+ * recomputes one document. Snapshots are large, so only those of recently analyzed documents are cached.
+ * Cross-document results (the folder's applier vote, the apply set) are published after every document is analyzed; computing
+ * them on demand would block a hover on a long file. Work runs in time slices so that other requests are served in between.
  */
 
 import type { Finding } from "../../shared/ownership/finding.ts";
@@ -33,68 +33,68 @@ import {
 import { summarizeOutcome } from "./objectOutcome.ts";
 import { type Facts, factsOf, isSameFacts, type SnapshotSources, snapshotOf, whoApplies } from "./snapshots.ts";
 
-/** What was found in a document, relative to its own text. */
+/** The analysis of one YAML document. Offsets are relative to the document. */
 export interface PartAnalysis {
   readonly findings: readonly PartFinding[];
   /** By the object's index in the document; undefined for a saved live object. */
   readonly outcomes: readonly (ObjectOutcome | undefined)[];
-  /** The same in words, by the same index; undefined while the document has gaps. */
+  /** The display status of each object, by index; undefined while the document is only partly parsed. */
   readonly statuses: readonly (ObjectStatus | undefined)[];
-  /** The cluster has none of its objects. */
+  /** True if none of the document's objects exist in the cluster. */
   readonly isAbsent: boolean;
 }
 
 export interface PartFinding {
   readonly finding: Finding;
   readonly item: number;
-  /** Objects in other documents that it is about too; `uri`: in another file. */
+  /** Related objects in other documents. `uri` is set if the object is in another file. */
   readonly elsewhere?: readonly { readonly place: Place; readonly message: string; readonly uri?: string }[];
 }
 
 export interface Analysis {
-  /** Looks at what changed in a file, without keeping anybody waiting: then its answers cost nothing. */
+  /** Analyzes a file's changes without blocking the event loop, so that later queries hit the cache. */
   bringUpToDate(file: OpenFile): Promise<void>;
-  /** A file was closed: what is kept of the documents last looked at may be its. */
+  /** Call when a file closes, to drop cached data that may belong to it. */
   closed(): void;
-  /** What was found in each of its documents. */
+  /** Returns the analysis of each document in the file. */
   of(file: OpenFile): readonly PartAnalysis[];
-  /** The same of one, without a look at the others. */
+  /** Analyzes one document without touching the others. */
   ofPart(file: OpenFile, part: YamlDocument): PartAnalysis;
-  /** All that the answers about a file rest on: the same thing as long as none of them can be another. */
+  /** A token whose identity changes whenever any result for the file may have changed. */
   dependencies(file: OpenFile): unknown;
   objects(file: OpenFile, part: YamlDocument): readonly LocatedObject[];
   /** Undefined where the object is not compared with a live object. */
   snapshot(object: LocatedObject): Snapshot | undefined;
-  /** Of all objects of a document, also those whose name nobody knows yet. */
+  /** Returns a snapshot per object in the document, including objects whose name is not yet known. */
   snapshots(file: OpenFile, part: YamlDocument): readonly (Snapshot | undefined)[];
 }
 
 export interface AnalysisOptions extends SnapshotSources {
   /** The files that are checked together with this one, itself included. */
   readonly companions: (file: OpenFile) => readonly OpenFile[];
-  /** One command applies them all. */
+  /** True if a single command applies all companion files. */
   readonly oneCommand: boolean;
   readonly debounceMs: number;
   readonly log: Log;
 }
 
-/** What is derived for one document. */
+/** The derived values of one document. */
 interface LookedDocument {
   readonly facts: Derived<readonly (Facts | undefined)[]>;
   readonly analysis: Derived<PartAnalysis>;
 }
 
-/** What is derived for one file: the findings of each document, and of all. */
+/** The derived values of one file: its analyses per document and combined. */
 interface LookedFile {
   readonly each: Derived<readonly Derived<PartAnalysis>[]>;
   readonly all: Derived<readonly PartAnalysis[]>;
 }
 
-/** What is applied together: one for all the files of a command. */
+/** The apply set shared by all files of one command. */
 interface Together {
   readonly found: Derived<ApplySet>;
   readonly published: Input<ApplySet>;
-  /** A look at all their documents, which one of them takes for all. */
+  /** The running pass over all documents of the set, shared between its files. */
   look: Promise<boolean> | undefined;
 }
 
@@ -105,7 +105,7 @@ const maxExplained = 1_000;
 export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis {
   const { documentCache, appliers, companions, oneCommand } = options;
   const documents = new WeakMap<YamlDocument, LookedDocument>();
-  /** By object, why it was not checked when that was last said. */
+  /** The last logged reason why each object was not checked, to avoid repeating it. */
   const explained = createLruCache<string, string>(maxExplained);
   const snapshotsOf = createLruCache<PartAnalysis, readonly (Snapshot | undefined)[]>(maxParsed);
   const nextSlices = new Map<OpenFile, Promise<void>>();
@@ -125,7 +125,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     graph.derived<readonly unknown[]>(() => [file.role, file.ruleWarnings, options.pruning.of(file), lookAt(file).all.get()], areSame),
   );
 
-  /** While somebody types, what is read stays the same document, and keeps its answers. */
+  /** Keyed by the last valid parse, so that a document keeps its results while the user types. */
   function documentOf(file: OpenFile, part: YamlDocument): LookedDocument {
     const read = documentCache.readFor(part);
     const known = documents.get(read) ?? lookAtDocument(file, read);
@@ -150,7 +150,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
 
   const togetherWith = (file: OpenFile): Together => lookTogether(companions(file)[0] ?? file);
 
-  /** One for all the files that are applied together, by the first of them. */
+  /** Files that are applied together share one state, keyed by the first file. */
   const lookTogether = memoize((first: OpenFile): Together => {
     const named = graph.derived(() => namedTogether(companions(first), documentCache, oneCommand), isSameNames);
     return {
@@ -189,12 +189,12 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     return found;
   }
 
-  /** A user who misses a prediction finds the reason in the log. */
+  /** Logs why an object has no prediction, for troubleshooting. */
   function explain({ uri, path = uri }: OpenFile, snapshot: Snapshot): void {
     const { live } = snapshot;
     if (live.state === "pending") return;
     const { verdict, uncertain } = outcomeOf(snapshot);
-    // Of what is stale without its age, which is another each minute.
+    // Leave out a stale object's age, which would produce a new log line every minute.
     const failure = live.state === "live" ? live.stale : "message" in live ? live : undefined;
     const reasons = failure !== undefined ? [failure.message] : verdict === "undecided" ? uncertain : [];
     const id = `${uri}\n${nameInNamespace(snapshot)}`;
@@ -211,7 +211,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     return known;
   }
 
-  /** One for all who wait for the same file: with one each, four of them kept an answer from being sent for four slices. */
+  /** All waiters for a file share one time slice; with one each, N waiters would delay a response by N slices. */
   function nextSlice(file: OpenFile): Promise<void> {
     const slice =
       nextSlices.get(file) ??
@@ -223,7 +223,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     return slice;
   }
 
-  /** Does what is left to do, step by step; false where an edit made it useless. */
+  /** Runs the steps in time slices. Returns false if an edit made the work obsolete. */
   async function inSlices(file: OpenFile, steps: Iterable<void>): Promise<boolean> {
     const { version } = file;
     for (const _ of steps) {
@@ -235,7 +235,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   }
 
   function* findings(file: OpenFile): Iterable<void> {
-    // One after the other as they are parsed: the list of all would parse them at once, and most of them twice.
+    // Analyze each document right after parsing it. Building the full list first would parse most documents twice.
     for (const part of file.parts) if (part.lastValidParse === undefined) yield void documentOf(file, part).analysis.get();
     for (const analysis of lookAt(file).each.get()) if (!analysis.isFresh()) yield void analysis.get();
   }
@@ -244,7 +244,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     for (const { parts } of files) for (const part of parts) if (part.summary === undefined) yield void documentCache.summary(part);
   }
 
-  /** False where an edit made it useless. */
+  /** Publishes cross-document results. Returns false if an edit made them obsolete. */
   async function publish(file: OpenFile): Promise<boolean> {
     const all = togetherWith(file);
     if (!all.found.isFresh()) {
@@ -269,7 +269,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     async bringUpToDate(file) {
       do {
         if (file.parts.some((part) => part.text.length > longText && part.summary === undefined)) await pause(file, options.debounceMs);
-        // Findings first, while a document is parsed; then again those that go by what all of them together say.
+        // Compute findings while each document is still parsed, then redo those that depend on cross-document results.
       } while (!(await inSlices(file, findings(file))) || !(await publish(file)) || !(await inSlices(file, findings(file))));
     },
   };
@@ -281,7 +281,7 @@ function partFinding(finding: Finding, file: OpenFile, item: number, duplicate: 
   return { finding, item, elsewhere: [{ place: first, message: "the first one", ...(first.file !== file && { uri: first.file.uri }) }] };
 }
 
-/** Until nobody typed for a while. */
+/** Resolves once the file has not been edited for `debounceMs`. */
 async function pause(file: OpenFile, debounceMs: number): Promise<void> {
   for (;;) {
     const left = file.editedAt + debounceMs - performance.now();

@@ -1,6 +1,6 @@
 /**
- * Who applies the objects of the open files. Each object's own record is asked first, without the others: the folder's vote counts those
- * answers, and only who is undecided goes by the vote. So nothing goes round in a circle.
+ * Infers which field manager applies each object of the open files. An object's own managedFields decide first. The folder's vote
+ * counts those decisions and is used only for undecided objects, so there is no circular dependency.
  */
 
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
@@ -23,19 +23,19 @@ import type { Releases } from "../live/releases.ts";
 
 export interface Appliers {
   of(object: LocatedObject): Applier;
-  /** The Flux or Argo CD object that applies an object of a file, if only one can. */
+  /** Returns the Flux or Argo CD object that applies the object, if there is exactly one candidate. */
   deployerOf(file: OpenFile, answer: LiveAnswer): DeployerObject | undefined;
-  /** Whether this one applies the file, but in another cluster. */
+  /** Whether the deployer applies the file to a different cluster. */
   isElsewhere(file: OpenFile, deployer: DeployerObject): boolean;
-  /** Counts the votes of a file's objects, once each was looked at: until then what was counted last holds. */
+  /** Recounts a file's votes after all its objects are analyzed. Until then the previous count applies. */
   count(file: OpenFile): void;
-  /** The file was saved: what is remembered of objects that it no longer names goes. */
+  /** Call on save: drops cached appliers of objects that the file no longer contains. */
   forgetGone(file: OpenFile): void;
-  /** A file was closed: its vote stays as long as its folder has open files, or closing it would change their answers. */
+  /** Call on close. The file's vote is kept while its folder has open files, so that their results don't change. */
   closed(file: OpenFile, open: readonly OpenFile[]): void;
-  /** There is no such file any more, and it has no vote. */
+  /** Removes the vote of a file that no longer exists. */
   gone(file: OpenFile): void;
-  /** The live objects are those of another cluster. */
+  /** Resets all inferences after a switch to another cluster. */
   startOver(): void;
 }
 
@@ -58,7 +58,7 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
   const closed = new WeakSet<OpenFile>();
 
   function createFolder() {
-    // How many agree is said in a sentence only: each file that is opened would change the answers of all others for it.
+    // Ignore the vote count: it only appears in a message, and opening any file would otherwise invalidate all others.
     const isSameVote = (before: Vote | undefined, after: Vote | undefined): boolean =>
       before?.manager === after?.manager && before?.with === after?.with && before?.isClear === after?.isClear;
     return {
@@ -74,7 +74,10 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
     return folder;
   }
 
-  /** What an object's own record says. It rests on the saved text and stays until the live object's managers change: it must not flicker while somebody types. */
+  /**
+   * Infers the applier from the object's own managedFields. Uses the saved text and is cached until the live object's managers
+   * change, so that the result doesn't flicker during typing.
+   */
   function own(file: OpenFile, { id, key }: ObjectSummary): Applier {
     const ofFile = inferredIn(file);
     const known =
@@ -91,7 +94,7 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
 
   function infer(file: OpenFile, { id, key }: Pick<ObjectSummary, "id" | "key">, answer: LiveAnswer, vote: Vote | undefined): Applier {
     const isLive = answer.state === "live" || answer.state === "ownersUnknown";
-    // Without a live object nobody looks at the text.
+    // The text is not needed without a live object.
     const saved = isLive ? documentCache.valuesIn(file.savedParts, id) : [null];
     const kind = kinds.info(file.target, key.apiVersion, key.kind);
     return inferApplier({
@@ -192,14 +195,14 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
   };
 }
 
-/** Who writes the live object, as far as it matters to who applies it: times and fields change with every write. */
+/** A cache key for the live object's managers. Omits timestamps and fields, which change with every write. */
 function managersOf(answer: LiveAnswer): string | undefined {
   if (answer.state !== "live") return undefined;
   const names = answer.live.managedFields.map(({ manager, operation, subresource }) => `${manager}/${operation}/${subresource}`);
   return names.sort().join("\n");
 }
 
-/** Files without a path have a folder each. */
+/** A file without a path counts as its own folder. */
 function folderName({ path, uri }: OpenFile): string {
   return path === undefined ? uri : path.replace(/[^\\/]*$/, "");
 }

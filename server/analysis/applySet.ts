@@ -1,43 +1,43 @@
 /**
- * What is applied together: which of the objects name one and the same, and which namespaces and kinds some bring that others need.
- * Found from the summaries of the documents; objects that stand alone cost nothing.
+ * Analyzes a set of objects that are applied together: finds duplicates, and the namespaces and kinds that the set creates. Works
+ * from document summaries, so unique objects cost nothing.
  */
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { idOf } from "../documents/targets.ts";
 
 export interface ApplySet {
-  /** By the document that is read, and the object's index in it. */
+  /** Duplicate objects, keyed by analyzed document and then by object index. */
   readonly duplicates: ReadonlyMap<YamlDocument, ReadonlyMap<number, DuplicateObject>>;
-  /** The namespaces and kinds that are brought into the cluster; see `ObjectSummary.brings`. */
+  /** The namespaces and kinds that the set creates; see `ObjectSummary.brings`. */
   readonly provided: ReadonlySet<string>;
 }
 
-/** A place of an object in its file. */
+/** The location of an object in its file. */
 export interface Place {
   readonly file: OpenFile;
   readonly part: YamlDocument;
   readonly item: number;
 }
 
-/** One of several places of an object, in the order in which they are applied. */
+/** One occurrence of an object that is declared several times, in apply order. */
 export interface DuplicateObject {
   readonly first: Place;
-  /** The one right before it; undefined for the first. */
+  /** The previous occurrence; undefined for the first. */
   readonly before: Place | undefined;
-  /** How many follow. */
+  /** The number of later occurrences. */
   readonly after: number;
 }
 
 export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set() };
 
-/** What is known from the names alone, which few edits change. */
+/** The part of an apply set that depends only on object names, which few edits change. */
 export interface NamedTogether extends Pick<ApplySet, "provided"> {
-  /** Of objects that are named more than once. */
+  /** IDs of objects that are declared more than once. */
   readonly several: ReadonlySet<string>;
 }
 
-/** `oneCommand`: it applies all the files, but for those that a kustomization lists. */
+/** `oneCommand`: a single command applies all files, except those listed in a kustomization. */
 export function namedTogether(files: readonly OpenFile[], documentCache: DocumentCache, oneCommand: boolean): NamedTogether {
   const provided = new Set<string>();
   const seen = new Set<string>();
@@ -90,11 +90,11 @@ function byPlace(all: Iterable<readonly Place[]>, documentCache: DocumentCache):
   return duplicates;
 }
 
-/** Equal for objects that are one where their files are applied together. */
+/** An ID that is equal for two declarations of one object within an apply set. */
 function idAmong({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, oneCommand: boolean): string {
   const isListed = role.kind === "manifest" && role.listedBy !== undefined;
   const appliedBy = isListed ? role.listedBy : oneCommand ? "" : uri;
-  // What is written without a namespace goes into that of its file's target.
+  // An object without a namespace gets the namespace of its file's target.
   const own = key.namespace !== undefined || target.namespace === undefined ? id : idOf({ ...key, namespace: target.namespace });
   return `${appliedBy}\n${own}`;
 }

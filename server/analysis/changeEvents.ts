@@ -1,4 +1,4 @@
-/** Tells listeners which files have other answers now than those that were given last. */
+/** Notifies listeners of files whose results changed since they were last delivered. */
 
 import type { Graph } from "../common/graph.ts";
 import type { OpenFile } from "../documents/openFile.ts";
@@ -6,13 +6,13 @@ import type { Analysis } from "./analysis.ts";
 
 export interface ChangeEvents {
   listen(listener: (uris: readonly string[]) => void): () => void;
-  /** Somebody was told what is known of a file now. */
+  /** Records that the file's current results were delivered. */
   told(file: OpenFile): void;
-  /** Its text changed: the editor asks for everything anew by itself. */
+  /** Call on edit. No event is needed, since the editor requests fresh results itself. */
   edited(file: OpenFile): void;
-  /** Something that no finding rests on is to be asked for again. */
+  /** Queues an event for a change that findings do not depend on. */
   note(uri: string): void;
-  /** The same in a while, unless that was said of the file already. */
+  /** Like `note`, but after a delay. Does nothing if one is already scheduled for the file. */
   noteLater(uri: string, ms: number): void;
   dispose(): void;
 }
@@ -20,16 +20,16 @@ export interface ChangeEvents {
 export interface ChangeEventsOptions {
   readonly analysis: Pick<Analysis, "bringUpToDate" | "dependencies">;
   readonly files: () => readonly OpenFile[];
-  /** Until nothing on disk is being read, or for as long as an answer may wait for that. */
+  /** Resolves when disk reads have finished or timed out. */
   readonly ready: () => Promise<void>;
 }
 
-/** So that fifty arrivals are one message. */
+/** Changes within this window are batched into one event. */
 const gatherMs = 15;
 
 export function createChangeEvents(graph: Graph, { analysis, files, ready }: ChangeEventsOptions): ChangeEvents {
   const listeners = new Set<(uris: readonly string[]) => void>();
-  /** What the last answers rest on. What nobody asked for needs no telling. */
+  /** The dependencies of each file's last delivered results. Files that were never queried need no event. */
   const given = new WeakMap<OpenFile, unknown>();
   const noted = new Set<string>();
   const later = new Map<string, ReturnType<typeof setTimeout>>();
@@ -79,7 +79,7 @@ export function createChangeEvents(graph: Graph, { analysis, files, ready }: Cha
     },
     told(file) {
       const dependencies = analysis.dependencies(file);
-      // What was told of it before rests on something else.
+      // Results delivered earlier for this file are now outdated.
       if (given.has(file) && given.get(file) !== dependencies) note(file.uri);
       given.set(file, dependencies);
     },

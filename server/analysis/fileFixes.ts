@@ -12,18 +12,18 @@ import type { Analysis } from "./analysis.ts";
 import { listObjects } from "./fileObjects.ts";
 import { findingsIn, indexed, locateFix, touches } from "./locations.ts";
 
-/** Nobody reads the fixes of more findings in one menu. */
+/** The maximum number of findings whose fixes are listed in one menu. */
 const maxAsked = 50;
 
 /** Simulating a fix parses its document again, so a selection in a long document gets the fixes of fewer findings. */
 const maxSimulatedText = 500_000;
 
-/** Whether an apply of the file would be refused for what others have set: then there may be a command to copy that names the file. */
+/** Whether applying the file would conflict, in which case a fix may offer a command that names the file. */
 export function holdsConflict(analysis: Analysis, file: OpenFile): boolean {
   return analysis.of(file).some(({ outcomes }) => outcomes.some((outcome) => outcome?.verdict === "conflict"));
 }
 
-/** The fixes of the findings in a range, each once. `saved`: what a command can name, where the text is what is saved there. */
+/** Returns the distinct fixes for findings in a range. `saved`: the source that a command can name, if the text is saved. */
 export function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved: SavedFile["source"] | undefined): readonly LocatedFix[] {
   const fixes = new Map<string, LocatedFix>();
   const all = analysis.of(file);
@@ -53,13 +53,13 @@ export function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved:
   return [...fixes.values()];
 }
 
-/** All that is safe to fix in a file, by document. */
+/** Returns a file's safe fixes, grouped by document. */
 export function safeFixesOf(analysis: Analysis, file: OpenFile, asked: boolean): readonly LocatedFix[] {
   const all = analysis.of(file);
   return file.parts.flatMap((part, index) => safeFixIn(analysis, file, index, findingsIn(all[index], part, index), asked) ?? []);
 }
 
-/** What is safe of these findings of a document. */
+/** Returns the safe fix for the given findings of one document. */
 export function safeFixIn(
   analysis: Analysis,
   file: OpenFile,
@@ -72,7 +72,7 @@ export function safeFixIn(
   return part && fixed && locateFix(file, part, { ...fixed, id: "fix-all", title: "", preferred: true }, indexed(found));
 }
 
-/** Undefined where there is nothing. */
+/** Merges fixes into one; undefined if there are none. */
 export function asOne(fixes: readonly LocatedFix[]): LocatedFix | undefined {
   const [first] = fixes;
   // One fix can resolve several findings, and is then proposed by each of them.
@@ -82,7 +82,7 @@ export function asOne(fixes: readonly LocatedFix[]): LocatedFix | undefined {
 }
 
 function targetsOf(analysis: Analysis, file: OpenFile, part: YamlDocument, found: readonly LocatedFinding[]): readonly FixTarget[] {
-  // What is not finished is not edited, and not the base of any edit.
+  // Never edit an unfinished document or compute edits from it.
   if (part.lastValidParse != null) return [];
   const all = analysis.snapshots(file, part);
   return found.flatMap(({ code, path, ordinal, item }) => {
@@ -91,7 +91,10 @@ function targetsOf(analysis: Analysis, file: OpenFile, part: YamlDocument, found
   });
 }
 
-/** The file as a command can name it; undefined where it is not saved, is applied with others, or holds more than objects to be applied. */
+/**
+ * Describes the file for use in a command; undefined if it is unsaved, is applied with other files, or has content other than
+ * objects to apply.
+ */
 function savedFile(analysis: Analysis, file: OpenFile, source: SavedFile["source"] | undefined): SavedFile | undefined {
   const isAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
   const isUnfit = source === undefined || !isAlone || file.parts.length > maxAsked || file.parts.some(isUnreadable);
@@ -100,7 +103,7 @@ function savedFile(analysis: Analysis, file: OpenFile, source: SavedFile["source
   return source === undefined || objects.length === 0 || objects.length < placed.length ? undefined : { source, objects };
 }
 
-/** kubectl refuses a file that holds such a document, and applies nothing behind it. */
+/** kubectl stops at such a document and applies nothing after it. */
 function isUnreadable({ lastValidParse, summary }: YamlDocument): boolean {
   return lastValidParse != null || summary?.kind === "broken";
 }

@@ -9,7 +9,7 @@ export function listObjects(analysis: Analysis, file: OpenFile): readonly Locate
   return file.parts.flatMap((part) => analysis.objects(file, part));
 }
 
-/** The object at an offset; in a document that holds but one, anywhere in the document. */
+/** Returns the object at an offset. In a single-object document, any offset matches. */
 export function objectAt(analysis: Analysis, file: OpenFile, offset: number): LocatedObject | undefined {
   const part = partAt(file, offset);
   if (part === undefined) return undefined;

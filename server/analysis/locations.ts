@@ -1,4 +1,4 @@
-/** From offsets within a document to offsets within its file. */
+/** Converts document-relative offsets to file offsets. */
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
@@ -8,7 +8,7 @@ import type { LocatedFinding, LocatedFix, LocatedNote } from "../model/session.t
 import type { PartAnalysis } from "./analysis.ts";
 import type { Place } from "./applySet.ts";
 
-/** What was found in a document, the one at this index of its file. */
+/** Returns a document's findings with file offsets. `index` is the document's position in the file. */
 export function findingsIn(found: PartAnalysis | undefined, part: YamlDocument, index: number): readonly LocatedFinding[] {
   const placed = (range: Range): Range => moved(rangeInEditor(part.lastValidParse, range), part.start);
   return (found?.findings ?? []).flatMap(({ finding, item, elsewhere = [] }) => {
@@ -20,19 +20,19 @@ export function findingsIn(found: PartAnalysis | undefined, part: YamlDocument, 
   });
 }
 
-/** The first line of an object, wherever its document is by now. */
+/** Returns the range of an object's first line at its document's current position. */
 function firstLine({ part, item }: Place): Range {
   const start = part.summary?.ranges[item]?.start ?? 0;
   const length = part.text.slice(start).search(/\r?\n|$/);
   return moved({ start, end: start + length }, part.start);
 }
 
-/** The findings of a document by what a fix says of them. */
+/** Indexes a document's findings by the key that fixes use to refer to them. */
 export function indexed(findings: readonly LocatedFinding[]): ReadonlyMap<string, LocatedFinding> {
   return new Map(findings.map((finding) => [keyOf(finding), finding]));
 }
 
-/** A fix with its place in the file; `among`: the document's findings. */
+/** Converts a fix to file offsets. `among`: the document's findings. */
 export function locateFix(file: OpenFile, part: YamlDocument, offer: Offer, among: ReadonlyMap<string, LocatedFinding>): LocatedFix {
   const findings = offer.resolves.flatMap(
     ({ snapshot, code, path }) => among.get(keyOf({ item: snapshot.document.objects.indexOf(snapshot.object), code, path })) ?? [],

@@ -33,7 +33,7 @@ export interface Pruning extends RemovalFindings {
   missing(file: OpenFile): readonly Targeted[];
   /** Keeps its identity while its content is the same. Undefined where no deployer applies the file. */
   of(file: OpenFile): Removals | undefined;
-  /** The live objects whose place an object of a file takes. */
+  /** Returns the live objects that the given object replaces. */
   replacedBy(file: OpenFile, key: ObjectKey): readonly Value[];
 }
 

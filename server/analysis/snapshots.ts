@@ -1,6 +1,6 @@
 /**
- * The snapshot of an object: everything that is known of it now, frozen. It is made from facts: all that is known besides the text, the
- * schema and the settings, small enough to be kept for every object, so that nothing is made anew as long as they are the same.
+ * Builds an object's snapshot, the immutable input of the rules. Its facts (every input except text, schema and settings) are
+ * small enough to cache per object, so that nothing is recomputed while they are unchanged.
  */
 
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
@@ -42,14 +42,14 @@ export interface SnapshotSources {
   /** See `Snapshot.namespaceFlag`. */
   readonly namespaceFlag: string | undefined;
   readonly releases: Pick<Releases, "complete">;
-  /** Milliseconds since the epoch, roughly, as an input. */
+  /** The approximate time in epoch milliseconds, tracked as a graph input. */
   readonly clock: () => number;
 }
 
-/** Who applies an object, and the times of which its findings tell how long ago they were. */
+/** An object's applier, and the timestamps that its findings show as ages. */
 export interface Who {
   readonly applier: Applier;
-  /** Which of the file's `deployers` applies it; -1: none, as far as is known. */
+  /** Index into the file's `deployers`; -1 if none is known to apply the object. */
   readonly deployer: number;
   readonly times: readonly (string | number)[];
 }
@@ -60,15 +60,15 @@ export interface Facts extends Pick<Snapshot, "applier" | "namespaceTrouble" | "
   readonly replaces?: readonly Value[];
   readonly known: Known;
   readonly duplicate: DuplicateObject | undefined;
-  /** When this was found out. */
+  /** When these facts were computed. */
   readonly now: number;
-  /** How long ago those times were then, in words. Only where these are others does it matter that time passed. */
+  /** The timestamps formatted as ages. Elapsed time invalidates the facts only when this text changes. */
   readonly ages: string;
 }
 
 /**
- * Undefined where the object is neither compared nor judged. Found apart from the other facts, since it takes the parsed text and the whole
- * live object: when only time passed, neither is read again.
+ * Resolves an object's applier; undefined if the object is neither compared nor validated. Separate from the other facts because
+ * it needs the parsed text and the full live object, which a clock tick should not reload.
  */
 export function whoApplies({ live, appliers }: SnapshotSources, object: LocatedObject): Who | undefined {
   const { file, summary } = object;
@@ -87,7 +87,7 @@ export function whoApplies({ live, appliers }: SnapshotSources, object: LocatedO
   return { applier: { decided: false, ask: false, candidates: [], evidence: nameless }, deployer: -1, times: [] };
 }
 
-/** When its deletion was asked for, and when an object was read that can't be read again. */
+/** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
 function toldTimes({ live, readAt, ...answer }: WithObject): readonly (string | number)[] {
   const deletedAt = stringAt(live.object, "metadata", "deletionTimestamp");
   return [...(deletedAt === undefined ? [] : [deletedAt]), ...(answer.state === "live" && answer.stale !== undefined ? [readAt] : [])];
@@ -103,13 +103,13 @@ export function factsOf(
   const now = sources.clock();
   const { file, part, item, summary } = object;
   const { key, nameless } = summary;
-  // Of an object whose name nobody knows yet schema and text can be judged, and there is nothing to compare it with.
+  // An object whose name is not yet known can be validated, but has no live object to compare with.
   if (nameless !== undefined)
     return { applier, config: {}, known: { state: "off", message: nameless }, duplicate: undefined, now, ages: "" };
   const known = live.known(file.target, key);
   const replaces = pruning.replacedBy(file, key);
   const state = "state" in known ? known.state : "live";
-  // As long as nobody knows whether the workspace brings it, nothing is missing.
+  // Don't report a missing namespace while it is unknown whether the workspace creates it.
   const isProvided = (name: string): boolean => provided.has(namespaceId(name)) || definitions.hasNamespace(name) !== false;
   const trouble = state === "absent" ? namespaces.trouble({ target: file.target, key }, isProvided) : undefined;
   const isDefined = (): boolean =>
@@ -213,13 +213,13 @@ function resolveDeployment(
   };
 }
 
-/** A client-side apply asks nobody who set what: a saved object that does not say it will do. */
+/** Client-side apply ignores ownership, so a saved object without managedFields is sufficient. */
 function comparedWith(answer: LiveAnswer, applier: Applier): LiveAnswer {
   const isEnough = answer.state === "ownersUnknown" && applier.decided && applier.with !== "server-side";
   return isEnough ? { ...answer, state: "live" } : answer;
 }
 
-/** Whether Flux fills in variables of the object, which may opt out of it. */
+/** Whether Flux substitutes variables in the object, which can opt out. */
 function isSubstituted({ definitions }: SnapshotSources, { path }: OpenFile, { source: { text, root }, value }: ManifestObject): boolean {
   if (path === undefined || !text.slice(root.start, root.end).includes("${")) return false;
   return !optsOutOfVariables(value) && definitions.hasVariables(path);

@@ -1,10 +1,10 @@
-/** Rests after failures, each longer than the one before. */
+/** Exponential backoff after failures. */
 export interface Backoff {
-  /** How long the rest still lasts, in whole ms; 0: none. */
+  /** The remaining delay in whole ms; 0 if there is none. */
   left(): number;
-  /** A failure: rests for at least `leastMs`, and returns how long. Failures during a rest are the same failure. */
+  /** Records a failure and returns the delay, at least `leastMs`. Failures during a delay do not count again. */
   begin(leastMs?: number): number;
-  /** It works again, or the user wants it tried. */
+  /** Resets the backoff after a success or a retry by the user. */
   end(): void;
 }
 
@@ -27,7 +27,7 @@ export function createBackoff(firstMs: number, maxMs: number): Backoff {
   };
 }
 
-/** How long to wait after so many failures in a row: doubling, and never the same for two, so that clients do not return together. */
+/** The delay after consecutive failures: exponential, with jitter so that clients don't retry in lockstep. */
 export function backoffMs(failures: number, firstMs = 1_000, maxMs = 30_000): number {
   return Math.min(maxMs, firstMs * 2 ** failures) * (0.5 + Math.random() / 2);
 }

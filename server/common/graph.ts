@@ -1,24 +1,23 @@
 /**
- * What is known, and what follows from it. An input is set; a derived value is computed when somebody asks, and again only once something
- * that it read last time says something else. Nothing is pushed and nobody subscribes: what nobody asks for costs nothing, and what nobody
- * holds any more is garbage.
- * Rules: a derived value reads inputs and other derived values, sets none, and awaits nothing. It should be small, since it is kept.
- * Counterpart: salsa in rust-analyzer.
+ * A pull-based incremental computation graph, like salsa in rust-analyzer. Inputs are set; a derived value is computed on demand,
+ * and again only after one of its dependencies changed. There are no subscriptions, so unused values cost nothing and can be
+ * garbage-collected.
+ * A derived value may read inputs and other derived values, but must not set inputs or await. It is cached, so keep it small.
  */
 
 export interface Input<T> {
   get(): T;
-  /** What says the same as before changes nothing. */
+  /** Setting an equal value invalidates nothing. */
   set(value: T): void;
 }
 
 export interface Derived<T> {
   get(): T;
-  /** Whether asking again costs nothing, since nothing that it rests on can have changed. */
+  /** Whether the cached value is known to be current. */
   isFresh(): boolean;
 }
 
-/** What is known elsewhere, on disk for example: call `read` when looking there, and `changed` when it may be another. */
+/** Tracks state outside the graph, such as the disk. Call `read` on access and `changed` when it may have changed. */
 export interface Elsewhere {
   read(): void;
   changed(): void;
@@ -35,24 +34,24 @@ export interface Table<T> {
 export type IsSame<T> = (before: T, after: T) => boolean;
 
 export interface Graph {
-  /** `changesPerKey`: it changes at each keystroke. What rests on no such input isn't even looked at while somebody types. */
+  /** `changesPerKey`: the input changes on every keystroke. Values that depend on no such input skip revalidation during typing. */
   input<T>(initial: T, isSame?: IsSame<T>, changesPerKey?: boolean): Input<T>;
   elsewhere(): Elsewhere;
-  /** Asking for a key that is not there makes nothing: while somebody types, each keystroke asks for another name. */
+  /** Looking up a missing key allocates nothing, since every keystroke may look up a different name. */
   table<T>(isSame?: IsSame<T>): Table<T>;
-  /** `compute` gets the value of before. */
+  /** `compute` receives the previous value. */
   derived<T>(compute: (before: T | undefined) => T, isSame?: IsSame<T>): Derived<T>;
-  /** Calls back at each change of an input: a good moment to plan a look at everything, not to take it. Returns how to stop it. */
+  /** Calls the listener whenever an input changes. It should schedule work, not do it. Returns an unsubscribe function. */
   onChange(listener: () => void): () => void;
 }
 
-/** Something that can be read. */
+/** A graph node that derived values can depend on. */
 interface Source {
-  /** Whether it rests on an input that changes at each keystroke. */
+  /** Whether the node depends on an input that changes on every keystroke. */
   changesPerKey: boolean;
-  /** The revision in which the value became another. */
+  /** The revision in which the value last changed. */
   changedAt: number;
-  /** Brings the value up to date; that of an input always is. */
+  /** Brings the value up to date. A no-op for inputs. */
   refresh(): void;
 }
 
@@ -61,14 +60,14 @@ const never = 0;
 const underWay = -1;
 
 export function createGraph(): Graph {
-  /** What the derived value that is being computed has read so far. */
+  /** The dependencies collected so far by the running computation. */
   let reads: Source[] | undefined;
   let revision = 1;
   /** The last revision in which an input changed that does not change at each keystroke. */
   let calmRevision = 1;
   const listeners = new Set<() => void>();
 
-  /** There are many of them, so they share their methods. */
+  /** A class, so that the many instances share their methods. */
   class Cell<T> implements Input<T>, Source {
     changedAt = revision;
     readonly changesPerKey: boolean;
@@ -118,7 +117,7 @@ export function createGraph(): Graph {
     return {
       get(key) {
         const cell = cells.get(key);
-        // A value that rests on a missing entry must be computed again once it is there.
+        // A value that looked up a missing entry must be recomputed when the entry is added.
         if (cell === undefined) added.read();
         return cell?.get();
       },
@@ -164,12 +163,12 @@ export function createGraph(): Graph {
       else this.checkedAt = revision;
     }
 
-    /** In the order in which they were read: whether the second is read at all may rest on the first. */
+    /** Checks dependencies in read order, since an earlier one may decide whether a later one is read at all. */
     private isOutdated(): boolean {
       for (const source of this.sources) {
         source.refresh();
         if (source.changedAt > this.checkedAt) return true;
-        // It may have read something else this time and still say the same.
+        // The source's dependencies may have changed even though its value did not.
         this.changesPerKey ||= source.changesPerKey;
       }
       return false;
@@ -208,12 +207,12 @@ export function createGraph(): Graph {
   };
 }
 
-/** For lists that are made anew each time from things that are not. */
+/** Shallow equality, for rebuilt arrays of stable elements. */
 export function areSame<T>(before: readonly T[], after: readonly T[]): boolean {
   return before.length === after.length && before.every((one, index) => one === after[index]);
 }
 
-/** For small things that are made anew each time, such as settings. */
+/** Equality by JSON text, for small rebuilt values such as settings. */
 export function isSameText(before: unknown, after: unknown): boolean {
   return before === after || JSON.stringify(before) === JSON.stringify(after);
 }

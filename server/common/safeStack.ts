@@ -1,4 +1,4 @@
-/** What of an error may be logged: its class and where it was thrown. Its message may quote a manifest or a credential. */
+/** Returns an error's class and stack frames for logging. Omits the message, which may quote a manifest or a credential. */
 export function safeStack(error: unknown): string {
   if (!(error instanceof Error)) return "Something other than an error was thrown";
   const places = (error.stack ?? "").split("\n").filter((line) => /^\s+at /.test(line));

@@ -1,8 +1,8 @@
-/** Lets only so many do something at a time, in the order in which they came. */
+/** Limits concurrency. Waiters are served in FIFO order. */
 export interface Semaphore {
-  /** Resolves when it is the caller's turn, which lasts until the result is called; to undefined where `signal` fires before. */
+  /** Acquires a slot and resolves to its release function, or to undefined if `signal` aborts first. */
   take(signal?: AbortSignal): Promise<(() => void) | undefined>;
-  /** Does the work when it is its turn. */
+  /** Runs `work` while holding a slot. */
   run<T>(work: () => Promise<T>): Promise<T>;
 }
 

@@ -1,14 +1,14 @@
-/** Looks at the disk one at a time: asked for while one is under way, another follows it, since what changed may lie behind it. */
+/** Serializes disk scans. A request during a scan queues another, since the running scan may have missed the change. */
 export interface DiskScanner {
-  /** Looks now, or once more: at these files, or at all. */
+  /** Starts or queues a scan of the given files, or of all files. */
   look(changed?: readonly string[]): void;
-  /** Until no look is under way. */
+  /** Resolves when no scan is running. */
   done(): Promise<void>;
-  /** The same, but no longer than a disk takes that works: answers must not hang with it. What it tells later is a change. */
+  /** Like `done`, with a timeout so that a hung disk cannot block queries. Late results arrive as changes. */
   soon(maxMs: number): Promise<void>;
 }
 
-/** `refresh`: reads what may have changed, these files or all. */
+/** `refresh` rereads the given files, or all files. */
 export function createDiskScanner(refresh: (changed?: readonly string[]) => Promise<void>): DiskScanner {
   let looking: Promise<void> | undefined;
   let late: Promise<void> | undefined;

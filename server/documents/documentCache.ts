@@ -1,6 +1,6 @@
 /**
- * Documents parsed, with the values of Secrets hidden. Only the last few stay parsed: a file of 2,500 documents would fill the memory.
- * What must be known of all of them is kept as a summary.
+ * Caches parsed documents, with Secret values masked. Only the most recent stay parsed, since a file of 2,500 documents would
+ * exhaust memory. A small summary is kept for every document.
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
@@ -21,34 +21,34 @@ import { idOf } from "./targets.ts";
 import { awaitsValue, isReadWithGaps, lastValidParseAfter, rangeInEditor, remainderOf, typedLine } from "./unfinished.ts";
 
 export interface DocumentCache {
-  /** What the text says. */
+  /** Parses the document's current text. */
   written(part: YamlDocument): ManifestDocument;
-  /** What is read of it: while somebody types, what its stand-in says. */
+  /** Returns the parse to analyze: the last valid one while the user is typing. */
   document(part: YamlDocument): ManifestDocument;
-  /** Its kind is that of the text, its objects are those that are read. */
+  /** The summary's kind comes from the current text, its objects from the analyzed parse. */
   summary(part: YamlDocument): Summary;
-  /** What each of a file's documents names: the same thing as long as no edit changes that. */
+  /** Lists the objects of each document. The result keeps its identity until an edit changes them. */
   objectsOf(file: OpenFile): readonly (readonly ObjectSummary[])[];
-  /** The document that is read for it: itself, or its stand-in. */
+  /** Returns the document to analyze: `part` itself or its last valid parse. */
   readFor(part: YamlDocument): YamlDocument;
-  /** The values that these documents give the object of this id, in text order: all that name it count together. */
+  /** Returns every declaration of the object `id` in these documents, in text order. */
   valuesIn(parts: readonly YamlDocument[], id: string): readonly Value[];
-  /** Somebody typed in the file. Each edit is looked at, since only one at a time tells what is being typed; long texts are not. */
+  /** Call on every edit: only single edits reveal what is being typed. Long texts are skipped. */
   typed(file: OpenFile): void;
-  /** What these documents say makes no sense yet: as long as somebody types, what they said before is read. */
+  /** Keeps analyzing the previous version of these half-typed documents until typing pauses. */
   hold(file: OpenFile, parts: readonly YamlDocument[]): void;
-  /** Nobody types in the file any more. */
+  /** Call when typing in the file pauses. */
   paused(file: OpenFile): void;
-  /** It was saved: what can be read is finished. */
+  /** Call on save: every document that parses then counts as finished. */
   saved(file: OpenFile): void;
 }
 
-/** As many documents as stay parsed. */
+/** The number of parsed documents to cache. */
 export const maxParsed = 32;
-/** Documents longer than this are looked at when typing pauses. */
+/** Documents longer than this are parsed only when typing pauses. */
 export const longText: number = 1024 * 1024;
 
-/** `recovers`: somebody looks on who wants to know of the rest of a document that cannot be read. */
+/** `recovers`: analyze the valid remainder of a document with syntax errors, for interactive use. */
 export function createDocumentCache(graph: Graph, { recovers }: { readonly recovers: boolean }): DocumentCache {
   const parsed = createLruCache<YamlDocument, ManifestDocument>(maxParsed);
 
@@ -65,7 +65,7 @@ export function createDocumentCache(graph: Graph, { recovers }: { readonly recov
   function lastValidParseOf(part: YamlDocument): LastValidParse | undefined {
     if (part.lastValidParse === undefined) {
       part.lastValidParse = findLastValidParse(part) ?? null;
-      // Else every text since would be kept.
+      // Cut the chain, or every earlier version of the text would stay in memory.
       if (part.before !== undefined) part.before.before = undefined;
     }
     return part.lastValidParse ?? undefined;
@@ -81,7 +81,7 @@ export function createDocumentCache(graph: Graph, { recovers }: { readonly recov
     return kind === "broken" && recovers ? remainderOf(part) : undefined;
   }
 
-  /** Whether all of its objects are known, from its text or from before. */
+  /** Whether all of the document's objects are known, from its current text or its last valid parse. */
   const isWhole = (part: YamlDocument): boolean => summary(part).objects.length > 0 && !isReadWithGaps(part);
 
   const readFor = (part: YamlDocument): YamlDocument => lastValidParseOf(part)?.part ?? part;
@@ -101,7 +101,7 @@ export function createDocumentCache(graph: Graph, { recovers }: { readonly recov
 
   const named = memoize((file: OpenFile) => graph.derived(() => file.parts.map((part) => summary(part).objects), areSame));
 
-  /** The documents that name each object. */
+  /** Maps each object ID to the documents that declare it. */
   const indexOf = memoize((parts: readonly YamlDocument[]) => {
     const index = new Map<string, YamlDocument[]>();
     for (const part of parts) {
@@ -176,7 +176,7 @@ function summaryOf(document: ManifestDocument): Summary {
 
 function summaryOfObject(object: ManifestObject): ObjectSummary {
   const { apiVersion, kind, name, generateName, directives, value } = object;
-  // Where the kind has none, a namespace is written in vain: with another, or without, it is the same object.
+  // Cluster-scoped kinds ignore the namespace, so it is not part of their identity.
   const namespace = bundledKind(apiVersion, kind)?.namespaced === false ? undefined : object.namespace;
   const key = { apiVersion, kind, namespace, name: name ?? "" };
   const open = [apiVersion, kind, namespace ?? "", name ?? ""].find(isPlaceholderName);
@@ -191,12 +191,12 @@ function summaryOfObject(object: ManifestObject): ObjectSummary {
   };
 }
 
-/** What stands for a namespace among the things that objects bring. */
+/** The ID of a namespace in `ObjectSummary.brings`. */
 export function namespaceId(name: string): string {
   return `namespace ${name}`;
 }
 
-/** The same for a kind. */
+/** The ID of a kind in `ObjectSummary.brings`. */
 export function kindId(apiVersion: string, kind: string): string {
   return `kind ${apiVersion} ${kind}`;
 }

@@ -16,42 +16,42 @@ import type { FileRole } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { SourceFile } from "../model/session.ts";
 
-/** One document of an open file. What an edit leaves alone stays the same part; what is read otherwise becomes another. */
+/** One YAML document of an open file. It keeps its identity across edits unless the content to analyze changes. */
 export interface YamlDocument {
   readonly text: string;
-  /** Its offset in the file's text. */
+  /** The document's offset in the file. */
   start: number;
-  /** It came into being by an edit, not with the file. */
+  /** True if the document results from an edit rather than from opening the file. */
   readonly edited: boolean;
-  /** What it was before somebody typed in it; until it is looked at. */
+  /** The version before the edit, kept until this one is parsed. */
   before?: YamlDocument | undefined;
-  /** The line that was typed in last. */
+  /** The most recently edited line. */
   typed?: Range;
-  /** What is read in its place while it is not finished; null where nothing is, undefined until it is looked at. */
+  /** Analyzed instead of this document while it is unfinished; null if there is none, undefined until determined. */
   lastValidParse?: LastValidParse | null | undefined;
-  /** What was left out of it, where it is read in place of a text that could not be read whole. */
+  /** The ranges that error recovery dropped, if this document replaces a text with syntax errors. */
   readonly gaps?: readonly Range[];
-  /** What stands in it; kept when the parsed document is not. */
+  /** A summary of the content, which outlives the cached parse. */
   summary?: Summary | undefined;
 }
 
 export interface LastValidParse {
-  /** The document that is read. */
+  /** The document to analyze. */
   readonly part: YamlDocument;
-  /** What is not finished, in the text as it is. */
+  /** The unfinished range in the current text. */
   readonly typed: Range;
-  /** Where it ends in the document that is read; it starts at the same offset. */
+  /** The end of the unfinished range in `part`. It starts at the same offset in both texts. */
   readonly readEnd: number;
-  /** Only until typing pauses. */
+  /** Set if this parse is used only until typing pauses. */
   readonly isHeld?: true;
 }
 
-/** What stands in a document, for as long as its file is open. */
+/** A summary of a document's content, kept while its file is open. */
 export interface Summary {
   readonly kind: ManifestDocument["kind"];
-  /** The same thing as long as an edit changes none of it. */
+  /** The array keeps its identity until an edit changes an entry. */
   readonly objects: readonly ObjectSummary[];
-  /** Where each of them stands, relative to the document. */
+  /** The range of each object, relative to the document. */
   readonly ranges: readonly Range[];
 }
 
@@ -63,13 +63,13 @@ export interface ObjectSummary {
   readonly nameless: string | undefined;
   /** The namespace or kinds that it creates; see `namespaceId` and `kindId`. */
   readonly brings: readonly string[];
-  /** What only a cluster writes. */
+  /** Whether the object has a UID, which only the API server sets. */
   readonly hasUid: boolean;
   /** It has a status and managedFields, as `kubectl get --show-managed-fields` prints them. */
   readonly isDump: boolean;
 }
 
-/** One object in its document in its file. */
+/** An object with its document and file. */
 export interface LocatedObject {
   readonly file: OpenFile;
   readonly part: YamlDocument;
@@ -80,30 +80,30 @@ export interface LocatedObject {
   readonly range: Range;
 }
 
-/** What the disk and the settings say of a file. */
+/** A file's configuration, derived from the disk and the settings. */
 export interface Surroundings {
   readonly role: FileRole;
   /** The cluster that its objects are compared with. */
   readonly target: ClusterTarget;
-  /** What is configured of who applies it. */
+  /** The configured field manager and apply options. */
   readonly applier: ConfiguredApplier;
-  /** What its `.field-ownership.yaml` and the settings say in vain. */
+  /** Warnings about entries in `.field-ownership.yaml` or the settings that have no effect. */
   readonly ruleWarnings: readonly string[];
-  /** The severities that settings and `.field-ownership.yaml` choose, and what is to be kept silent. */
+  /** Severity overrides and suppressions from the settings and `.field-ownership.yaml`. */
   readonly levels: Levels;
   readonly ignores: readonly Ignore[];
-  /** What it says of managers' names. */
+  /** The configured descriptions of field manager names. */
   readonly names: Names;
-  /** The objects by which Flux or Argo CD apply it, as far as the workspace has them. */
+  /** The Flux or Argo CD objects in the workspace that apply the file. */
   readonly deployers: readonly DeployerObject[];
-  /** Of what was built. */
+  /** Set if the file is rendered output. */
   readonly rendered?: Snapshot["rendered"];
   /** By the id of the object. */
   readonly renderFacts?: Readonly<Record<string, RenderFacts>> | undefined;
   readonly unit?: ApplyUnit | undefined;
 }
 
-/** An open file. All that can change about it, but for text, version and time, is an input or derived from some. */
+/** An open file. All mutable state except text, version and edit time is tracked in the dependency graph. */
 export class OpenFile implements Surroundings {
   readonly uri: string;
   readonly path: string | undefined;
@@ -135,18 +135,18 @@ export class OpenFile implements Surroundings {
     this.documents.set(parts);
   }
 
-  /** The documents when the file was last saved or opened: who applies is found out from them. */
+  /** The documents as last saved or opened, from which the applier is inferred. */
   get savedParts(): readonly YamlDocument[] {
     return this.saved.get().parts;
   }
   get isSaved(): boolean {
     return this.text === this.savedParts.map(({ text }) => text).join("");
   }
-  /** Its documents as they were when it was opened and at the saves since, oldest first: what else the file is known to have said. */
+  /** Earlier versions of the documents, from opening and from later saves, oldest first. */
   get earlierParts(): readonly (readonly YamlDocument[])[] {
     return this.saved.get().earlier;
   }
-  /** Comments above the first separator that say who applies: they hold for documents that have none of their own. */
+  /** Directive comments above the first separator. They apply to documents without directives of their own. */
   get head(): Directives {
     return this.top.get();
   }
@@ -195,7 +195,7 @@ export class OpenFile implements Surroundings {
     this.top.set(headOf(text));
   }
 
-  /** The text was saved. The one that it was opened with is remembered for good, of the later ones the last few. */
+  /** Records a save. The history keeps the version at opening and the last few saves. */
   save(): void {
     const [opened = this.parts, ...later] = this.earlierParts;
     this.saved.set({ parts: this.parts, earlier: [opened, ...later.slice(-(maxEarlier - 2)), this.parts] });
@@ -213,12 +213,12 @@ function isSameHead(before: Directives, after: Directives): boolean {
   return before.manager === after.manager && before.applyWith === after.applyWith && before.partial === after.partial;
 }
 
-/** A text that begins with a separator has nothing above it: comments there are the first document's own. */
+/** Reads file-level directives. If the text starts with a separator, comments after it belong to the first document. */
 function headOf(text: string): Directives {
   return /^\ufeff?---/.test(text) ? {} : directivesOf(text);
 }
 
-/** The part in which an offset lies, or undefined for an empty file. */
+/** Returns the document containing an offset, or undefined for an empty file. */
 export function partAt({ parts }: OpenFile, offset: number): YamlDocument | undefined {
   let low = 0;
   let high = parts.length;
@@ -230,11 +230,11 @@ export function partAt({ parts }: OpenFile, offset: number): YamlDocument | unde
   return parts[Math.max(0, low - 1)];
 }
 
-/** Parts at the start and at the end of the file whose text is as before are the same parts; only of the others a text is made. */
+/** Splits a text into documents, reusing the unchanged ones at its start and end. */
 function partsOf(text: string, before: readonly YamlDocument[], edited: boolean): readonly YamlDocument[] {
   const starts = documentStarts(text);
   const max = Math.min(before.length, starts.length);
-  // A slice copies nothing.
+  // Slicing a string does not copy it.
   const isSame = (part: YamlDocument | undefined, index: number): boolean => part?.text === text.slice(starts[index], starts[index + 1]);
   let head = 0;
   while (head < max && isSame(before[head], head)) head++;
@@ -245,7 +245,7 @@ function partsOf(text: string, before: readonly YamlDocument[], edited: boolean)
     if (same === undefined) {
       const part: YamlDocument = { start, text: documentText(text, start, starts[index + 1]), edited };
       const was = before.length === starts.length ? before[index] : undefined;
-      // What nobody looked at is left out, or all that was typed would be kept.
+      // Skip versions that were never parsed, or every keystroke's text would stay in memory.
       if (was !== undefined) part.before = was.lastValidParse === undefined ? (was.before ?? was) : was;
       return part;
     }

@@ -1,4 +1,4 @@
-/** The open files, and what disk and settings say about each of them: its role, its cluster, who applies it. */
+/** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
 import { areSame, type Graph, isSameText } from "../common/graph.ts";
 import { keyOf, settingsKeyOf } from "../deployers/deployedBy.ts";
@@ -12,19 +12,19 @@ import { type Targeted, type Targets, targetId } from "./targets.ts";
 export interface OpenFiles {
   get(uri: string): OpenFile | undefined;
   all(): readonly OpenFile[];
-  /** `role`: not what the disk says; then it is applied as `applied` says. */
+  /** `role` overrides the role detected on disk; `applied` then describes how the file is applied. */
   add(source: SourceFile, role?: FileRole, applied?: () => AppliedAs | undefined): OpenFile;
   /** A file that is not open, so that edits of it can be computed. */
   createDetached(path: string, text: string): OpenFile;
   remove(uri: string): void;
   clear(): void;
-  /** What lies around them was read again. */
+  /** Call after the surrounding files were reread from disk. */
   filesChanged(): void;
-  /** Whether one of them means another cluster than when this was asked last. */
+  /** Whether any file's target cluster changed since the last call. */
   haveMoved(): boolean;
-  /** The files that mean the same cluster, itself included, in the order in which they were opened. */
+  /** Returns the files with the same target cluster, including `file`, in opening order. */
   inClusterOf(file: OpenFile): readonly OpenFile[];
-  /** All their objects, as far as they were looked at, and what tells which cluster's they are. */
+  /** Returns all objects parsed so far, plus the deployer objects that identify their cluster. */
   objects(): readonly Targeted[];
 }
 
@@ -32,13 +32,13 @@ export interface AppliedAs extends Pick<Surroundings, "rendered" | "renderFacts"
   readonly by: DeployerObject | undefined;
   /** Replaces what `.field-ownership.yaml` says of the path. */
   readonly rules: FileRules | undefined;
-  /** Of objects that name none: the Flux or Argo CD object says it. */
+  /** The default namespace, as set by the Flux or Argo CD object. */
   readonly namespace: string | undefined;
 }
 
 export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): OpenFiles {
   const open = new Map<string, OpenFile>();
-  // A list made anew for each of thousands of files would cost more than all of them.
+  // Wrap the collection instead of copying it: a copy per opened file is quadratic with thousands of files.
   const list = graph.input({ files: open });
   const listChanged = (): void => list.set({ files: open });
   const around = graph.elsewhere();
@@ -59,7 +59,7 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
     };
   }
 
-  /** Thousands of files have the same around them: one answer serves them all. */
+  /** Thousands of files can have equal configuration, so share one instance. */
   let latest: Surroundings | undefined;
   function shared(next: Surroundings): Surroundings {
     if (latest === undefined || !areAlike(latest, next)) latest = next;
@@ -104,7 +104,7 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
       if (file === undefined) return;
       open.delete(uri);
       listChanged();
-      // Whatever still works on it finds nothing left to do.
+      // Empty the file so that pending work on it ends quickly.
       file.change("", Number.NaN);
     },
     clear() {
@@ -115,7 +115,7 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
     haveMoved() {
       let moved = false;
       for (const file of open.values()) {
-        // Nothing was answered yet about files that were not looked around for.
+        // A file whose configuration is not loaded yet has no results to invalidate.
         if (file.role.kind === "unread") continue;
         const id = targetId(file.target);
         moved ||= (meant.get(file) ?? id) !== id;
@@ -132,16 +132,19 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
   };
 }
 
-/** More than these are not asked about. */
+/** The maximum number of deployer objects read from the cluster per file. */
 const maxDeployers = 10;
 
-/** The objects by which a file is applied. Only the cluster knows which of several is meant, what it applied last, and whether it is suspended. */
+/**
+ * Lists the deployer objects to read for a file. Only their live state shows which one is in charge, what it last applied, and
+ * whether it is suspended.
+ */
 export function deployersOf({ target, deployers }: Pick<OpenFile, "target" | "deployers">): readonly Targeted[] {
   const keys = deployers.slice(0, maxDeployers).flatMap((deployer) => [keyOf(deployer), settingsKeyOf(deployer)]);
   return keys.flatMap((key) => (key === undefined ? [] : [{ target, key }]));
 }
 
-/** As text the objects of Flux and Argo CD are all the same. */
+/** Compares deployer objects by identity, since they all serialize to the same JSON. */
 function areAlike(before: Surroundings, after: Surroundings): boolean {
   return areSame(before.deployers, after.deployers) && isSameText(before, after);
 }

@@ -1,7 +1,7 @@
 /**
- * Which cluster is meant for which file, and what is said of who applies it: `.field-ownership.yaml` before the settings of its
- * workspace folder; the flags of the command line before both. Until the workspace is trusted neither chooses a kubeconfig or context.
- * Counterpart in kubectl: `--kubeconfig`, `--context`, `--namespace`, `--field-manager`.
+ * Resolves each file's target cluster and configured applier. Precedence: CLI flags, `.field-ownership.yaml`, then workspace
+ * folder settings. An untrusted workspace cannot choose a kubeconfig or context.
+ * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
 import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
 import type { Ignore, Level, Levels } from "../../shared/ownership/snapshot.ts";
@@ -12,35 +12,35 @@ import { isWithin } from "../files/findFiles.ts";
 import type { FileRules } from "../files/projectConfig.ts";
 import type { FolderSettings } from "../model/session.ts";
 
-/** An object of a file, in the cluster that the file means. */
+/** An object key together with its target cluster. */
 export interface Targeted {
   readonly target: ClusterTarget;
   readonly key: ObjectKey;
 }
 
 export interface Targets {
-  /** The target of a file; `rules`: what `.field-ownership.yaml` says of it. One without a path has that of the settings. */
+  /** Returns a file's target. `rules`: its `.field-ownership.yaml` entries. A file without a path uses the settings. */
   of(path: string | undefined, rules: FileRules | undefined): ClusterTarget;
-  /** What rules and settings say of who applies a file. */
+  /** Returns the applier that the project config and settings specify for a file. */
   applier(path: string | undefined, rules: FileRules | undefined): ConfiguredApplier;
   /** The severities that rules and settings choose. */
   levels(path: string | undefined, rules: FileRules | undefined): Levels;
-  /** What is to be kept silent today. */
+  /** Returns the suppressions that have not expired. */
   ignores(rules: FileRules | undefined): readonly Ignore[];
 }
 
-/** What the user says of all files: an input of the session. */
+/** The user's session-wide configuration. */
 export interface Configured {
   readonly settings: Settings;
   readonly folders: readonly FolderSettings[];
   readonly trusted: boolean;
-  /** Contexts that were chosen in the editor, each by the one in whose place it is used. */
+  /** Context overrides chosen in the editor, keyed by the context that they replace. */
   readonly contexts: ReadonlyMap<string, string>;
 }
 
 export interface TargetsOptions {
   readonly configured: () => Configured;
-  /** The settings are flags, which win over what stands in files. */
+  /** True if the settings come from CLI flags, which override config files. */
   readonly flags: boolean;
   /** Milliseconds since the epoch, roughly. */
   readonly clock: () => number;
@@ -57,7 +57,7 @@ export function createTargets(graph: Graph, { configured, flags, clock }: Target
 
   const settingsOf = (path: string | undefined): Settings => folderOf(path)?.settings ?? configured().settings;
 
-  /** Where kubeconfig or context are from, if not from the user. */
+  /** Returns the origin of the kubeconfig or context if the user did not choose it. */
   function choice(path: string | undefined, own: Settings, context: string | undefined, rules: FileRules | undefined) {
     const of = own["cluster.chosenByWorkspace"];
     const place =
@@ -84,7 +84,7 @@ export function createTargets(graph: Graph, { configured, flags, clock }: Target
       const context = first(own["cluster.context"] || undefined, rules?.context);
       const chosen = configured().contexts.get(context ?? "");
       if (chosen !== undefined) {
-        // The choice was made among the user's own contexts.
+        // The override was picked from the user's own kubeconfig, so ignore the workspace's.
         const kubeconfig = own["cluster.chosenByWorkspace"] === "kubeconfig" ? undefined : own["cluster.kubeconfig"] || undefined;
         return { kubeconfig, context: chosen, namespace, ...origin, insteadOf: context ?? "" };
       }
@@ -116,18 +116,18 @@ function isLevel(text: string): text is Level {
   return ["error", "warning", "information", "hint", "off"].includes(text);
 }
 
-/** Equal for targets that mean the same cluster, user and namespace, and were chosen by the same. */
+/** An ID that is equal for targets with the same cluster, user, namespace and origin. */
 export function targetId({ kubeconfig, context, namespace, chosenBy, insteadOf }: ClusterTarget): string {
   const choice = insteadOf === undefined ? (chosenBy?.place ?? "") : "chosen in the editor";
   return [kubeconfig ?? "", context ?? "", namespace ?? "", choice].join("\n");
 }
 
-/** Objects are the same where this is. */
+/** Identifies an object across clusters. */
 export function idIn(target: ClusterTarget, key: ObjectKey): string {
   return `${targetId(target)}\n${idOf(key)}`;
 }
 
-/** Objects of one cluster are the same where this is. */
+/** Identifies an object within one cluster. */
 export function idOf({ apiVersion, kind, namespace, name }: ObjectKey): string {
   return [apiVersion, kind, namespace ?? "", name].join("\n");
 }
@@ -143,7 +143,7 @@ function configuredBy(settings: Settings): ConfiguredApplier {
   };
 }
 
-/** What the first leaves open the second says. */
+/** Merges two applier configurations; `first` takes precedence. */
 function before(first: ConfiguredApplier, second: ConfiguredApplier): ConfiguredApplier {
   return {
     manager: first.manager ?? second.manager,

@@ -1,7 +1,7 @@
 /**
- * What is read in place of a document that somebody is typing in: the text as it would be without what is not finished. That is the last
- * text that could be read, with all that was edited elsewhere since; of a document that never could be read, what is left without the
- * lines that are wrong. So the rest keeps its answers, and nothing counts as removed that is only being written.
+ * Chooses the text to analyze while a document is half typed: the last valid text plus later edits elsewhere or, if the document
+ * never parsed, the text without its invalid lines. The rest of the document keeps its findings, and a field that is being typed
+ * does not count as removed.
  */
 
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
@@ -21,7 +21,7 @@ import { unknownField } from "../rules/unknownField.ts";
 import { wrongType } from "../rules/wrongType.ts";
 import type { LastValidParse, YamlDocument } from "./openFile.ts";
 
-/** The place of something that is read, in the text as it is. */
+/** Maps a range in the last valid parse to the current text. */
 export function rangeInEditor(lastValidParse: LastValidParse | null | undefined, { start, end }: Range): Range {
   if (lastValidParse == null) return { start, end };
   const { typed, readEnd } = lastValidParse;
@@ -29,19 +29,19 @@ export function rangeInEditor(lastValidParse: LastValidParse | null | undefined,
   return { start: toTyped(start), end: toTyped(end) };
 }
 
-/** The offset that is read for one of the text as it is. */
+/** Maps an offset in the current text to the last valid parse. */
 export function offsetRead(lastValidParse: LastValidParse | null | undefined, offset: number): number {
   if (lastValidParse == null) return offset;
   const { typed, readEnd } = lastValidParse;
   return offset >= typed.end ? offset - typed.end + readEnd : Math.min(offset, readEnd);
 }
 
-/** Whether what is read of a document lacks something that stands in it. */
+/** Whether error recovery dropped part of the document. */
 export function isReadWithGaps({ lastValidParse }: YamlDocument): boolean {
   return lastValidParse?.part.gaps !== undefined;
 }
 
-/** `before`: the document as it was before the edit. `holds`: whether a document can be read and has objects. */
+/** `before`: the document before the edit. `holds`: whether a document parses and contains objects. */
 export function lastValidParseAfter(before: YamlDocument, part: YamlDocument, holds: (part: YamlDocument) => boolean): LastValidParse {
   const edit = findTypedSpan(before.text, part.text);
   const known = before.lastValidParse;
@@ -62,27 +62,27 @@ export function lastValidParseAfter(before: YamlDocument, part: YamlDocument, ho
   return { part: known.part, typed, readEnd: offsetRead(known, end) };
 }
 
-/** For a document that was never read before: what can be read of it. */
+/** Recovers the valid part of a document that has never parsed. */
 export function remainderOf({ text, start }: YamlDocument): LastValidParse | undefined {
   const recovered = recover(text);
-  // Whose namespace may be missing is another object.
+  // If the namespace line was dropped, the remainder could identify a different object.
   if (recovered === undefined || recovered.gaps.some((gap) => namespaceLine.test(linesOf(text, gap)))) return undefined;
   const nothing = { start: text.length, end: text.length };
   const part: YamlDocument = { text: recovered.text, start, edited: true, lastValidParse: null, gaps: recovered.gaps };
   return { part, typed: nothing, readEnd: text.length };
 }
 
-/** The line that the last edit left off at. */
+/** Returns the line on which the last edit ended. */
 export function typedLine(before: YamlDocument, { text }: YamlDocument): Range {
   let { start, end, endBefore } = findTypedSpan(before.text, text);
-  // A new line may have been written in front of the next one's indentation as well as behind it.
+  // The diff is ambiguous: a new line may have been inserted before or after the next line's indentation.
   for (; endBefore === start && start > 0 && start < end && text[start - 1] === text[end - 1]; endBefore = --start) end--;
   end = start + text.slice(start, end).trimEnd().length;
   end = text.slice(0, end + text.slice(end).search(/\r?\n|$/)).trimEnd().length;
   return { start: text.lastIndexOf("\n", end - 1) + 1, end };
 }
 
-/** Whether a line ends behind a key or dash whose value is still to come. */
+/** Whether a line ends with a key or dash that has no value yet. */
 export function awaitsValue({ text }: YamlDocument, { start, end }: Range): boolean {
   const [, indentation = "", key] = /^([ -]*)(-|[^\s"'#:-][^"'#:]*:)$/.exec(text.slice(start, end)) ?? [];
   if (key === undefined) return false;
@@ -92,23 +92,23 @@ export function awaitsValue({ text }: YamlDocument, { start, end }: Range): bool
   return next === text.length || !isValue;
 }
 
-/** Whether a finding says that something is written wrongly: half a word always is. */
+/** Whether a finding reports malformed input, as any half-typed word would trigger. */
 export function isAboutForm({ code }: Pick<Finding, "code">): boolean {
   return formRules.some((rule) => rule.code === code);
 }
 
 const formRules = [wrongType, yamlProblem, unknownField, invalidField, duplicateItem, missingMergeKey];
 
-/** Whether a finding holds although its document has gaps. */
+/** Whether a finding is still valid although error recovery dropped part of its document. */
 export function holdsDespiteGaps(snapshot: Snapshot, finding: Finding, gaps: readonly Range[]): boolean {
   return !isAboutForm(finding) && !mayMiss(snapshot, finding.path, gaps);
 }
 
-/** Whether a field is not there, or a part of it may be missing. */
+/** Whether a field is absent or may be incomplete after error recovery. */
 function mayMiss(snapshot: Snapshot, path: FieldPath, gaps: readonly Range[]): boolean {
   const { document, object, kind } = snapshot;
   if (path.length === 0) return gaps.length > 0;
-  // What is said of an item may rest on the others.
+  // A finding on a list item may depend on the other items.
   if (path.at(-1)?.kind !== "field" && mayMiss(snapshot, path.slice(0, -1), gaps)) return true;
   const places = locate(object, path, kind.type);
   const value = valueAtPath(object.value, path, kind.type) ?? null;
@@ -124,7 +124,7 @@ function mayMiss(snapshot: Snapshot, path: FieldPath, gaps: readonly Range[]): b
 
 const namespaceLine = /^[ \t]*(?:(?:n|na|nam|name|names[a-z]*)[ \t\r]*$|["']?namespace\b)/m;
 
-/** What stands in a range, from the start of its first line on. */
+/** Returns a range's text, extended back to the start of its first line. */
 function linesOf(text: string, { start, end }: Range): string {
   return text.slice(text.lastIndexOf("\n", start - 1) + 1, end);
 }
@@ -133,7 +133,7 @@ interface Edit extends Range {
   readonly endBefore: number;
 }
 
-/** What differs between two texts, as one piece. */
+/** Returns the difference between two texts as a single span. */
 function findTypedSpan(before: string, after: string): Edit {
   const { range, newText } = editBetween(before, after);
   return { start: range.start, end: range.start + newText.length, endBefore: range.end };

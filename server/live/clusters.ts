@@ -1,4 +1,4 @@
-/** The way to the clusters: loaded at the first need, behind the user's consent, and only in a trusted workspace. */
+/** Provides cluster access. It is loaded lazily and requires the user's consent and a trusted workspace. */
 import type { TargetAnswer } from "../../shared/messages.ts";
 import { oneLine } from "../../shared/ownership/words.ts";
 import type { Settings } from "../../shared/settings.ts";
@@ -7,21 +7,21 @@ import { targetId } from "../documents/targets.ts";
 import type { FolderSettings, SessionOptions } from "../model/session.ts";
 import { createConsent, switchedOff, untrusted } from "./consent.ts";
 
-/** How often kubeconfigs are looked at for changes. */
+/** The interval at which kubeconfigs are polled for changes. */
 const lookMs = 2_000;
 
 export interface Clusters {
-  /** Undefined where there is none: offline. */
+  /** Loads the cluster client; undefined in offline mode. */
   readonly load: (() => Promise<Cluster>) | undefined;
-  /** Undefined until the workspace is trusted, and where clusters are switched off, too. */
+  /** Returns undefined if the workspace is untrusted or cluster access is off. */
   loadAllowed(): Promise<Cluster> | undefined;
-  /** The clusters, if they were ever needed. */
+  /** Returns the cluster client only if it was already loaded. */
   loaded(): Promise<Cluster> | undefined;
-  /** What a target means, and whether it may be asked. */
+  /** Resolves a target and reports whether access to it is allowed. */
   targetOf(target: ClusterTarget): Promise<TargetAnswer>;
   /** The contexts that a file could be compared with: those of the user's own kubeconfig. */
   contextsFor(target: ClusterTarget): Promise<readonly string[]>;
-  /** Calls back when one of the targets came to mean something else than when it was asked. Returns how to stop it. */
+  /** Calls `onChange` when a target resolves differently than when it was queried. Returns an unsubscribe function. */
   watch(targets: () => readonly ClusterTarget[], onChange: () => void): () => void;
   connect(identities: readonly string[]): void;
   configure(settings: Settings, folders: readonly FolderSettings[]): void;
@@ -115,16 +115,16 @@ interface Involved {
   readonly kubeconfigs: readonly string[];
 }
 
-/** Nothing is pushed off the screen by something long; how much is missing is said. */
+/** Truncates long text so that it can't push other text off screen, and states how much was cut. */
 function shown(text: string): string {
   const max = 400;
   return text.length <= max ? text : `${text.slice(0, max)}… (and ${text.length - max} more characters)`;
 }
 
 interface TargetChanges {
-  /** A target is asked, and means this. */
+  /** Records how a target resolved when it was queried. */
   note(target: ClusterTarget, description: TargetDescription): void;
-  /** Whether a target means something else now. A file that is being written may look like anything: what is seen twice counts. */
+  /** Whether a target now resolves differently. A change must be seen twice, since the kubeconfig may be half written. */
   isOther(target: ClusterTarget, description: TargetDescription): boolean;
 }
 
@@ -133,7 +133,7 @@ export function createTargetChanges(): TargetChanges {
   const seen = new Map<string, string>();
   return {
     note(target, description) {
-      // The first counts: other objects may still be shown as they were then.
+      // Keep the first description: objects read under it may still be on display.
       if (!asked.has(targetId(target))) asked.set(targetId(target), JSON.stringify(description));
     },
     isOther(target, description) {

@@ -1,37 +1,37 @@
 /**
- * The clusters behind a lock: for a context that the user did not connect to nothing is requested and nothing executed; only the
- * kubeconfig is read. The session gets no other way to a cluster, so there is no way around it.
+ * Gates cluster access on consent. For a context that the user has not connected to, only the kubeconfig is read: no request is
+ * sent and no program runs. The session has no other route to a cluster.
  */
 import type { Connectable, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterAnswer, ClusterTarget, TargetDescription } from "../cluster/ports.ts";
 import { isWithin } from "../files/findFiles.ts";
 
-/** Why no cluster is asked. */
+/** Messages that explain why cluster access is disabled. */
 export const switchedOff = "fieldOwnership.cluster.connect is off";
 export const untrusted = "The workspace isn't trusted: no kubeconfig is read and no cluster is asked";
 
 export interface Consent {
-  /** What the user would connect to by a target, and whether they did. */
+  /** Describes the connection that a target needs, and whether the user allowed it. */
   of(target: ClusterTarget, description: Described): Connectable & { readonly allowed: boolean };
-  /** The user's connections, all of them. */
+  /** Replaces the set of approved connections. */
   connect(identities: readonly string[]): void;
-  /** `auto` asks every context of the user's own. `folders`: those of the workspace. */
+  /** Mode `auto` allows all of the user's own contexts. `folders`: the workspace folders. */
   configure(mode: Mode, folders: readonly string[]): void;
-  /** The cluster, locked. */
+  /** Wraps a cluster client so that every call checks consent. */
   lock(cluster: Cluster): Cluster;
 }
 
-/** What a kubeconfig says of a target that it has. */
+/** A target that was successfully resolved from a kubeconfig. */
 export type Described = Exclude<TargetDescription, { readonly problem: string }>;
 
 type Mode = "ask" | "auto" | "off";
 
 export interface ConsentOptions {
-  /** Undefined where the editor has no way to connect: then the setting alone decides. */
+  /** The approved connections; undefined if the editor has no connect UI, in which case `mode` alone decides. */
   readonly connected: readonly string[] | undefined;
   readonly mode: Mode;
   readonly folders: readonly string[];
-  /** What a target means that somebody asks. */
+  /** Called with the resolved description whenever a target is queried. */
   readonly onAsk: (target: ClusterTarget, description: TargetDescription) => void;
 }
 
@@ -40,7 +40,7 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
   let connected = new Set(initial);
   let { mode, folders } = options;
 
-  /** Whether the kubeconfig, or the program that it runs, came with the workspace: `auto` is not meant for those. */
+  /** Whether the kubeconfig or its credential plugin comes from the workspace. Mode `auto` does not cover those. */
   function isBrought({ chosenBy }: ClusterTarget, { reach: { kubeconfigs, runs } }: Described): boolean {
     const files = [...kubeconfigs, ...(runs === undefined ? [] : [runs.program])];
     return chosenBy?.of === "kubeconfig" || files.some((file) => folders.some((folder) => isWithin(file, folder)));
@@ -48,14 +48,14 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
 
   const of: Consent["of"] = (target, description) => {
     const { context, server, reach } = description;
-    // The user's own choice says nothing of the same choice by somebody else's files.
+    // Consent to a context that the user chose does not extend to the same context chosen by workspace files.
     const identity = JSON.stringify([context, description.identity, target.chosenBy?.place ?? ""]);
     const unasked = mode === "auto" && !(canConnect && isBrought(target, description));
     const allowed = mode !== "off" && (unasked || connected.has(identity));
     return { context, server, executes: reach.runs?.program, identity, allowed };
   };
 
-  /** The target with what it means now, to be asked as that and nothing else; or why it may not be asked. */
+  /** Pins the target to its current identity, or returns why access is refused. */
   function checked(cluster: Cluster, target: ClusterTarget): Checked {
     if (mode === "off") return { refusal: { state: "off", message: switchedOff } };
     const description = cluster.describe(target);
@@ -139,7 +139,7 @@ type Checked =
   | { readonly target: ClusterTarget; readonly refusal?: undefined }
   | { readonly target?: undefined; readonly refusal: Extract<LiveAnswer, { readonly state: "off" }> };
 
-/** The answer with what of its place was chosen and what merely assumed. */
+/** Annotates an answer with which parts of its location were configured and which were defaults. */
 function withOrigins(answer: ClusterAnswer, target: ClusterTarget, description: TargetDescription): ClusterAnswer {
   if (answer.state === "off" || answer.source.from === "file" || "problem" in description) return answer;
   const { contexts } = description;

@@ -1,7 +1,6 @@
 /**
- * Kinds that definitions in the workspace describe, the Namespaces that it holds, and by which objects Flux and Argo CD apply it. Looking through all
- * of a workspace takes a while, so no answer waits for it to the end. Kinds are looked for only once one is asked for that nobody else described, or
- * a namespace is missing.
+ * Indexes the workspace's CRDs, Namespaces, and Flux and Argo CD objects. A full scan is slow, so queries don't wait for it to
+ * finish. The scan for CRDs starts only when a kind is otherwise unknown or a namespace is missing.
  */
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { Graph } from "../common/graph.ts";
@@ -9,30 +8,30 @@ import { createDiskScanner } from "../documents/diskScanner.ts";
 import type { Files } from "../files/files.ts";
 
 export interface Definitions {
-  /** What is known of a kind now; undefined also while nobody has looked yet. */
+  /** Returns the kind from a workspace CRD; undefined if there is none or the scan is pending. */
   kind(apiVersion: string, kind: string): CustomKind | undefined;
-  /** Whether the workspace describes a kind; undefined while nobody has looked yet. */
+  /** Whether the workspace has a CRD for a kind; undefined until scanned. */
   hasKind(apiVersion: string, kind: string): boolean | undefined;
-  /** Whether it holds a Namespace of this name, likewise. */
+  /** Whether the workspace declares this Namespace; undefined until scanned. */
   hasNamespace(name: string): boolean | undefined;
-  /** Looks for the objects of Flux and Argo CD, if nobody has yet; resolves when that is done, or after this time. */
+  /** Scans once for Flux and Argo CD objects. Resolves when done or after `maxMs`. */
   searchedGitOps(maxMs: number): Promise<void>;
-  /** Whether Flux fills in the variables of a file; true while nobody has looked yet, since then nothing may be claimed of them. */
+  /** Whether Flux substitutes variables in a file. True until scanned, to avoid false findings on placeholders. */
   hasVariables(path: string): boolean;
-  /** Looks, if nobody has yet; resolves when that is done. */
+  /** Scans the workspace once and resolves when done. */
   searched(): Promise<void>;
-  /** Files changed on disk: these, or any. */
+  /** Call when files change on disk. Without `changed`, any file may have changed. */
   filesChanged(changed?: readonly string[]): void;
-  /** Until no look is under way. */
+  /** Resolves when no scan is running. */
   settled(): Promise<void>;
 }
 
-/** More than anybody has open. While somebody types, each keystroke names another kind: those are forgotten when files change. */
+/** A generous cap on cached kinds. Each keystroke can name a new kind; those entries are dropped when files change. */
 const maxKinds = 5_000;
 
-/** `otherGitOps`: the objects of Flux and Argo CD are others than before, and nobody waits for them. */
+/** `otherGitOps` is called when the Flux and Argo CD objects change while no caller is waiting for them. */
 export function createDefinitions(graph: Graph, files: Files, otherGitOps: () => void): Definitions {
-  /** By apiVersion and kind, what was found: nothing too is an answer. */
+  /** Lookup results by apiVersion and kind, including misses. */
   const found = graph.table<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
   const asked = new Map<string, Promise<void>>();
   const [namespaces, variables] = [graph.elsewhere(), graph.elsewhere()];

@@ -1,7 +1,7 @@
 /**
- * What is known of kinds. The cluster's word counts most, since it does the merging; then the bundled schema, or that of a definition in
- * the workspace; what nobody described is deduced, and marked so.
- * Invariant: a built-in kind is never waited for: its bundled schema serves until the server's is there, which seldom differs.
+ * Resolves the schema of a kind. The cluster's schema wins, since the cluster does the merging; next comes the bundled schema or
+ * a workspace CRD. Otherwise the schema is deduced and flagged as such.
+ * Invariant: built-in kinds never block. The bundled schema is used until the server's arrives, which seldom differs.
  */
 import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
 import type { KindInfo } from "../../shared/ownership/snapshot.ts";
@@ -16,23 +16,24 @@ import { safeStack } from "../common/safeStack.ts";
 
 export interface Kinds {
   info(target: ClusterTarget, apiVersion: string, kind: string): KindInfo;
-  /** The cluster's own words about a kind that isn't built in; undefined where it was not asked or did not answer. */
+  /** The cluster's description of a custom kind; undefined if it was not requested or not received. */
   described(target: ClusterTarget, apiVersion: string, kind: string): ClusterKind | undefined;
   /**
-   * Asks the cluster for a kind, each time: it remembers what it may. Resolves when there is something to work with, at the latest after a
-   * moment: what comes later is a change. Where there is something already, it is asked a little later: first findings go first.
+   * Requests a kind's schema; caching is left to the cluster client. Resolves once a schema is usable or after a short timeout,
+   * and a late response arrives as a change. If a schema is already available, the request is delayed so that the first findings
+   * come sooner.
    */
   learn(cluster: Cluster, target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<void>;
   /** Asks again for the kinds that are still used. */
   relearn(isUsed: (target: ClusterTarget, kind: string) => boolean): void;
-  /** Until the cluster has answered all that it was asked. */
+  /** Resolves when all schema requests have completed. */
   settled(): Promise<void>;
-  /** The clusters may describe the kinds otherwise now, or are others. */
+  /** Drops cached schemas after the clusters or their schemas may have changed. */
   forget(): void;
 }
 
 export interface KindsOptions {
-  /** A kind that a definition in the workspace describes. */
+  /** Looks up a kind in the workspace's CRDs. */
   readonly custom: (apiVersion: string, kind: string) => CustomKind | undefined;
   /** A cluster described a kind, or describes it otherwise now. */
   readonly onChange: () => void;

@@ -1,4 +1,4 @@
-/** From what a cluster or a saved file says to what a snapshot knows. */
+/** Converts cluster responses and saved files into the live state of a snapshot. */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { ownershipChangesAfter } from "../../shared/ownership/ownershipChanges.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
@@ -9,13 +9,13 @@ import { isSameText } from "../common/graph.ts";
 import { processDigest } from "../files/processDigest.ts";
 import type { SavedObject } from "../files/savedObjects.ts";
 
-/** A cluster's answer, decoded, the values of Secrets hidden. */
+/** Decodes a cluster response and masks Secret values. */
 export function fromCluster(answer: ClusterAnswer): LiveAnswer {
   if (answer.state !== "live") return answer;
   return { state: "live", live: decodeLive(maskSecret(answer.object, processDigest)), source: answer.source, readAt: answer.readAt };
 }
 
-/** Where the API server keeps no record of owners, the object says nothing about them. `kind`: as the cluster describes it, if it did. */
+/** Flags ownership as unknown if the API server does not track managedFields for the object. `kind`: the cluster's description, if any. */
 export function unlessUntracked(answer: LiveAnswer, key: ObjectKey, kind: ClusterKind | undefined): LiveAnswer {
   if (answer.state !== "live" || kind === undefined) return answer;
   const { kind: name, apiVersion } = key;
@@ -35,17 +35,17 @@ export function unlessUntracked(answer: LiveAnswer, key: ObjectKey, kind: Cluste
   };
 }
 
-/** No kind has that many, but a hostile record may name any: each costs requests and a copy of the object. */
+/** Hostile managedFields can name any number of API versions, and each costs requests and a copy of the object. */
 const maxVersions = 8;
 
-/** Versions other than that of the object at which records are kept: the object must be known there to judge them. */
+/** Lists the other API versions in managedFields. Interpreting those entries requires the object at each version. */
 export function versionsToRead(answer: LiveAnswer, { apiVersion }: ObjectKey): readonly string[] {
   if (answer.state !== "live") return [];
   const versions = new Set(answer.live.managedFields.map((entry) => entry.apiVersion));
   return [...versions].filter((version) => version !== apiVersion).slice(0, maxVersions);
 }
 
-/** The live object with what it is at other versions; an answer that failed, or that is of a later write, says nothing. */
+/** Attaches the object as read at other API versions. Ignores failed reads and reads of a later write. */
 export function withVersions(answer: LiveAnswer, others: readonly (readonly [apiVersion: string, answer: LiveAnswer])[]): LiveAnswer {
   if (answer.state !== "live" || others.length === 0) return answer;
   const atVersions = new Map<string, Value>();
@@ -55,7 +55,7 @@ export function withVersions(answer: LiveAnswer, others: readonly (readonly [api
   return { ...answer, live: { ...answer.live, atVersions } };
 }
 
-/** What is known where there is a live object. */
+/** An answer that contains a live object. */
 export type WithObject = Extract<LiveAnswer, { readonly live: LiveObject }>;
 
 export function fromFile({ file, readAt, value }: SavedObject): WithObject {
@@ -63,15 +63,15 @@ export function fromFile({ file, readAt, value }: SavedObject): WithObject {
 }
 
 /**
- * Of an object whose secret values are hidden already. One without managedFields was saved without `--show-managed-fields`, as kubectl does by
- * default; unless it has nothing but a name, which nobody can own.
+ * Wraps a saved object whose Secret values are already masked. Missing managedFields mean that it was saved without
+ * `--show-managed-fields`, unless it has no ownable fields.
  */
 export function savedAnswer(object: Value, file: string, readAt: number): WithObject {
   const recorded = valueAt(object, "metadata", "managedFields") !== undefined || isHollow(object);
   return { state: recorded ? "live" : "ownersUnknown", live: decodeLive(object), source: { from: "file", file }, readAt };
 }
 
-/** Whether an object has nothing but a name and what the server gives to all of its kind. */
+/** Whether an object has only a name and the server's defaults for its kind. */
 function isHollow(object: Value): boolean {
   const isNamespace = stringAt(object, "kind") === "Namespace";
   const without = (value: Value | undefined, keys: readonly string[]): Value =>
@@ -87,21 +87,24 @@ function isEmpty(value: Value): boolean {
   return value === null || (isMap(value) && [...value.values()].every(isEmpty)) || (isList(value) && value.length === 0);
 }
 
-/** The same version of the same object, or the same reason: nothing to tell anybody. A stale object grows older, which is to be told. */
+/** Whether two answers have the same object version or failure reason. Stale answers never match, since their displayed age changes. */
 export function isSame(before: LiveAnswer, after: LiveAnswer): boolean {
   if (before.state !== after.state || isStale(before) || isStale(after)) return false;
   if (!("live" in before) || !("live" in after)) return isSameText(before, after);
   return uidOf(before.live) === uidOf(after.live) && versionOf(before.live) === versionOf(after.live);
 }
 
-/** Whether an answer tells of an earlier state of the same object: watches lag behind reads, and reads may overtake each other. */
+/** Whether an answer is an older version of the same object. Watches lag behind reads, and reads can complete out of order. */
 export function isOlder(answer: LiveAnswer, known: LiveAnswer): boolean {
   if (answer.state !== "live" || known.state !== "live" || uidOf(answer.live) !== uidOf(known.live)) return false;
   const [version = "", than = ""] = [versionOf(answer.live), versionOf(known.live)];
   return /^\d{1,20}$/.test(version) && /^\d{1,20}$/.test(than) && BigInt(version) < BigInt(than);
 }
 
-/** What is known after an answer: of a newer version whose it is now, and where the cluster could not be asked, what was seen last, marked. */
+/**
+ * Merges a new answer into the cached one. A newer version records ownership changes; a failed read keeps the last object,
+ * flagged as stale.
+ */
 export function afterAnswer(known: LiveAnswer, answer: LiveAnswer): LiveAnswer {
   if (known.state !== "live") return answer;
   if (answer.state === "live" && uidOf(known.live) === uidOf(answer.live)) {
@@ -113,7 +116,7 @@ export function afterAnswer(known: LiveAnswer, answer: LiveAnswer): LiveAnswer {
   return { ...known, stale: { state, message: answer.message } };
 }
 
-/** The answer, known to be the newest at this time. */
+/** Flags an answer as current at `readAt`. */
 export function asOfNow(answer: LiveAnswer, readAt: number): LiveAnswer {
   if (answer.state !== "live") return answer;
   const { stale, ...fresh } = answer;
@@ -124,7 +127,7 @@ export function isStale(answer: LiveAnswer): boolean {
   return answer.state === "live" && answer.stale !== undefined;
 }
 
-/** Whether the last try got no answer, whatever is known from before. */
+/** Whether the last read got no response, even if an older object is cached. */
 export function isOutOfReach(answer: LiveAnswer): boolean {
   const state = answer.state === "live" ? answer.stale?.state : answer.state;
   return state === "unreachable" || state === "slow";
@@ -138,7 +141,7 @@ function versionOf({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "resourceVersion");
 }
 
-/** Where live objects are saved in files, the one to look for is missing there too, whatever else keeps it from being read. */
+/** If saved live objects are configured, adds that the object was not found among them either. */
 export function orUnsaved(answer: LiveAnswer, settings: Settings): LiveAnswer {
   if (answer.state !== "off" || answer.connect !== undefined || settings["live.files"].length === 0) return answer;
   const remedy = "Save it with kubectl get -o yaml --show-managed-fields, or connect to a cluster";

@@ -1,7 +1,7 @@
 /**
- * Live objects as the cluster told them last, read or watched.
- * Invariants: one read per object at a time; what comes late, or for nobody any more, changes nothing; an object that could not be read
- * again stays, marked as stale.
+ * Caches live objects from reads and watches.
+ * Invariants: one read per object at a time; late or abandoned responses are ignored; an object that can't be refreshed is kept
+ * and flagged as stale.
  */
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterAnswer, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
@@ -22,28 +22,28 @@ import {
   withVersions,
 } from "./liveAnswers.ts";
 
-/** An object of a cluster. */
+/** Identifies an object in a cluster. */
 export interface Address {
-  /** Equal for the same object. */
+  /** The object's cache key. */
   readonly id: string;
   readonly target: ClusterTarget;
   readonly key: ObjectKey;
 }
 
 export interface LiveReads {
-  /** Undefined until it was asked for. */
+  /** Returns the cached answer; undefined until the object is requested. */
   answer(id: string): LiveAnswer | undefined;
-  /** When that was last known to be the newest: what is watched always is. */
+  /** When the answer was last known to be current. A watched object always is. */
   readAt(id: string): number | undefined;
-  /** Whether to read it again, where an answer older than `olderThan` ms won't do. 0: always, unless a read is under way. */
+  /** Whether the object needs a new read, given a maximum age in ms. With 0 it always does, unless a read is in flight. */
   isDue(id: string, olderThan: number): boolean;
-  /** Resolves when it was answered. `urgent`: somebody waits for it. */
+  /** Reads the object. `urgent`: the user is waiting for it. */
   ask(address: Address, urgent: boolean): Promise<void>;
-  /** The read under way, if any. */
+  /** The read in flight, if any. */
   flight(id: string): Promise<void> | undefined;
-  /** Watches these, as far as they were read, and no others. */
+  /** Watches those of the given objects that have been read, and stops all other watches. */
   keepFresh(addresses: readonly Address[]): void;
-  /** Forgets all others, and stops reading them. */
+  /** Evicts all other objects and cancels their reads. */
   keepOnly(ids: ReadonlySet<string>): void;
 }
 
@@ -51,7 +51,7 @@ export interface LiveReadsOptions {
   readonly cluster: () => Promise<Cluster> | undefined;
   readonly kinds: Pick<Kinds, "learn" | "described">;
   readonly now: () => number;
-  /** The same, roughly, as an input. */
+  /** The approximate time, tracked as a graph input. */
   readonly clock: () => number;
   readonly log: Log;
 }
@@ -62,23 +62,23 @@ interface Read {
   answer: LiveAnswer;
   /** `now()` of the last answer. */
   at: number;
-  /** How many reads failed in a row, and how long it is left alone for that, in ms. */
+  /** The number of consecutive failed reads, and the resulting backoff in ms. */
   failures: number;
   restMs: number;
   flight: Promise<void> | undefined;
   watch: Watch | undefined;
-  /** How often its watch told something: a read that began before is outdated. */
+  /** Counts watch events, to detect reads that started before the latest event. */
   told: number;
 }
 
 interface Watch {
   readonly stop: () => void;
-  /** What it told last is as of now: as long as it says nothing, nothing changed. */
+  /** True while the watch is healthy, so that silence means that the object is unchanged. */
   isFresh: boolean;
 }
 
 const firstRestMs = 5_000;
-/** Rights change seldom. But a server that starts up refuses everything for a moment. */
+/** The maximum backoff per failure. Permissions seldom change, but a starting server briefly refuses everything. */
 const maxRestMs: ReadonlyMap<LiveAnswer["state"], number> = new Map([
   ["unreachable", 120_000],
   ["slow", 120_000],
@@ -89,7 +89,7 @@ const maxRestMs: ReadonlyMap<LiveAnswer["state"], number> = new Map([
 export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log }: LiveReadsOptions): LiveReads {
   const reads = new Map<string, Read>();
   const answers = graph.table<LiveAnswer>(isSame);
-  /** When each was last known to be the newest. */
+  /** When each object was last known to be current. */
   const times = graph.table<number | "watched">();
   let loadedCluster: Cluster | undefined;
 
@@ -105,7 +105,7 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
     markCurrentUntilNow(read);
     read.at = now();
     const next = afterAnswer(read.answer, answer);
-    // A connection that lost its other end keeps a watch open and says nothing.
+    // A half-open connection keeps a watch open without delivering events.
     if (read.watch !== undefined && isOutOfReach(next)) read.watch.isFresh = false;
     set(read, next);
   }
@@ -117,7 +117,7 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
     if (answer.state === "live") times.set(read.address.id, read.watch?.isFresh === true ? "watched" : answer.readAt);
   }
 
-  /** Before a watch ends or fails: what it told last was the newest until now. */
+  /** Call before a watch ends or fails, to record that its last event was current until now. */
   function markCurrentUntilNow(read: Read): void {
     if (read.watch?.isFresh !== true) return;
     read.at = now();
@@ -178,7 +178,7 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
       const read = reads.get(id);
       if (read === undefined) return true;
       if (read.flight !== undefined) return false;
-      // What could not be reached is worth trying again once it rested, however young the attempt.
+      // Retry an unreachable object as soon as its backoff ends, regardless of `olderThan`.
       const age = isOutOfReach(read.answer) ? read.restMs : Math.max(olderThan, read.restMs);
       return olderThan === 0 || (read.watch?.isFresh !== true && now() - read.at >= age);
     },
@@ -243,12 +243,12 @@ const unread = {
   told: 0,
 } as const satisfies Partial<Read>;
 
-/** Where nothing could be read there is nothing to watch. */
+/** Only objects whose last read succeeded can be watched. */
 function isWatchable(answer: LiveAnswer): boolean {
   return answer.state === "absent" || (answer.state === "live" && !isStale(answer));
 }
 
-/** Asks for the object as other versions show it, and for their schemas, where its records name them. */
+/** Reads the object and its schema at the other API versions that its managedFields name. */
 async function withOtherVersions(
   { cluster, kinds }: { readonly cluster: Cluster; readonly kinds: Pick<Kinds, "learn" | "described"> },
   { target, key }: Address,

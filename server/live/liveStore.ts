@@ -1,4 +1,4 @@
-/** What is known of live objects: saved files first, then the cluster. Answers are looked up at once; only `ask` reaches out. */
+/** Looks up live objects in saved files first, then in the cluster cache. Lookups are synchronous; only `ask` sends requests. */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
@@ -14,23 +14,23 @@ import { createLiveReads } from "./liveReads.ts";
 
 export interface LiveStore {
   answer(target: ClusterTarget, key: ObjectKey): LiveAnswer;
-  /** The namespace in which a cluster lacks the object; undefined where it has it, nobody knows, or the kind has no namespaces. */
+  /** The namespace in which the object was not found; undefined if it exists, its state is unknown, or it is cluster-scoped. */
   absentFrom(target: ClusterTarget, key: ObjectKey): string | undefined;
-  /** What the answer is made from: the same thing as long as it says the same, and small. */
+  /** A small token for the answer's source, stable while the answer is unchanged. */
   known(target: ClusterTarget, key: ObjectKey): Known;
   /** The saved objects that contain a text and pass a test. Only keys are returned: the values are not redacted yet. */
   findSaved(target: ClusterTarget, text: string, accepts: (object: Value) => boolean): readonly ObjectKey[];
-  /** When a live object was last known to be the newest. */
+  /** When the live object was last known to be current. */
   readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
-  /** Whether asking could bring more than is known. */
+  /** Whether a cluster read could return newer information. */
   wants(target: ClusterTarget, key: ObjectKey, olderThan: number): boolean;
-  /** Reads from the cluster; resolves when answered. Does nothing for objects that are saved in files. `urgent`: somebody waits for it. */
+  /** Reads the object from the cluster, unless it is saved in a file. `urgent`: the user is waiting for it. */
   ask(target: ClusterTarget, key: ObjectKey, urgent?: boolean): Promise<void>;
-  /** The read under way, if any. */
+  /** The read in flight, if any. */
   flight(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
-  /** These are watched where the cluster lets us, and no others. */
+  /** Watches exactly these objects, where the cluster permits it. */
   keepFresh(objects: readonly Targeted[]): void;
-  /** Saved objects were read again. */
+  /** Call after saved objects were reread from disk. */
   filesChanged(): void;
   /** Forgets all objects but these (see `idIn`), and stops reading them. */
   keepOnly(ids: ReadonlySet<string>): void;
@@ -49,7 +49,7 @@ export interface LiveStoreOptions {
 
 export type Known = SavedObject | LiveAnswer;
 
-/** Decoded saved objects that are kept; the others are decoded again when needed. */
+/** The number of decoded saved objects to cache. */
 const maxDecoded = 64;
 
 export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, clock, log, configured }: LiveStoreOptions): LiveStore {
@@ -66,7 +66,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
     const saved = graph.derived<SavedObject | undefined>(
       () => {
         disk.read();
-        // Whoever chose a cluster in the editor wants that one.
+        // A cluster chosen explicitly in the editor overrides saved objects.
         if (target.insteadOf !== undefined) return undefined;
         return files.saved({ ...key, namespace: key.namespace ?? target.namespace });
       },
@@ -83,7 +83,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
     return insteadOf === undefined ? orUnsaved(answer, configured().settings) : answer;
   }
 
-  /** Why the cluster may not be asked, if so. */
+  /** Returns why cluster access is not allowed, if it isn't. */
   function refusal(): Extract<LiveAnswer, { readonly state: "untrusted" | "off" }> | undefined {
     const { settings, trusted } = configured();
     if (settings["cluster.connect"] === "off") return { state: "off", message: switchedOff };

@@ -1,7 +1,7 @@
 /**
- * What stands in the way of objects that are not there yet: their namespace may be missing or going. Asked for only where the cluster
- * lacks the object, since a live one proves its namespace.
- * Invariants: one read per namespace and context, kept fresh like live objects; whoever may not read it, or got no answer, hears nothing.
+ * Detects a missing or terminating namespace that would block creating an object. Only checked for absent objects, since a live
+ * object proves that its namespace exists.
+ * Invariants: one read per namespace and context, refreshed like live objects; a forbidden or failed read produces no finding.
  */
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -12,13 +12,13 @@ import { type Address, createLiveReads } from "./liveReads.ts";
 import type { LiveStore } from "./liveStore.ts";
 
 export interface Namespaces {
-  /** Of an object that is not there; `isBrought`: something that is applied with it creates the namespace. */
+  /** Returns the namespace problem of an absent object. `isBrought`: whether its apply set creates the namespace. */
   trouble(object: Targeted, isBrought: (namespace: string) => boolean): Snapshot["namespaceTrouble"];
-  /** Reads those that are older; resolves when answered. */
+  /** Reads the objects' namespaces whose cached state is older than `ageMs`. */
   ask(objects: readonly Targeted[], ageMs: number): Promise<void>;
-  /** These are watched where the cluster lets us, and no others. */
+  /** Watches exactly these objects' namespaces, where the cluster permits it. */
   keepFresh(objects: readonly Targeted[]): void;
-  /** Forgets those of all other objects. */
+  /** Evicts the namespaces of all other objects. */
   keepOnly(objects: readonly Targeted[]): void;
 }
 
@@ -32,15 +32,15 @@ export interface NamespacesOptions {
   readonly searched: () => Promise<void>;
 }
 
-/** The API server lets nobody delete them. */
+/** Namespaces that the API server refuses to delete. */
 const immortal: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
-/** Its schema is of no interest, and it was never asked for. */
+/** Reading a Namespace needs no schema. */
 const noKinds = { learn: async () => undefined, described: () => undefined };
 
 export function createNamespaces(graph: Graph, { live, searched, ...options }: NamespacesOptions): Namespaces {
   const reads = createLiveReads(graph, { ...options, kinds: noKinds });
 
-  /** The namespace that the object would be created in; undefined where nobody needs to know. */
+  /** The namespace in which the object would be created; undefined if it needs no check. */
   function addressOf({ target, key }: Targeted): Address | undefined {
     const name = live.absentFrom(target, key);
     if (name === undefined || immortal.has(name)) return undefined;

@@ -88,7 +88,7 @@ export function createReleases(graph: Graph, { given, takesOwnership, live, clus
       read.set([...read.get().filter((one) => !isReadAs(one, target, identity)), { ...identity, members, current }]);
       return undefined;
     },
-    // A menu waits for it.
+    // The timeout is short because a menu is waiting for the list.
     all: async (target) => (await (await cluster())?.helmReleases(target, AbortSignal.timeout(3_000))) ?? [],
     keepOnly(ids) {
       const kept = read.get().filter(({ members }) => members.some(({ target, key }) => ids.has(idIn(target, key))));

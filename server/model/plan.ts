@@ -97,7 +97,7 @@ export interface ReadableRelease extends DecidingRelease {
 export interface VerifyReport {
   /** `failed`: there was no answer to compare. */
   readonly outcome: Verification["outcome"] | "failed";
-  /** Whether the server would take the apply; undefined where it was not asked. */
+  /** Whether the server would accept the apply; undefined if no dry run was sent. */
   readonly accepted: boolean | undefined;
   /** It failed because the cluster did not answer, not because no dry run is possible or permitted. */
   readonly unreachable?: true;

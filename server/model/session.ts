@@ -1,4 +1,4 @@
-/** What the session takes and gives: the vocabulary that the language server and the command line share. */
+/** The session's input and output types, shared by the language server and the CLI. */
 
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { RulesProblem } from "../../shared/manifest/pathRules.ts";
@@ -28,9 +28,9 @@ import type { RenderedObject } from "../render/model.ts";
 import type { ObjectOutcome, OwnershipService, Plan, PlanOptions, ReadableRelease, VerifyReport } from "./plan.ts";
 import type { UnownedOptions, UnownedRemoval } from "./unowned.ts";
 
-/** A file as it is opened: its text is taken for saved. */
+/** A file to open. Its initial text counts as saved. */
 export interface SourceFile {
-  /** Whatever the caller knows the file by; every answer is asked for with it. */
+  /** The caller's identifier for the file, used in all queries. */
   readonly uri: string;
   /** Its path on disk; undefined where it has none (an unsaved buffer, stdin). */
   readonly path: string | undefined;
@@ -40,16 +40,17 @@ export interface SourceFile {
 
 export interface SessionOptions {
   readonly settings: Settings;
-  /** Of workspace folders that have their own. */
+  /** Settings of workspace folders that override the global ones. */
   readonly folders?: readonly FolderSettings[];
-  /** The settings are the flags of a command line: they win over `.field-ownership.yaml`. */
+  /** True if the settings come from CLI flags, which override `.field-ownership.yaml`. */
   readonly flags?: boolean;
   /**
-   * The open files belong together, so that what one brings another may need. `applied`: one command applies them, in the order in which they
-   * were opened, as `kubectl apply -f A -f B` does; `found`: they were looked for in a tree that may hold several ways to apply one object.
+   * Treats the open files as a set, so that one may create a namespace or CRD that another needs.
+   * `applied`: one command applies them in opening order, like `kubectl apply -f A -f B`.
+   * `found`: they were discovered in a tree that may hold alternative versions of an object.
    */
   readonly together?: "applied" | "found";
-  /** Objects may name other namespaces than the flag: Helm puts them there. */
+  /** Allows objects in namespaces other than `--namespace`, as Helm does. */
   readonly anyNamespace?: boolean;
   /** What Helm released last, as `helm get manifest` prints it. */
   readonly released?: string;
@@ -64,23 +65,23 @@ export interface SessionOptions {
   /** See `chooseContexts`. */
   readonly contexts?: Readonly<Record<string, string>>;
   readonly files: Files;
-  /** What kustomizations make of the files; absent: such files are not checked. */
+  /** Renders the units that files belong to. If absent, such files are not checked. */
   readonly renderings?: Renderings & Partial<Pick<UnitCatalog, "findUnitsDeclaredIn" | "discover">>;
   /** Makes the service of `Session.createService`, given the session's current options. */
   readonly openService?: (options: SessionOptions) => OwnershipService;
-  /** Loads the cluster room, once, at the first request that needs it. Absent: offline. */
+  /** Loads the cluster module on first use. Absent in offline mode. */
   readonly cluster?: () => Promise<Cluster>;
-  /** Where a user finds out what failed and why something is not checked. Absent: nowhere. */
+  /** Receives failures and the reasons why objects are not checked. If absent, nothing is logged. */
   readonly log?: Log;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
-  /** How long after the last edit the cluster is asked, in ms; 0 asks at once. Default 300. */
+  /** The delay between the last edit and reading from the cluster, in ms. Default 300. */
   readonly debounceMs?: number;
-  /** How long an answer waits for a disk that does not answer, in ms. Default 1,000. */
+  /** How long a query waits for an unresponsive disk, in ms. Default 1,000. */
   readonly diskMs?: number;
-  /** How many objects of one file are asked for without an edit or hover there. Default 50. */
+  /** How many live objects per file are read eagerly; the rest are read on edit or hover. Default 50. */
   readonly objectsPerFile?: number;
-  /** Somebody looks on: objects of visible files are watched, or read again every 30 s. Default false: asked once. */
+  /** Watches the objects of visible files, or polls them every 30 s. Default false: each is read once. */
   readonly keepsFresh?: boolean;
   /** Only final answers are wanted: nothing is analyzed until the live objects and the cluster's schemas have arrived. */
   readonly isBatch?: boolean;
@@ -92,7 +93,7 @@ export interface FolderSettings {
   readonly settings: Settings;
 }
 
-/** Another place that a finding is about; `uri`: in another file, applied together with this one. */
+/** A location related to a finding. `uri` is set if it is in another file of the apply set. */
 export interface LocatedNote {
   readonly message: string;
   readonly range: Range;
@@ -101,7 +102,7 @@ export interface LocatedNote {
   readonly closedText?: string;
 }
 
-/** A finding with its place in the file: ranges are offsets in the whole text, not in its document. */
+/** A finding whose ranges are offsets in the file rather than in its document. */
 export interface LocatedFinding extends Finding {
   readonly related: readonly LocatedNote[];
   readonly object: ObjectKey;
@@ -123,9 +124,9 @@ export type { VerifyReport };
 export interface SkippedDocument {
   readonly range: Range;
   readonly reason: string;
-  /** The text itself is wrong, as opposed to not being ours. */
+  /** True if the text is invalid, rather than just not a Kubernetes manifest. */
   readonly broken: boolean;
-  /** It is applied all the same, and might meet a conflict. */
+  /** True if the document is applied anyway and so could conflict. */
   readonly isApplied?: boolean;
 }
 
@@ -135,7 +136,7 @@ export interface LocatedSnapshot {
   readonly start: number;
 }
 
-/** A release of a Helm chart, as Helm is told of it. */
+/** The Helm release that a chart is rendered as. */
 export type AppliedRelease = NonNullable<RenderedUnit["release"]>;
 
 export interface LocatedOwners extends FieldOwners {
@@ -146,17 +147,17 @@ export interface LocatedHover {
   readonly markdown: string;
   readonly range: Range | undefined;
   readonly actions: readonly HoverAction[];
-  /** Fixes in the text of the findings there, as far as those are known already. */
+  /** Text fixes for the findings at this position that are already computed. */
   readonly fixes: readonly Required<Pick<LocatedFix, "title" | "link">>[];
-  /** Where the fixes are offered. */
+  /** The offset at which the fixes are offered. */
   readonly linksAt: number;
 }
 
-/** A quick-fix with its edits, computed from the text it is asked for. */
+/** A quick fix with edits for the text version at the time of the request. */
 export interface LocatedFix {
   readonly id: string;
   readonly title: string;
-  /** The same in a hover; none where a menu is the better place. */
+  /** The fix's link text in a hover; absent if it is only offered in the menu. */
   readonly link?: string;
   readonly preferred: boolean;
   /** Findings that it resolves. */
@@ -171,32 +172,32 @@ export interface LocatedFix {
   readonly version: number;
 }
 
-/** The one pipeline: documents and ports in, answers out. An answer is always about the newest text. */
+/** The analysis pipeline: takes documents and answers queries, always about the latest text. */
 export interface Session {
   open(file: SourceFile): void;
   change(uri: string, text: string, version: number): void;
   save(uri: string): void;
   close(uri: string): void;
-  /** Only visible files ask the cluster. */
+  /** Sets the visible files. Only they trigger cluster reads. */
   setVisible(uris: readonly string[]): void;
   /** The settings of the window. */
   settings(): Settings;
   configure(settings: Settings, folders?: readonly FolderSettings[]): void;
-  /** The workspace was trusted: from now on the cluster may be asked. */
+  /** Marks the workspace as trusted, which allows cluster access. */
   trust(): void;
-  /** The workspace has other folders now. */
+  /** Replaces the workspace folders. */
   setRoots(roots: readonly string[]): void;
-  /** The user's connections, all of them: others are not asked any more. */
+  /** Replaces the set of approved connections. Other clusters are no longer contacted. */
   connect(identities: readonly string[]): void;
-  /** Contexts that the user chose in the editor, each by the one in whose place it is used. */
+  /** Sets the context overrides chosen in the editor, keyed by the context that they replace. */
   chooseContexts(contexts: Readonly<Record<string, string>>): void;
-  /** Files changed on disk, these or any: saved live objects, kustomizations, `.field-ownership.yaml` and definitions are read again. */
+  /** Rereads saved live objects, kustomizations, `.field-ownership.yaml` and CRDs. Without `changed`, any file may have changed. */
   filesChanged(changed?: readonly string[]): void;
   /** A service for files that are not open, with this session's settings and connections. The caller disposes it. */
   createService(): OwnershipService;
   /** Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are analyzed. */
   openRendered(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): string;
-  /** Nothing that is remembered counts any more: objects, kinds and files are read again. */
+  /** Invalidates all caches and rereads objects, schemas and files. */
   refresh(): void;
 
   diagnosticsOf(uri: string): Promise<readonly LocatedFinding[]>;
@@ -215,48 +216,48 @@ export interface Session {
   /** The object that the text at an offset contributes to. */
   objectKeyAt(uri: string, offset: number): Promise<ObjectKey | undefined>;
   fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
-  /** All that is safe to fix in a file, in one; undefined where there is nothing. `asked`: by the user, not because the file is saved. */
+  /** Combines a file's safe fixes; undefined if there are none. `asked`: invoked by the user rather than on save. */
   fixAllOf(uri: string, asked: boolean): Promise<LocatedFix | undefined>;
   /** "Remove Fields I Don't Own"; undefined if the file is not open. */
   unownedFieldsOf(uri: string, options: UnownedOptions): Promise<UnownedRemoval | undefined>;
-  /** What the `.field-ownership.yaml` that holds for a file says in vain, with its place. */
+  /** Warnings, with locations, about ineffective entries in the file's `.field-ownership.yaml`. */
   ruleWarningsOf(uri: string): readonly string[];
-  /** What is wrong with a `.field-ownership.yaml`, in its newest text; nothing for other files. */
+  /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
   rulesProblemsOf(uri: string): Promise<readonly RulesProblem[]>;
-  /** What stands above each object that is compared with a live object. */
+  /** Returns the code lenses of each object that is compared with a live object. */
   lensesOf(uri: string): Promise<readonly LocatedLens[]>;
-  /** What a dry run of the object at an offset would send, and where to; said before it is sent. */
+  /** Describes the dry run for the object at an offset, so that the user can confirm it before it is sent. */
   verifyPlanAt(uri: string, offset: number): Promise<VerifyPlan>;
   /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
   verifyAt(uri: string, offset: number, agreed: PlannedDryRun): Promise<VerifyReport>;
-  /** The whole live object, to be read: of the object at an offset, or of the id that an earlier answer gave. */
+  /** Returns a live object for display. `which` is an offset, or an ID from an earlier response. */
   liveObjectOf(uri: string, which: number | string, extractFor?: string): Promise<LiveObjectAnswer>;
   /** The kind that kubectl would take for a name such as "deploy", in the file's cluster. */
   findKind(uri: string, type: string): Promise<Pick<ObjectKey, "apiVersion" | "kind"> | undefined>;
-  /** What the move to server-side apply does to the object at an offset. */
+  /** Previews the migration to server-side apply for the object at an offset. */
   migrationAt(uri: string, offset: number): Promise<ComparedStates>;
-  /** The releases of Helm in the cluster with which a file is compared. */
+  /** Lists the Helm releases in the file's target cluster. */
   helmReleasesFor(uri: string): Promise<readonly SeenRelease[]>;
-  /** Reads the Secret in which Helm keeps the release of the object at an offset. Why it can't be read, if so. */
+  /** Reads the Helm release Secret for the object at an offset. Returns an error message on failure. */
   readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
   /** The same for a named release in the cluster of a file. */
   readRelease(uri: string, release: ReadableRelease): Promise<string | undefined>;
   /** What a write would do to the live object of the object at an offset; sends nothing. */
   explainWriteAt(uri: string, offset: number, write: GivenWrite): Promise<ExplainedWrite>;
-  /** Undefined where the file holds nothing of ours. */
+  /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
   statusOf(uri: string): Promise<Status | undefined>;
   /** What the status item's menu offers; `offset`: the cursor's. Undefined where the file is not open. */
   menuAt(uri: string, offset: number): Promise<LocatedMenu | undefined>;
   /** The cluster that a file is compared with, as its kubeconfig describes it. */
   targetOf(uri: string): Promise<TargetAnswer>;
-  /** Until every live object of the visible file that may be asked for was answered, whatever the answer. */
+  /** Resolves when all permitted live reads for a visible file have succeeded or failed. */
   settled(uri: string): Promise<void>;
-  /** Called when answers about these files changed without an edit. Returns how to stop it. */
+  /** Calls the listener when results for files change without an edit. Returns an unsubscribe function. */
   onRefresh(listener: (uris: readonly string[]) => void): () => void;
   dispose(): void;
 }
 
-/** One of the things that stand above an object: what an apply would do, and the check with the cluster. */
+/** A code lens above an object: the apply summary or the dry-run check. */
 export interface LocatedLens {
   /** The object's place in the file. */
   readonly range: Range;
@@ -273,14 +274,14 @@ export type LocatedMenu = Omit<Menu, "appliedBy"> & {
   readonly appliedBy?: Omit<AppliedBy, "comment"> & { readonly comment: number | undefined };
 };
 
-/** A write that a user asks about. */
+/** A write request that the user wants explained. */
 export interface GivenWrite extends Omit<WriteRequest, "body"> {
   /** The body, as YAML or JSON; absent: the object as the file has it. */
   readonly text?: string;
 }
 
-/** What a write would do, and to what; or why nobody can say. */
+/** The predicted effect of a write, or why it can't be predicted. */
 export type ExplainedWrite = { readonly snapshot: Snapshot; readonly explanation: WriteExplanation } | NoLiveObject;
 
-/** What would be sent where, to be said to a user before it is; or why nothing can be. */
+/** The dry run for the user to confirm, or why none can be sent. */
 export type VerifyPlan = PlannedDryRun | { readonly problem: string };

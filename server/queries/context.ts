@@ -28,9 +28,9 @@ export interface QueriesOptions {
   readonly clusters: Clusters;
   readonly changeEvents: Pick<ChangeEvents, "told" | "note" | "noteLater">;
   readonly files: Pick<Files, "isSaved" | "rulesOf">;
-  /** Until nothing on disk is being read, or for as long as an answer may wait for that. */
+  /** Resolves when disk reads have finished or timed out. */
   readonly ready: () => Promise<void>;
-  /** How long after the last edit typing counts as paused; 0 where nobody looks on. */
+  /** The idle time after which typing counts as paused; 0 in non-interactive use. */
   readonly calmMs: number;
   readonly tick: () => void;
   readonly isVisible: (file: OpenFile) => boolean;
@@ -107,7 +107,7 @@ export function isBuilt(place: ObjectPosition): place is BuiltPlace {
   return "range" in place;
 }
 
-/** The documents in which something is wrong with the form of what is being typed: half a word is no error yet. */
+/** Returns documents with a format error on the line being typed. A half-typed word should not be reported yet. */
 function halfTyped(analysis: Analysis, file: OpenFile): readonly YamlDocument[] {
   const found = analysis.of(file);
   return file.parts.filter(

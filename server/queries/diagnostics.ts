@@ -7,7 +7,7 @@ import type { Session } from "../model/session.ts";
 import { findingsFrom, partsFrom } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
-/** A file with more objects is no small part of its overlay. */
+/** Files with more objects than this are not analyzed ahead of the rest of their overlay. */
 const maxAhead = 10;
 
 export type DiagnosticQueries = Pick<Session, "diagnosticsOf" | "ruleWarningsOf" | "rulesProblemsOf">;
@@ -19,8 +19,8 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
   const answered = new WeakSet<OpenFile>();
 
   /**
-   * A file that was just opened, as soon as its own objects are known: the rest of a long overlay takes much longer. Undefined where the rest has a say,
-   * in who applies them or in what a new one needs.
+   * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns undefined
+   * if the rest of the overlay affects their applier or a new object's prerequisites.
    */
   async function aheadOfBuild(uri: string): Promise<OpenFile | undefined> {
     await ready();
@@ -36,7 +36,7 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
     if (unread.length > 0) await Promise.race([reading, analysis.bringUpToDate(file)]);
     const isKnown = (snapshot: Snapshot | undefined): boolean => snapshot?.live.state === "live" && snapshot.applier.decided;
     if (open.get(uri) !== file || builds.of(file) !== build || !own.map(analysis.snapshot).every(isKnown)) return undefined;
-    // The editor asks again once all is known.
+    // Make the editor request diagnostics again once the full result is ready.
     changeEvents.note(uri);
     return file;
   }

@@ -42,7 +42,7 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
       if (replaced !== undefined) return replaced;
       const place = file && (overlay ? builtAt(analysis, overlay, file, offset) : placeAt(file, offset));
       if (file === undefined || place === undefined) return undefined;
-      // A line of a kustomization that sets no field is about none of its objects.
+      // A kustomization line that sets no field belongs to no object.
       if (file.role.kind === "kustomization" && isBuilt(place) && place.range.start === place.range.end) return undefined;
       const { version } = file;
       const { object } = place;
@@ -69,7 +69,7 @@ function chooseOverlay({ analysis, builds }: QueryContext, file: OpenFile, offse
   return overlays.find(hasError) ?? overlays[0];
 }
 
-/** `problem`: why nobody knows what the object is applied as. */
+/** `problem`: why the object's rendered form is unknown. */
 function hoverOf(
   analysis: Analysis,
   sources: SnapshotSources,
@@ -93,7 +93,7 @@ function hoverOf(
     const placed = locateHover(part, found);
     const [first] = found?.findings ?? [];
     if (placed?.range === undefined || first === undefined) return placed;
-    // Its squiggle may stand under another word than the one that is hovered.
+    // The finding's range may cover a different word than the hovered one.
     const { start } = moved(rangeInEditor(part.lastValidParse, first.range), part.start);
     const fixes = fixesOf(analysis, file, { start, end: start }, undefined);
     return { ...placed, fixes: linked(fixes), linksAt: start };
@@ -117,12 +117,12 @@ function hoverOf(
     : { markdown: notChecked(escaped(reason)), range: undefined, actions: [], fixes: [], linksAt: offset };
 }
 
-/** Those that a hover offers too. */
+/** Selects the fixes that a hover offers as links. */
 function linked(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
   return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title, link }]));
 }
 
-/** On the object as a whole, first the answer of the cluster once it was asked. */
+/** Prepends the dry-run result, if any, to a hover on the whole object. */
 function withReport(found: LocatedHover, report: VerifyReport | undefined): LocatedHover {
   if (report === undefined || !found.actions.includes("verify")) return found;
   const more = report.details.length - maxDetails;
@@ -134,7 +134,7 @@ function withReport(found: LocatedHover, report: VerifyReport | undefined): Loca
   return { ...found, markdown: `${lines.join("\n")}\n\n${found.markdown}`, actions };
 }
 
-/** Of a document that cannot be read as a whole nobody knows what an apply would do. */
+/** Disables the apply prediction, which is impossible for a partly parsed document. */
 function withoutPrediction(snapshot: Snapshot): Snapshot {
   return { ...snapshot, applier: { decided: false, ask: false, candidates: [], evidence: "does not parse" } };
 }

@@ -1,6 +1,6 @@
 /**
- * The live object of a manifest, or of a saved object that is open itself, as a document to read, and what the move to server-side apply makes of it;
- * or why there is none.
+ * Builds read-only documents for a manifest or an open saved object: its live object, and a preview of its migration to
+ * server-side apply.
  */
 
 import { pathAt } from "../../shared/manifest/locate.ts";
@@ -45,7 +45,7 @@ export async function liveDocumentOf(
   return "problem" in found ? found : answer(found);
 }
 
-/** The live object before the move to server-side apply and after it, as documents to compare. */
+/** Returns the live object before and after migration to server-side apply, for a diff view. */
 export async function previewMigration(analysis: Analysis, sources: SnapshotSources, placed: LocatedObject): Promise<ComparedStates> {
   const found = await withLive(analysis, sources, placed);
   if ("problem" in found) return found;
@@ -58,7 +58,7 @@ function titleOf({ summary: { key } }: LocatedObject): string {
   return `${key.kind} ${key.name}`;
 }
 
-/** What is known of an object that has a live one. Waits for that where it was not read yet. */
+/** Returns the snapshot of an object that has a live object, waiting for the read if necessary. */
 async function withLive(
   analysis: Analysis,
   sources: SnapshotSources,
@@ -70,7 +70,7 @@ async function withLive(
   return "live" in live ? { ...snapshot, live } : { problem: whyNone(live, titleOf(placed)), next: "chooseCluster" };
 }
 
-/** The object as it is compared with its live object, once that was read or is known to be missing; or why neither is so. */
+/** Returns the snapshot once the live object is read or known to be absent; otherwise the reason why not. */
 export async function comparedSnapshot(
   analysis: Analysis,
   sources: SnapshotSources,
@@ -95,7 +95,7 @@ export function explainNoLiveObject(live: Exclude<LiveAnswer, { readonly live: u
   return { problem, next: live.state === "off" && live.connect !== undefined ? "connect" : "chooseCluster" };
 }
 
-/** With what to do about it. */
+/** Explains why there is no live object and what to do next. */
 function whyNone(live: Exclude<LiveAnswer, { readonly live: unknown }>, title: string): string {
   switch (live.state) {
     case "absent":

@@ -1,4 +1,4 @@
-/** The status item of a file: one answer for all its objects, and what its menu offers. */
+/** Computes a file's status bar item, which summarizes all its objects, and the item's menu. */
 
 import type { AppliedBy, ApplierChoice, ComparedWith, Status, StatusIcon } from "../../shared/messages.ts";
 import { mayApply, wayOf } from "../../shared/ownership/managers.ts";
@@ -27,9 +27,9 @@ export interface FileStatus extends Status {
 }
 
 export interface StatusItems {
-  /** Undefined where the file holds nothing of ours. */
+  /** Returns undefined if the file has no Kubernetes objects. */
   of(file: OpenFile): FileStatus | undefined;
-  /** `object`: the one at the cursor. */
+  /** `object` is the object at the cursor. */
   menu(file: OpenFile, object: LocatedObject | undefined): Promise<Omit<LocatedMenu, "errors" | "errorCount">>;
 }
 
@@ -56,7 +56,7 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
     return all.length > 0 ? combined(all, file.ruleWarnings) : passedOver(options, file);
   }
 
-  /** The object whose applier is asked for, else the one at the cursor, else the first. */
+  /** Picks the object whose applier the user must choose, else the one at the cursor, else the first. */
   function subjectOf(file: OpenFile, atCursor: LocatedObject | undefined): Snapshot | undefined {
     const all = file.parts.flatMap((part) => analysis.objects(file, part)).filter(({ summary }) => isCompared(summary, file.role));
     const states = analysis.of(file).flatMap(({ statuses }) => statuses);
@@ -99,7 +99,7 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
   };
 }
 
-/** Behind the words "Applied by". */
+/** Returns the text that follows "Applied by". */
 function appliedByText(applier: Parameters<typeof applyText>[0]): string {
   return applyText(applier).replace(/^by /, "");
 }
@@ -115,7 +115,7 @@ function appliedBy({ applier, live }: Snapshot, text: string, rules: FileRules |
   };
 }
 
-/** Then the namespace is the user's to choose. */
+/** Whether a namespaced object omits its namespace, so that the user can choose one. */
 function namesNoNamespace({ object, kind }: Snapshot): boolean {
   return kind.namespaced && object.namespace === undefined;
 }
@@ -130,7 +130,7 @@ function namespaceOf(
   return { name: source?.namespace ?? namespace ?? "", text: oneLine(text), isRuled: rules?.namespace !== undefined };
 }
 
-/** Who set fields of the object and may be the one who applies it, most fields first; then kubectl. */
+/** Lists candidate appliers: the object's field managers, most fields first, then kubectl. */
 function choicesOf(live: Snapshot["live"]): AppliedBy["choices"] {
   const records =
     live.state === "live" ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApply(manager)) : [];
@@ -161,7 +161,7 @@ function comparedWith(snapshot: Snapshot | undefined): string {
   return `${context} / ${namespace}${namespaceAssumed ? ` (${namespaceOrigin(live.source)})` : ""}`;
 }
 
-/** What most need to know of several objects; how many it holds for is counted. */
+/** Combines object statuses into the most important one, with a count of the objects in that state. */
 function combined(all: readonly ObjectStatus[], warnings: readonly string[]): FileStatus {
   const state = objectStates.find((one) => all.some((status) => status.state === one)) ?? "unchanged";
   const alike = all.filter((status) => status.state === state);
@@ -225,19 +225,19 @@ const icons: Readonly<Record<ObjectState, StatusIcon>> = {
   reading: "information",
 };
 
-/** In a long file not all objects are read at once. */
+/** Describes progress in a long file, whose objects are not all read at once. */
 function soFar(all: readonly ObjectStatus[]): string | undefined {
   const compared = all.filter(({ state }) => state !== "reading").length;
   return compared === 0 || compared === all.length ? undefined : `${compared} of ${all.length} objects checked so far`;
 }
 
-/** "35 objects: connection refused" */
+/** Describes the most common reason, such as "35 objects: connection refused". */
 function mostFrequent(all: readonly ObjectStatus[]): string | undefined {
   const { text: reason, count } = commonest(all.map((status) => status.reason).filter((one) => one !== undefined));
   return count === 0 ? undefined : plural(all.length, reason, `${counted(count, "object")}: ${reason}`);
 }
 
-/** Why nothing in the file is compared, where it looks like Kubernetes objects at all. */
+/** Explains why a file that looks like Kubernetes manifests is not checked. */
 function passedOver({ documentCache, live, builds }: StatusItemsOptions, file: OpenFile): Status | undefined {
   const problem = builds.problemOf(file);
   const isOpen = problem !== undefined && builds.foldersOf(file).length > 1;
@@ -260,7 +260,7 @@ function passedOver({ documentCache, live, builds }: StatusItemsOptions, file: O
   return isUnexplained ? { icon: "information", text: "not checked", tooltip: oneLine(notChecked(problem)) } : undefined;
 }
 
-/** The few words of the status bar. */
+/** Short labels for the status bar. */
 const shortWords = {
   template: "template: render first",
   encrypted: "encrypted",

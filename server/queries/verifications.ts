@@ -1,6 +1,6 @@
 /**
- * What stands above each object: what an apply would do, and the check with its cluster, or how that came out.
- * Invariant: a result is shown as long as the text, the live object and the applier are those that it is about, and no longer.
+ * Provides each object's code lenses (apply summary and dry-run check) and runs the dry runs.
+ * Invariant: a result is shown only while the text, live object and applier are unchanged.
  */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
@@ -24,14 +24,14 @@ import type { LiveStore } from "../live/liveStore.ts";
 import type { LocatedLens, VerifyPlan, VerifyReport } from "../model/session.ts";
 
 export interface Verifications {
-  /** `parts`: of these documents only. */
+  /** `parts` restricts the result to these documents. */
   lensesOf(file: OpenFile, parts?: readonly YamlDocument[], unitName?: string): readonly LocatedLens[];
   plan(object: LocatedObject): Promise<VerifyPlan>;
-  /** How it came out, as long as it holds. */
+  /** Returns the dry-run result if it is still valid. */
   reportOf(object: LocatedObject): VerifyReport | undefined;
-  /** Sends the dry run, once at a time per object, provided that it is still what the user agreed to. */
+  /** Sends the dry run if it still matches what the user confirmed. At most one runs per object. */
   run(object: LocatedObject, agreed: PlannedDryRun): Promise<VerifyReport>;
-  /** Verifies the objects of a file that were not since they changed. */
+  /** Verifies the file's objects that have no current result. */
   runAll(file: OpenFile): Promise<void>;
   dispose(): void;
 }
@@ -39,19 +39,19 @@ export interface Verifications {
 export interface VerificationsOptions {
   readonly analysis: Analysis;
   readonly live: LiveStore;
-  /** Undefined: no cluster may be asked. */
+  /** Returns undefined if cluster access is not allowed. */
   readonly cluster: () => Promise<Cluster> | undefined;
   /** See `Builds.isHeld`. */
   readonly isHeld: (file: OpenFile) => boolean;
-  /** Of one file at a time. */
+  /** The maximum number of objects verified per file in one run. */
   readonly maxObjects: number;
   readonly onChange: (uri: string) => void;
 }
 
 interface Known {
-  /** What it is about, besides the text. */
+  /** The inputs, besides the text, that the result depends on. */
   readonly about: readonly unknown[];
-  /** Undefined while it is under way. */
+  /** Undefined while the dry run is in flight. */
   readonly report: VerifyReport | undefined;
   readonly done: Promise<VerifyReport>;
 }
@@ -66,7 +66,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     return [live.known(object.file.target, object.summary.key), found?.applier, found?.namespaceTrouble];
   }
 
-  /** Those of a file that are compared with a live object. */
+  /** Lists the file's objects that are compared with a live object. */
   function objectsOf(file: OpenFile, parts = file.parts): readonly LocatedObject[] {
     const all = parts.flatMap((part) => (part.lastValidParse == null ? analysis.objects(file, part) : []));
     return all.filter((object) => isCompared(object.summary, file.role)).slice(0, maxObjects);
@@ -93,7 +93,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     if (snapshot === undefined) return undefined;
     const { file, part, item, summary } = object;
     const { document } = snapshot;
-    // What is read in place of an unfinished text is not what the user would apply.
+    // Never send the last valid parse of an unfinished text: it is not what the user would apply.
     const written =
       part.lastValidParse == null && !isHeld(file) ? snapshot : { ...snapshot, document: { ...document, kind: "broken" as const } };
     return { snapshot: written, item, key: summary.key, target: file.target };
@@ -132,7 +132,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     return done;
   }
 
-  /** Lines that come and go would move the text under the fingers: what does not parse for the moment keeps the lenses it had. */
+  /** A temporarily invalid document keeps its lenses, so that lines don't jump while the user types. */
   function lensesOf(file: OpenFile, parts = file.parts, unitName?: string): readonly LocatedLens[] {
     const objects = objectsOf(file, parts);
     const before = shown.get(file) ?? [];
@@ -180,7 +180,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
   };
 }
 
-/** There was nothing to compare. */
+/** Builds the report for a dry run that gave no result to compare. */
 export function failed(problem: string): VerifyReport {
   return { outcome: "failed", accepted: undefined, summary: `Not checked with the cluster: ${problem}`, details: [] };
 }
@@ -196,7 +196,7 @@ function checkLens(found: Known | undefined): Pick<LocatedLens, "title" | "opens
 
 const notOfCluster = "This object is not compared with a cluster";
 
-/** Everything that a verification is about. */
+/** The inputs of a dry-run verification. */
 interface VerifySubject {
   readonly snapshot: Snapshot;
   /** The object's index in its document. */
@@ -208,7 +208,7 @@ interface VerifySubject {
 /** The server's answer beside the prediction, or why there is none. */
 type VerifyResult = { readonly verification: Verification } | { readonly problem: string; readonly isUnreachable?: boolean };
 
-/** What would be sent where. Asks nobody. */
+/** Describes the dry run and its destination without sending anything. */
 function verifyPlan({ snapshot }: VerifySubject, description: TargetDescription): VerifyPlan {
   const problem = obstacle(snapshot);
   if (problem !== undefined) return { problem };
@@ -227,7 +227,7 @@ async function verifyOnServer(
   const problem = obstacle(snapshot);
   if (problem !== undefined) return { problem };
   const { manager, force } = snapshot.applier as DecidedApplier;
-  // The snapshot's own values of Secrets are hidden.
+  // Parse again, because Secret values are masked in the snapshot.
   const readable = parseDocument(snapshot.document.text).objects[item];
   if (readable === undefined) return { problem: "The text changed" };
   const object = sentObject({ ...snapshot, object: readable });
@@ -251,7 +251,7 @@ function obstacle({ applier, live, object, document }: Snapshot): string | undef
   return holdsPlaceholder(object) ? "It has placeholders that are filled in before it is applied" : undefined;
 }
 
-/** What the server quotes of a Secret it must not quote to others. */
+/** Masks Secret values that the server echoes in its response. */
 function hidden(outcome: DryRunOutcome, sent: Value): DryRunOutcome {
   if (outcome.kind === "accepted") return { kind: "accepted", object: maskSecret(outcome.object, processDigest) };
   if (maskSecret(sent, processDigest) === sent || outcome.code === 409) return outcome;

@@ -1,4 +1,4 @@
-/** Writes that a user asks about: their bodies, with the values of Secrets hidden as they are in live objects, and what they would do. */
+/** Parses a write request from the user and predicts its effect. Secret values are masked as in live objects. */
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { readTrees } from "../../shared/manifest/documents.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
@@ -12,7 +12,7 @@ import { processDigest } from "../files/processDigest.ts";
 import type { ExplainedWrite, GivenWrite } from "../model/session.ts";
 import { comparedSnapshot } from "./liveDocuments.ts";
 
-/** The body that a text means, or why it is none. The values of Secrets are readable in it. */
+/** Parses a request body or returns the error. Secret values are not yet masked in the result. */
 export function bodyIn(text: string): { readonly body: Value } | { readonly problem: string } {
   const { roots, error } = readTrees(text);
   if (error !== undefined) return { problem: error.message };
@@ -42,7 +42,7 @@ export async function explainGivenWrite(
   return { snapshot, explanation: explainWrite(snapshot, { ...write, body }) };
 }
 
-/** A patch may leave out what it is of. The operations of a JSON patch are looked at as what they write, where they write it. */
+/** Masks Secret values in a body. A patch may omit its kind; JSON patch operations are masked by their target path. */
 function withoutSecrets(body: Value, kind: string): Value {
   if (isMap(body)) return masked(body, kind);
   if (!isList(body)) return body;
@@ -55,7 +55,7 @@ function withoutSecrets(body: Value, kind: string): Value {
       .map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
     const whole = names.reduceRight<Value>((below, name) => new Map([[name, below]]), written);
     if (!isMap(whole)) return operation;
-    // What is hidden may have lost its name.
+    // Descend by position, since masking may have renamed the key.
     const hidden = names.reduce<Value>((at, _) => (isMap(at) ? ([...at.values()][0] ?? null) : null), masked(whole, kind));
     return new Map(operation).set("value", hidden);
   });

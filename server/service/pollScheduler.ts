@@ -1,7 +1,6 @@
 /**
- * When the cluster is asked, and for what: only for visible files, once typing has paused, and in a long file only for its first objects,
- * those in edited documents and those somebody hovers. A file's own answers never wait for it. Where a user looks on, what was read is
- * watched, and what can't be watched is read again now and then.
+ * Schedules cluster reads: only for visible files, after typing pauses, and in a long file only for the first, edited and hovered
+ * objects. Queries never wait for these reads. In interactive use, objects are then watched, or polled if they can't be.
  */
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
@@ -14,11 +13,11 @@ import type { LiveStore } from "../live/liveStore.ts";
 import type { Namespaces } from "../live/namespaces.ts";
 
 export interface PollScheduler {
-  /** Asks once the file is quiet, for what is older than `ageMs`. */
+  /** Schedules a debounced read of the file's objects that are older than `ageMs`. */
   schedule(file: OpenFile, ageMs: number): void;
-  /** Asks now what was scheduled, or else what was never read, and waits for the answers. */
+  /** Runs the scheduled reads now, or else reads all unread objects, and waits for the responses. */
   settle(file: OpenFile): Promise<void>;
-  /** Forgets what was scheduled for a file. */
+  /** Cancels the file's scheduled reads. */
   cancel(file: OpenFile): void;
   dispose(): void;
 }
@@ -32,11 +31,11 @@ export interface PollSchedulerOptions {
   readonly ready: () => Promise<void>;
   readonly files: () => Iterable<OpenFile>;
   readonly isVisible: (file: OpenFile) => boolean;
-  /** A file's documents, those first that matter most. */
+  /** Returns a file's documents in priority order. */
   readonly inOrder: (file: OpenFile) => readonly YamlDocument[];
-  /** Time passed: what is said to be of some age may be older. */
+  /** Advances the clock so that displayed ages update. */
   readonly tick: () => void;
-  /** Somebody looks on: answers are to stay fresh. */
+  /** Whether to keep live objects current, for interactive use. */
   readonly keepsFresh: boolean;
   /** See `SessionOptions.isBatch`. */
   readonly isBatch: boolean;
@@ -44,15 +43,15 @@ export interface PollSchedulerOptions {
   readonly objectsPerFile: number;
 }
 
-/** How often what is not watched is read again. */
+/** The poll interval for objects that are not watched. */
 const pollMs = 30_000;
-/** How often is looked for what is due: what could not be reached is due sooner at first. */
+/** How often to check for due reads. Shorter than `pollMs`, since first retries are due sooner. */
 const lookMs = 10_000;
 
 export function createPollScheduler(options: PollSchedulerOptions): PollScheduler {
   const { live, namespaces, pruning, documentCache, analysis } = options;
   const scheduled = new Map<OpenFile, { readonly timer: ReturnType<typeof setTimeout>; readonly ageMs: number }>();
-  /** What was scheduled last, once its time has come. */
+  /** The most recently started read of each file. */
   const begun = new WeakMap<OpenFile, Promise<void>>();
 
   function cancel(file: OpenFile): void {
@@ -60,7 +59,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
     scheduled.delete(file);
   }
 
-  /** The objects of a file that are read without anybody pointing at them, edited ones first. */
+  /** Lists the objects that are read eagerly, edited ones first. */
   function objectsOf(file: OpenFile): readonly ObjectSummary[] {
     const comparedIn = (part: YamlDocument): readonly ObjectSummary[] =>
       documentCache.summary(part).objects.filter((object) => isCompared(object, file.role));
@@ -138,7 +137,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
   };
 }
 
-/** What only the user can mend is asked again when the user comes back to it: signing in may run a program. */
+/** Failures that only the user can fix are retried when the user returns, not polled: authenticating may run a program. */
 function isWorthPolling(answer: LiveAnswer): boolean {
   const state = answer.state === "live" ? (answer.stale?.state ?? answer.state) : answer.state;
   return !["signedOut", "noSuchKind", "ownersNotTracked", "off"].includes(state);

@@ -1,6 +1,6 @@
 /**
- * Kustomizations as what they make. One that was built is an open file that nobody sees: its text is what kustomize made, so all rules look at what
- * is really applied. `builtPlaces.ts` shows what is found there where it is written.
+ * Tracks the rendered output of apply units. Each build is a hidden open file that holds the rendered text, so the rules see what
+ * is really applied. `sourceLocations.ts` maps its findings back to the source files.
  */
 
 import { equalValues } from "../../shared/fieldpath/compare.ts";
@@ -28,38 +28,38 @@ export interface Builds {
   pinnedAs(file: OpenFile): Build | undefined;
   /** The units that a file declares, whether they are rendered or not. */
   declaredIn(file: OpenFile): readonly ApplyUnit[];
-  /** Builds what the open files are applied as part of, where anything of it is another. Answers whether there are builds that were not. */
+  /** Renders the changed units of the open files. Returns whether new builds were added. */
   refresh(): Promise<boolean>;
-  /** Lays the new text of a file over what was built last. */
+  /** Patches a file's new text into its last build. */
   typed(file: OpenFile): void;
-  /** Whether anything is built of a file, or would be if it could. */
+  /** Whether the file is a source of a unit, even one that fails to render. */
   isBuilt(file: OpenFile): boolean;
-  /** What a file is applied as part of; undefined where it is applied as it stands, or nobody knows. */
+  /** The build that a file belongs to; undefined if it is applied directly or its unit is unknown. */
   of(file: OpenFile): Build | undefined;
-  /** The folders of the kustomizations that it may be a part of. */
+  /** The folders of the kustomizations that may include the file. */
   foldersOf(file: OpenFile): RenderedUnit["folders"];
-  /** Why nobody knows. */
+  /** Why the file's build is unavailable. */
   problemOf(file: OpenFile): string | undefined;
-  /** The open files that a build was made of; none where it is an ordinary file. */
+  /** The open source files of a build; empty for an ordinary file. */
   partsOf(built: OpenFile): readonly OpenFile[];
-  /** What a file would be as part of each overlay that may be meant, where nobody knows which is. */
+  /** The file's build under each candidate overlay, if the overlay is ambiguous. */
   candidatesOf(file: OpenFile): readonly Build[];
-  /** What the Flux and Argo CD objects in a file apply, as far as they set something there. */
+  /** The builds in which the file's Flux and Argo CD objects set fields. */
   setIn(file: OpenFile): readonly Build[];
-  /** See `Renderings.appliedBy`: with the texts of the open files. `unfinished`: somebody is in the middle of a line. */
+  /** Like `Renderings.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed. */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
-  /** Whether a build is kept from before, since somebody is in the middle of a line: nothing is edited, copied or sent from it. */
+  /** Whether an outdated build is kept because a line is half typed. No edit, command or dry run may be based on it. */
   isHeld(built: OpenFile): boolean;
-  /** Whether a build is no whole: nothing else is applied with it. */
+  /** Whether a build holds only part of its unit. Such a build joins no apply set. */
   isPartial(built: OpenFile): boolean;
-  /** The documents of a file in the order in which they matter: of a long build those first that are written in an open file. */
+  /** Returns documents in priority order: in a long build, those from open source files come first. */
   inOrder(file: OpenFile): readonly YamlDocument[];
 }
 
 export interface Build extends RenderedUnit {
-  /** What nobody sees. */
+  /** The hidden file that holds the rendered text. */
   readonly file: OpenFile;
-  /** By which an open file is known that lies at a path. */
+  /** Returns the URI of the open file at a path. */
   readonly uriOf: (path: string) => string | undefined;
 }
 
@@ -68,29 +68,29 @@ type Known = { readonly build: Build } | Unbuilt;
 interface Unbuilt {
   readonly problem?: string;
   readonly folders?: RenderedUnit["folders"];
-  /** The file as each of several overlays makes it, without their other objects. */
+  /** The file as rendered by each candidate overlay, without the overlays' other objects. */
   readonly candidates?: readonly Build[];
 }
 
 export interface BuildsOptions {
   readonly renderings: SessionOptions["renderings"];
-  /** A build is there that was not, or says something else. */
+  /** Called when a build is added or changes. */
   readonly opened: (file: OpenFile) => void;
-  /** A build is no more. */
+  /** Called when a build is removed. */
   readonly gone: (file: OpenFile) => void;
-  /** What is known of the live objects of a file. */
+  /** Returns the cached live state of a file's objects. */
   readonly liveOf: (file: OpenFile) => readonly LiveAnswer[];
-  /** Whether it is applied to other clusters than the one that it would be compared with. */
+  /** Whether the file is deployed to clusters other than its comparison target. */
   readonly isElsewhere: (file: OpenFile) => boolean;
 }
 
 export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened, gone, liveOf, isElsewhere }: BuildsOptions): Builds {
-  /** By the path of the open file. */
+  /** Build state, keyed by the open file's path. */
   const known = graph.table<Known>(isSameKnown);
   const isPart = ({ uri, role, path }: OpenFile): boolean =>
     path !== undefined && !uri.startsWith(prefix) && renderings?.isPart(path, role.kind) === true;
   const knownOf = (file: OpenFile): Known => {
-    // Read first: which files are parts of a chart is no input of the graph.
+    // Read the table first to register the dependency: chart membership is not tracked in the graph.
     const found = known.get(file.path ?? "");
     return found !== undefined && isPart(file) ? found : {};
   };
@@ -103,7 +103,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
   let pinned: { readonly build: Build; readonly complete: RenderedUnit } | undefined;
 
   const allOf = (file: OpenFile): readonly Build[] => [...buildsIn(knownOf(file)), ...setIn(file)];
-  /** The same thing until anything changes, here or on disk. */
+  /** Cached until a file changes in the editor or on disk. */
   let openTexts: ReadonlyMap<string, string> | undefined;
   let held: ReadonlySet<OpenFile> = new Set();
   const chosen = memoize((file: OpenFile) =>
@@ -149,7 +149,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
 
   const uriOf = (path: string): string | undefined => written().find((file) => file.path === path)?.uri;
 
-  /** The open files that somebody wrote. */
+  /** The open files, excluding rendered output. */
   const written = (): readonly OpenFile[] => open.all().filter(({ uri, path }) => path !== undefined && !uri.startsWith(prefix));
 
   const partsOf = (built: OpenFile): readonly OpenFile[] => {
@@ -214,7 +214,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
       };
       const unfinished = visible.filter((file) => wasUnfinished.has(file) || isUnfinished(file));
       const kept = new Set<OpenFile>();
-      /** What can't be built for half a line stays as it was: there is no all-clear while somebody types. */
+      /** Keep the previous build if a half-typed line breaks rendering, so that typing never gives a false all-clear. */
       const holds = (was: readonly Build[], now: readonly Build[]): boolean => {
         const isTypedIn = ({ rendering }: Build): boolean => unfinished.some(({ path = "" }) => rendering.files.has(path));
         const lost = was.filter((one) => isTypedIn(one) && open.get(one.file.uri) === one.file);
@@ -287,7 +287,7 @@ function buildsIn(known: Known): readonly Build[] {
   return "build" in known ? [known.build] : (known.candidates ?? []);
 }
 
-/** What is saved is meant as it stands. A template is no YAML even when it is finished. */
+/** A saved file counts as finished. So does a template, which is never valid YAML. */
 function isUnfinished(file: OpenFile): boolean {
   const isBroken = ({ edited, text }: YamlDocument): boolean => edited && readTrees(text).error !== undefined;
   return (file.role.kind === "template" || file.parts.some(isBroken)) && !file.isSaved;
@@ -302,17 +302,17 @@ function textsOf(files: readonly OpenFile[]): ReadonlyMap<string, string> {
   return new Map(files.map(({ path = "", text }) => [path, text]));
 }
 
-/** With no other objects than those that are written in a file, all or in part. */
+/** Restricts a unit to the objects that a file declares or contributes to. */
 function onlyOf(whole: RenderedUnit, file: string): RenderedUnit {
   return { ...whole, rendering: { ...whole.rendering, objects: whole.rendering.objects.filter((one) => isSetIn(one, file)) } };
 }
 
-/** With what was typed while it was built. */
+/** Applies the edits made while rendering was in progress. */
 function withTexts(rendering: Rendering, files: readonly OpenFile[]): Rendering {
   return files.reduce((now, { path = "", text }) => withText(now, path, text), rendering);
 }
 
-/** What was built as a text. Of a keystroke most objects know nothing. */
+/** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
 function textOf(rendering: Rendering): string {
   return rendering.objects
     .map((object) => {
@@ -324,7 +324,7 @@ function textOf(rendering: Rendering): string {
 }
 const texts = new WeakMap<RenderedObject, string>();
 
-/** The comments that say who applies an object, from the file that it begins in: kustomize leaves them out. */
+/** Recovers an object's directive comments from its source file, since kustomize drops comments. */
 function commentsOf({ sources }: RenderedObject, { files }: Rendering): string {
   const source = sources.get("");
   const text = source && files.get(source.file);
@@ -337,7 +337,7 @@ function commentsOf({ sources }: RenderedObject, { files }: Rendering): string {
   ].join("");
 }
 
-/** With all that is known of what a file is a part of. */
+/** Extends an analysis so that a file's dependencies include its builds. */
 export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): Analysis {
   const dependenciesOf = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => {
@@ -374,13 +374,13 @@ function areSameBuilds(before: readonly Build[], after: readonly Build[]): boole
   return before.length === after.length && before.every((build, index) => after[index] !== undefined && isSameBuild(build, after[index]));
 }
 
-/** Made of the same texts, in the same way. */
+/** Whether two builds have the same source texts and options. */
 function isSameBuild(before: Build, after: Build): boolean {
   const [one, other] = [before.rendering.files, after.rendering.files];
   if (before.rendering.isTyped !== after.rendering.isTyped) return false;
   // The same files render differently for another cluster or chart version.
   if (textOf(before.rendering) !== textOf(after.rendering) || !isSameText(before.rendering.leftOut, after.rendering.leftOut)) return false;
-  // Who else uses a file may be found out later.
+  // Other units that use the file may be discovered later.
   const around = ({ name, folders, chosen }: Build): unknown => [name, folders, chosen];
   if (!isSameText(around(before), around(after))) return false;
   return before.file === after.file && one.size === other.size && [...one].every(([file, text]) => other.get(file) === text);

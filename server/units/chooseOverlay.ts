@@ -1,17 +1,17 @@
-/** Which of several overlays a file is applied as part of, as the cluster tells: its objects say by whom they are applied, or are there for one only. */
+/** Picks the overlay that applies a file from cluster state: the live objects name their deployer, or exist for only one overlay. */
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { isBy } from "../deployers/deployedBy.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 
-/** One of the overlays: who applies it, and the live objects of what it makes of the file. */
+/** A candidate overlay: its deployer, and the live state of the objects that it renders from the file. */
 export interface Candidate {
   readonly by: DeployerObject | undefined;
-  /** The cluster has another object of that one's name. */
+  /** True if the cluster's deployer object of this name is a different one. */
   readonly isElsewhere: boolean;
   readonly live: readonly LiveAnswer[];
 }
 
-/** Its index; undefined where the cluster doesn't tell. */
+/** Returns the matching candidate's index; undefined if the cluster state is inconclusive. */
 export function chosenByCluster(candidates: readonly Candidate[]): number | undefined {
   const named = candidates.map(
     ({ by, live, isElsewhere }) =>

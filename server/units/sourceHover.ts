@@ -1,6 +1,6 @@
 /**
- * From a place in a base, an overlay or a patch to the object that is built of it, and what a hover says there: the build's own hover, in whose file
- * others may have the last word.
+ * Maps a position in a base, overlay or patch to the rendered object, and adapts that object's hover, since other files may
+ * override the value.
  */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
@@ -20,20 +20,20 @@ import { type RenderedObject, type Source, sourceAt } from "../render/model.ts";
 import type { Build } from "./builds.ts";
 import { findingsFrom, isOwn, lineText, objectsIn, pathOf } from "./sourceLocations.ts";
 
-/** The field of a build that is written at an offset of a file. */
+/** The rendered field that corresponds to an offset in a source file. */
 export interface BuiltPlace {
   readonly object: LocatedObject;
-  /** In the text of the build. */
+  /** The offset in the rendered text. */
   readonly offset: number;
-  /** In the text of the file. */
+  /** The range in the source file. */
   readonly range: Range;
-  /** What stands there is the field's own line: without it the field is gone. */
+  /** True if this line declares the field, so that deleting the line removes the field. */
   readonly isOwn: boolean;
-  /** A finding stands there, and names the overlay. */
+  /** True if a finding at this position already names the overlay. */
   readonly isTold: boolean;
 }
 
-/** The innermost one; of those that one line sets that of which something was found. */
+/** Finds the innermost rendered field at an offset. If one line sets several, prefers one with a finding. */
 export function builtAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): BuiltPlace | undefined {
   const found = findingsFrom(analysis, build, file).filter(({ range }) => touches(range, { start: offset, end: offset }));
   const told = new Set(found.map(({ document }) => document));
@@ -49,9 +49,9 @@ export function builtAt(analysis: Analysis, build: Build, file: OpenFile, offset
       if (size < least) [nearest, least] = [{ index, at, source, word: place.key ?? range }, size];
     }
   }
-  // Most of what a chart says is of no object, or of several.
+  // Most chart lines belong to no single object.
   if (nearest === undefined && build.release !== undefined) return undefined;
-  // What a patch says of its object alone, its name for one, is of no field.
+  // Patch lines that only identify the target, such as its name, map to the object rather than to a field.
   const index = nearest?.index ?? objectsIn(build, file, partAt(file, offset))[0] ?? -1;
   const [part, rendered] = [build.file.parts[index], build.rendering.objects[index]];
   const object = part && analysis.objects(build.file, part)[0];
@@ -68,7 +68,7 @@ export function builtAt(analysis: Analysis, build: Build, file: OpenFile, offset
   };
 }
 
-/** The hover of a build as it stands in a file; `fixes`: those of the findings there. */
+/** Adapts a build's hover to the source file. `fixes`: the fixes for findings at that position. */
 export function hoverFrom(
   found: LocatedHover,
   { range, isOwn, isTold }: BuiltPlace,
@@ -80,7 +80,7 @@ export function hoverFrom(
   return { ...found, markdown: isTold ? markdown : `${markdown} · in ${escaped(name)}`, range, fixes, linksAt: range.start };
 }
 
-/** That the value at an offset of an object's own file is not the one that is applied: somebody sets another, or leaves it out. */
+/** Reports that the value at an offset in an object's source file is overridden or removed during rendering. */
 export function replacedAt(
   analysis: Analysis,
   documentCache: Pick<DocumentCache, "document">,
@@ -113,7 +113,7 @@ export function replacedAt(
   return { markdown: escaped(text), actions: [], range, fixes: [], linksAt: range.start };
 }
 
-/** "overlays/prod sets 6 instead (bigger.yaml, line 6)" */
+/** Describes an override, such as "overlays/prod sets 6 instead (bigger.yaml, line 6)". */
 function insteadOf(snapshot: Snapshot, object: RenderedObject, at: FieldPath, build: Build, file: OpenFile): string | undefined {
   const { type } = snapshot.kind;
   const value = valueAtPath(snapshot.object.value, at, type);

@@ -21,12 +21,12 @@ import { invalidValues } from "../rules/invalidValues.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 import type { Build } from "./builds.ts";
 
-/** What was found in a build that is written in this file. */
+/** Returns the build's findings that originate in this file. */
 export function findingsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly LocatedFinding[] {
   return pairsFrom(analysis, build, file).map(({ here }) => here);
 }
 
-/** A finding at its place in the build, and in the file. */
+/** A finding located both in the rendered text and in the source file. */
 interface Pair {
   readonly built: LocatedFinding;
   readonly here: LocatedFinding;
@@ -89,7 +89,10 @@ function firstLineOf(text: string, { start, end }: Range): Range {
   return { start, end: start + text.slice(start, end).search(/\r?\n|$/) };
 }
 
-/** Where the user has just taken a field out of this file, which the object lacks now: the key around it. The build has that from any file. */
+/**
+ * If the user just deleted the missing field from this file, returns the range of its parent key. The build's source map could
+ * attribute that key to any file.
+ */
 function takenOutOf(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): Range | undefined {
   const [opened = []] = file.earlierParts;
   if (opened === file.parts || valueAtPath(object.value, path, type) !== undefined) return undefined;
@@ -101,7 +104,7 @@ function takenOutOf(file: OpenFile, object: RenderedObject, path: FieldPath, typ
   return around && moved(around.key ?? around.value, part.start);
 }
 
-/** The object as a file has it: itself, or a patch of its kind. */
+/** Finds the object's declaration in a file, or a patch of the same kind. */
 export function writtenIn(
   file: OpenFile,
   { value, sources }: RenderedObject,
@@ -112,22 +115,22 @@ export function writtenIn(
   return part && written && other === undefined && written.kind === stringAt(value, "kind") ? { written, part } : undefined;
 }
 
-/** An overlay of which nothing is there belongs to another cluster: that its namespace is missing too is no news. */
+/** An overlay with no live objects belongs to another cluster, so its missing namespace is not worth reporting. */
 function isElsewhere(analysis: Analysis, { file }: Build): boolean {
   return analysis.of(file).every(({ isAbsent }) => isAbsent);
 }
 
-/** Whether a place is in the file that the object comes from: then the field goes with its line. */
+/** Whether a source is in the file that declares the object, so that deleting the line removes the field. */
 export function isOwn({ sources }: RenderedObject, { file }: Source): boolean {
   return sources.get("")?.file === file;
 }
 
-/** The documents of a build of which a file writes something. A long build has many others, which must not be read for each of its files. */
+/** Lists the rendered documents that a file contributes to, so that a large build is not parsed in full for each file. */
 export function partsFrom({ file: built, rendering }: Build, { path = "" }: OpenFile): readonly YamlDocument[] {
   return built.parts.filter((_, index) => isSetIn(rendering.objects[index], path));
 }
 
-/** Of what is known of the objects of a build, that of the objects that begin in this file. */
+/** Keeps the items for objects declared in this file and maps their ranges to it. */
 export function locateIn<T extends { readonly range: Range }>(build: Build, file: OpenFile, known: readonly T[]): readonly T[] {
   return known.flatMap((one) => {
     const part = partAt(build.file, one.range.start);
@@ -137,13 +140,13 @@ export function locateIn<T extends { readonly range: Range }>(build: Build, file
   });
 }
 
-/** What a build lacks of what this file says, and why. */
+/** Lists the file's content that the build omits, with reasons. */
 export function leftOutIn({ rendering }: Build, file: OpenFile): readonly SkippedDocument[] {
   const here = (rendering.leftOut ?? []).filter((one) => one.file === file.path);
   return here.map((one) => ({ range: one.range, reason: reasonOf(one), broken: false, isApplied: true }));
 }
 
-/** What stands above the objects of a build, above where each begins in this file, or above the patch that is for it alone. */
+/** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */
 export function lensesFrom(
   documentCache: Pick<DocumentCache, "summary">,
   build: Build,
@@ -162,14 +165,14 @@ export function lensesFrom(
   return placed.filter(({ range }) => patched.get(range.start)?.size === 1);
 }
 
-/** The objects of which a document of a file writes something, by their index. */
+/** Returns the indexes of the rendered objects that a source document contributes to. */
 export function objectsIn({ rendering }: Build, file: OpenFile, part: YamlDocument | undefined): readonly number[] {
   if (part === undefined) return [];
   const isHere = (source: Source): boolean => source.file === file.path && partAt(file, source.value.start) === part;
   return rendering.objects.flatMap(({ sources }, index) => ([...sources.values()].some(isHere) ? [index] : []));
 }
 
-/** Where an object stands in a file: itself, or its patch. */
+/** Returns the range of an object's declaration or patch in a file. */
 function placeIn(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
   const origin = sources.get("");
   if (origin?.file === file.path) return origin?.value;
@@ -193,12 +196,12 @@ function adaptRemoval({ removalResult }: Advice, object: RenderedObject, source:
   return { advice: source.isMerged ? `Write null instead${removalResult}` : `Stop rendering the field${removalResult}` };
 }
 
-/** Whether a file sets it in which nothing is shown of this build. */
+/** Whether the source is in a file that shows no findings for this build. */
 function isOutside({ rendering }: Build, { file }: Source): boolean {
   return rendering.outside?.has(file) === true;
 }
 
-/** Where such a field is shown instead: at its variable, or at the nearest thing around it. */
+/** The fallback location for a field set in such an outside file: its variable reference or its nearest ancestor. */
 function nearestShown(build: Build, object: RenderedObject, path: FieldPath, type: SchemaType): Source["writtenBy"] {
   for (let length = path.length; length > 0; length--) {
     const source = sourceAt(object, path.slice(0, length), type);
@@ -214,12 +217,12 @@ function describeSetter(build: Build, source: Source): readonly string[] {
   return text === undefined ? [] : [`Set in ${lineText(source, text)}`];
 }
 
-/** "bigger.yaml, line 6" */
+/** Formats a source location, such as "bigger.yaml, line 6". */
 export function lineText({ file, value: { start } }: Source, text: string): string {
   return `${file.replace(/^.*[\\/]/, "")}, line ${lineIndex(text).positionAt(start).line + 1}`;
 }
 
-/** The place that sets a field, or where there is none, the nearest thing around it. */
+/** Returns the source of a field, or else of its nearest ancestor. */
 function nearestSource(object: RenderedObject, path: FieldPath, type: SchemaType): Source | undefined {
   for (let length = path.length; length > 0; length--) {
     const source = sourceAt(object, path.slice(0, length), type);

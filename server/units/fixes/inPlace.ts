@@ -41,7 +41,7 @@ function replaceScalar(fix: RenderedFix, file: OpenFile, { at, keys }: ValueChan
 function addValues({ build, object, snapshot, fixed, changes }: RenderedFix, file: OpenFile): readonly TextEdit[] | undefined {
   const { type } = snapshot.kind;
   const { written, part } = writtenIn(file, object) ?? {};
-  // One patch may be for many objects.
+  // Don't edit a patch that targets several objects.
   if (written === undefined || part === undefined || objectsIn(build, file, part).length !== 1) return undefined;
   const writings = allOrNothing(
     changes.map(({ at, value }) => {
