@@ -1,5 +1,4 @@
 /** Finds the apply units of a workspace and renders them. */
-import type { Capabilities } from "../cluster/ports.ts";
 import { type ApplyUnit, relativeName, startOf } from "../deployers/applyUnit.ts";
 import { discoveries } from "../deployers/registry.ts";
 import type { Files } from "../files/files.ts";
@@ -8,7 +7,7 @@ import type { SourceResolver } from "../sources/model.ts";
 import { createFileRenderings } from "./fileRenderings.ts";
 import { createIndirectUnits } from "./indirectUnits.ts";
 import type { UnitCatalog } from "./model.ts";
-import type { Renderings } from "./renderings.ts";
+import type { ChartTargets, Renderings } from "./renderings.ts";
 import { createUnitFinder, type OverlayChoice } from "./unitFinder.ts";
 import { createUnitRenderer } from "./unitRenderer.ts";
 
@@ -23,15 +22,15 @@ export interface CatalogOptions extends OverlayChoice {
 export function createCatalog(files: Files, options: CatalogOptions = {}): UnitCatalog & Renderings {
   files.configure({ deployers: discoveries });
   const finder = createUnitFinder(files, options);
-  let findCapabilities = async (_unit: ApplyUnit): Promise<Capabilities> => ({});
-  const render = createUnitRenderer(files, finder, options, (unit) => findCapabilities(unit));
+  let chartTargets: ChartTargets | undefined;
+  const render = createUnitRenderer(files, finder, options, () => chartTargets);
   const { discover, findChildUnits, withLiveUnits } = createIndirectUnits(files, finder, render);
   const catalog: UnitCatalog = {
     discover,
     findChildUnits,
     render,
-    useCapabilities(find) {
-      findCapabilities = find;
+    useChartTargets(targets) {
+      chartTargets = targets;
     },
     findUnitsUsing: finder.findUnitsUsing,
     async findUnitsListedIn(file, text) {

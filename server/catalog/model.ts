@@ -3,7 +3,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ListedResource } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
-import type { CapabilityConsumer, RenderedUnit } from "./renderings.ts";
+import type { ChartTargetConsumer, RenderedUnit } from "./renderings.ts";
 
 /** All objects of a kind in the cluster that a file is compared with; none where they cannot be read. */
 export type ListLiveObjects = (file: string, resource: ListedResource) => Promise<readonly Value[]>;
@@ -12,7 +12,7 @@ export interface DiscoveryContext extends RenderContext {
   readonly listLiveObjects?: ListLiveObjects;
 }
 
-export interface UnitCatalog extends CapabilityConsumer {
+export interface UnitCatalog extends ChartTargetConsumer {
   /** Adds the units that only a build or the cluster shows to the index; true where that changed it. Call it after a refresh. */
   discover(context: DiscoveryContext): Promise<boolean>;
   /** One unavailable unit for each place at which the index stopped at a limit. */

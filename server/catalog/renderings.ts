@@ -8,12 +8,19 @@ import { readLayers } from "../render/kustomize/layers.ts";
 import { standsAlone } from "../render/kustomize/renderer.ts";
 import { type Refusal, Refused, type Rendering } from "../render/model.ts";
 
-export interface CapabilityConsumer {
-  /** Sets how charts learn of their unit's cluster. The catalog exists before the session or service that may ask one. */
-  useCapabilities(find: (unit: ApplyUnit) => Promise<Capabilities>): void;
+/** What a chart is told of the cluster that its unit goes to. */
+export interface ChartTargets {
+  findCapabilities(unit: ApplyUnit): Promise<Capabilities>;
+  /** For a release of the helm command, which takes it from a flag or the context. */
+  findNamespace(unit: ApplyUnit, release: string): Promise<string | undefined>;
 }
 
-export interface Renderings extends Partial<CapabilityConsumer> {
+export interface ChartTargetConsumer {
+  /** Sets how charts learn of their unit's cluster. The catalog exists before the session or service that may ask one. */
+  useChartTargets(targets: ChartTargets): void;
+}
+
+export interface Renderings extends Partial<ChartTargetConsumer> {
   /** Whether a file may be a part of something that is rendered. */
   isPart(file: string, role: FileRole["kind"]): boolean;
   /** By path, for each of these files that is applied as part of something; their texts are read as they are here. */

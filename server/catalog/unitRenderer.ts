@@ -3,7 +3,6 @@ import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import type { Capabilities } from "../cluster/ports.ts";
 import { cached } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { DeployedRendering, UnitWorkspace } from "../deployers/discovery.ts";
@@ -19,7 +18,7 @@ import { Refused } from "../render/model.ts";
 import { throwRefusal, toRefusal } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { type BuiltObject, listBuiltObjects } from "./builtObjects.ts";
-import type { RenderedUnit } from "./renderings.ts";
+import type { ChartTargets, RenderedUnit } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
 import { entryPathOf, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
@@ -37,7 +36,7 @@ export function createUnitRenderer(
   files: Files,
   finder: UnitFinder,
   defaults: RenderContext & { readonly env?: NodeJS.ProcessEnv },
-  findCapabilities: (unit: ApplyUnit) => Promise<Capabilities>,
+  chartTargets: () => ChartTargets | undefined,
 ): RenderUnit {
   const [kustomize, helm] = [createRenderer(), createChartRenderer()];
   const reader = createObjectReader();
@@ -54,16 +53,18 @@ export function createUnitRenderer(
     const { deployer, declaredAt } = unit;
     return async (request) => {
       const entry = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
+      const isCommand = unit.declaration === undefined && unit.source.kind === "chart";
+      const targeted = isCommand ? await chartTargets()?.findNamespace(unit, request.name) : undefined;
       const release = {
         ...request,
-        namespace: request.namespace ?? files.rulesOf(entry)?.namespace ?? "default",
+        namespace: targeted ?? request.namespace ?? files.rulesOf(entry)?.namespace ?? "default",
         ...(deployer && { by: deployer }),
       };
       return {
         release,
         rendering: await helm.render(release, {
           ...optionsOf(context),
-          capabilities: () => findCapabilities(unit),
+          capabilities: async () => (await chartTargets()?.findCapabilities(unit)) ?? {},
           top: top ?? topOf(path.dirname(entry)),
         }),
       };

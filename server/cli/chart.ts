@@ -3,6 +3,7 @@
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { kubectlClientSide } from "../../shared/ownership/managers.ts";
+import type { ReleaseRequest } from "../deployers/applyUnit.ts";
 import { createReleaseUnit, findChartFile } from "../deployers/helm/discovery.ts";
 import { parseChartReference } from "../files/configuredReleases.ts";
 import { type ConfiguredRelease, createProjectConfigs } from "../files/projectConfig.ts";
@@ -15,7 +16,7 @@ import type { Environment, Subject } from "./model.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
 export async function readRelease(flags: ChartFlags, options: CheckOptions, environment: Environment): Promise<Subject> {
-  const { cwd, cluster } = environment;
+  const { cwd } = environment;
   const { inputs, problems } = await readInputs(flags.values, { ...environment, recursive: false });
   if (problems.length > 0) return { inputs: [], problems };
   const chart = resolveChart(flags, inputs, cwd);
@@ -30,13 +31,10 @@ export async function readRelease(flags: ChartFlags, options: CheckOptions, envi
   // The values of one release say nothing about another.
   const named = configs.releasesOf(anchor, roots).filter(({ name }) => name === (flags.release ?? name));
   const configured = chooseConfigured(named, given, options);
-  const namespace =
-    options.namespace ??
-    (configured?.rules ?? configs.of(anchor, roots))?.namespace ??
-    (options.live === undefined ? await namespaceOf(options, cluster) : undefined) ??
-    "default";
+  // A configured release keeps its id. The namespace that it is rendered for is resolved later, and there the flag wins.
+  const namespace = configured === undefined ? options.namespace : configured.rules.namespace;
   const name = flags.release ?? configured?.name;
-  const release: Release = {
+  const release: ReleaseRequest = {
     ...chart,
     name: name ?? chart.name,
     namespace,
@@ -71,11 +69,6 @@ function chooseConfigured(
       Boolean,
     ).length;
   return releases.toSorted((a, b) => countMatches(a) - countMatches(b)).at(-1);
-}
-
-async function namespaceOf({ kubeconfig, context }: CheckOptions, cluster: Environment["cluster"]): Promise<string | undefined> {
-  const described = (await cluster()).describe({ kubeconfig, context, namespace: undefined });
-  return "problem" in described ? undefined : described.namespace;
 }
 
 /** Better flags for a release whose name was guessed, if the live objects contradict the guess. The plan must have states. */

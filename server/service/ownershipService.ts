@@ -7,7 +7,7 @@ import { createGraph } from "../common/graph.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createTargets } from "../documents/targets.ts";
-import { findCapabilities } from "../live/capabilities.ts";
+import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusters } from "../live/clusters.ts";
 import type { NamedText, OwnershipService } from "../model/plan.ts";
 import type { SessionOptions } from "../model/session.ts";
@@ -44,7 +44,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   const configured = { settings, folders, trusted, contexts: new Map(Object.entries(contexts)) };
   const targets = createTargets(createGraph(), { configured: () => configured, flags, clock });
   const clusters = createClusters({ ...options, files, ...(shareCluster && { cluster: shareCluster }) });
-  catalog.useCapabilities((unit) => findCapabilities({ files, targets, clusters, given }, unit));
+  catalog.useChartTargets(createChartTargets({ files, targets, clusters, given }));
 
   const planner: Planner = {
     ...workspace,

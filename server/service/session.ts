@@ -16,7 +16,7 @@ import { createHistory } from "../documents/history.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { createOpenFiles } from "../documents/openFiles.ts";
 import { type Configured, createTargets, idIn, targetId } from "../documents/targets.ts";
-import { findCapabilities } from "../live/capabilities.ts";
+import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusters } from "../live/clusters.ts";
 import { createDefinitions } from "../live/crds.ts";
 import { createInventories } from "../live/inventories.ts";
@@ -74,7 +74,7 @@ export function createSession(options: SessionOptions): Session {
   const targets = createTargets(graph, { configured, flags, clock });
   const open = createOpenFiles(graph, disk, targets);
   const clusters = createClusters(options);
-  options.renderings?.useCapabilities?.((unit) => findCapabilities({ files: disk, targets, clusters, given: options.capabilities }, unit));
+  options.renderings?.useChartTargets?.(createChartTargets({ files: disk, targets, clusters, given: options.capabilities }));
   const live = createLiveStore(graph, {
     files: disk,
     kinds,

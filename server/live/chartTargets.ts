@@ -1,0 +1,60 @@
+/** The capabilities and namespace that a unit's charts are rendered with: from flags, else from saved files, else from the unit's cluster. */
+import { isList, stringAt, textsAt, valueAt } from "../../shared/fieldpath/value.ts";
+import { readReleaseAnnotations, releaseNameAnnotation } from "../../shared/manifest/helmMetadata.ts";
+import type { ChartTargets } from "../catalog/renderings.ts";
+import { entryPathOf } from "../catalog/units.ts";
+import type { Capabilities, ClusterTarget } from "../cluster/ports.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { Targets } from "../documents/targets.ts";
+import type { Files } from "../files/files.ts";
+import type { Clusters } from "./clusters.ts";
+
+interface TargetSources {
+  readonly files: Pick<Files, "rulesOf" | "savedMentioning">;
+  readonly targets: Pick<Targets, "of">;
+  readonly clusters: Pick<Clusters, "loadAllowed">;
+  /** `--kube-version` and `--api-versions`. As in Helm, the second adds to the others. */
+  readonly given?: Capabilities | undefined;
+}
+
+/** A cluster that hangs must not hold up rendering for long. */
+const maxWaitMs = 10_000;
+
+export function createChartTargets({ files, targets, clusters, given }: TargetSources): ChartTargets {
+  function resolveTarget(unit: ApplyUnit): { readonly target: ClusterTarget; loadCluster: Clusters["loadAllowed"] } {
+    const entry = entryPathOf(unit);
+    const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.rulesOf(entry);
+    // A broken `.field-ownership.yaml` may have named another cluster.
+    return { target: targets.of(entry, rules), loadCluster: () => (rules?.error === undefined ? clusters.loadAllowed() : undefined) };
+  }
+
+  return {
+    async findCapabilities(unit) {
+      const { target, loadCluster } = resolveTarget(unit);
+      const saved = target.insteadOf === undefined ? readSaved(files) : {};
+      const cluster = Object.keys(saved).length > 0 ? undefined : await loadCluster();
+      const found = (await cluster?.capabilities(target, AbortSignal.timeout(maxWaitMs))) ?? saved;
+      return { ...found, ...given, ...(given?.apiVersions && { apiVersions: [...(found.apiVersions ?? []), ...given.apiVersions] }) };
+    },
+    async findNamespace(unit, release) {
+      const { target, loadCluster } = resolveTarget(unit);
+      if (target.namespace !== undefined) return target.namespace;
+      const saved = target.insteadOf === undefined ? files.savedMentioning(releaseNameAnnotation).map(readReleaseAnnotations) : [];
+      const [only, other] = new Set(saved.flatMap((one) => (one?.name === release ? one.namespace : [])));
+      if (only !== undefined && other === undefined) return only;
+      const description = (await loadCluster())?.describe(target);
+      return description === undefined || "problem" in description ? undefined : description.namespace;
+    },
+  };
+}
+
+/** From a document `{kind: Capabilities, kubeVersion, apiVersions}`, or the output of `kubectl version -o yaml`. */
+function readSaved(files: TargetSources["files"]): Capabilities {
+  const document = files.savedMentioning("Capabilities").find((one) => stringAt(one, "kind") === "Capabilities") ?? null;
+  const [printed] = files.savedMentioning("serverVersion").flatMap((one) => stringAt(one, "serverVersion", "gitVersion") ?? []);
+  const kubeVersion = stringAt(document, "kubeVersion") ?? printed;
+  return {
+    ...(kubeVersion !== undefined && { kubeVersion }),
+    ...(isList(valueAt(document, "apiVersions")) && { apiVersions: textsAt(document, "apiVersions") }),
+  };
+}
