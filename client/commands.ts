@@ -1,4 +1,4 @@
-/** What the user can start: the commands of the palette, and those behind lenses, links in hovers and fixes. */
+/** Registers the commands behind the palette, code lenses, hover links and fixes. */
 import * as vscode from "vscode";
 import {
   type ApplyFixParams,
@@ -39,7 +39,7 @@ export function registerCommands({ log, connections, liveObjects, diffView, serv
   const agreed = new Set<string>();
   const comparison = createComparison(diffView);
   const moves = createMigrations(comparison);
-  /** `from`: what was chosen in the Explorer, where it is called from there; else the place of an object, or the cursor's. */
+  /** `from`: the Explorer selection or an object's position. Defaults to the cursor. */
   const preview = async (from: VerifyParams | vscode.Uri | undefined, chosen: readonly vscode.Uri[] = []): Promise<void> => {
     const running = server();
     if (running === undefined) return askForManifest();
@@ -69,10 +69,10 @@ async function openMenu(server: Server | undefined, connections: Connections, le
   await showMenu({ server, connections, place });
 }
 
-/** "Connect to Cluster": says what is run, read and reached before it connects. */
+/** "Connect to Cluster": shows which programs, files and hosts are involved before connecting. */
 async function connect(server: Server | undefined, connections: Connections, link: VerifyParams | undefined): Promise<void> {
-  // A hover's link is of the editor under the mouse, which need not be the active one.
-  // Beside the walkthrough, whose button leads here, none is active.
+  // A hover link belongs to the editor under the mouse, which may not be the active one. When invoked from the walkthrough, no
+  // editor is active.
   const editor = vscode.window.activeTextEditor ?? vscode.window.visibleTextEditors[0];
   const uri = link === undefined ? editor?.document.uri : vscode.Uri.parse(link.uri);
   const target = await (uri && server?.targetOf(uri));
@@ -93,8 +93,8 @@ async function disconnect(connections: Connections): Promise<void> {
 }
 
 /**
- * "Try a Dry Run", for the object of a lens or at the cursor: asks once per cluster until the editor is closed. `agreed`: the clusters that
- * the user agreed to.
+ * "Try a Dry Run" for the object of a lens or at the cursor. Asks for confirmation once per cluster and editor session; `agreed`
+ * holds the confirmed clusters.
  */
 async function verify(server: Server | undefined, agreed: Set<string>, params: VerifyParams | undefined): Promise<void> {
   const place = params ?? atCursor();
@@ -107,7 +107,7 @@ async function verify(server: Server | undefined, agreed: Set<string>, params: V
   const before = vscode.window.activeTextEditor?.selection;
   const { summary, severity } = await server.sendDryRun({ ...place, agreed: plan.plan });
   const isWaiting = before !== undefined && vscode.window.activeTextEditor?.selection.isEqual(before) === true;
-  // A user who went on to another file meanwhile stays there.
+  // Don't take focus if the user has switched to another file.
   if (isWaiting) await vscode.commands.executeCommand(previewApplyCommand, place);
   if (!isWaiting || severity === "warning") void notify(summary, { warns: severity === "warning" });
 }
@@ -124,13 +124,13 @@ function atCursor(): VerifyParams | undefined {
   return { uri: editor.document.uri.toString(), position: { line, character } };
 }
 
-/** A fix's link in a hover: the server makes the edits, if they are still offered. */
+/** Handles a fix link in a hover. The server applies the edits if the fix is still valid. */
 async function applyFix(server: Server | undefined, params: ApplyFixParams): Promise<void> {
   const problem = await server?.applyFix(params);
   if (problem) void notify(`${problem}.`);
 }
 
-/** A fix that is a command line goes into the clipboard; nothing is run. */
+/** Copies a fix's command to the clipboard without running it. */
 async function copyText({ text }: CopyParams): Promise<void> {
   await vscode.env.clipboard.writeText(text);
   vscode.window.setStatusBarMessage("Copied. Review it, then run it in your terminal", 10_000);

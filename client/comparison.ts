@@ -1,4 +1,4 @@
-/** VS Code's diff of a live object as it is and as something would leave it: the move to server-side apply, or a write. */
+/** Shows a diff of a live object before and after a write or a migration to server-side apply. */
 import * as vscode from "vscode";
 import type { ComparedStates, MigrateFilesAnswer, VerifyParams } from "../shared/messages.ts";
 import { offerNextStep } from "./liveObjects.ts";
@@ -9,11 +9,11 @@ import { readOnlyTexts } from "./readOnlyTexts.ts";
 const scheme = "field-ownership-script";
 
 export interface Comparison extends vscode.Disposable {
-  /** `place`: of the manifest's object; undefined where there is no editor. `what`: "the move to server-side apply". */
+  /** `place`: the object's position, if there is an editor. `what` names the operation in the title. */
   show(place: VerifyParams | undefined, found: ComparedStates | undefined, what: string): Promise<void>;
   /** The diffs of many objects in one editor. */
   showAll(states: readonly FileStates[], title: string): Promise<void>;
-  /** Commands for the user's own terminal. */
+  /** Opens a script for the user to run in their own terminal. */
   showScript(text: string, name: string): Promise<void>;
 }
 
@@ -24,7 +24,7 @@ export function createComparison(view: DiffView): Comparison {
   return {
     async show(place, found, what) {
       if (place === undefined || found === undefined) return void askForManifest();
-      // The command is done, however long the notification stays.
+      // Don't await the notification, or the command would run until it is dismissed.
       if ("problem" in found) return void offerNextStep(found, place);
       const title = `${found.title}: before and after ${what}`;
       await view.open({ id: `${title} ${place.uri}`, title, diffs: [{ ...found, id: "" }] });

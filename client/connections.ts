@@ -1,4 +1,4 @@
-/** The clusters that the user connected to, and the contexts that they chose, remembered on this machine: neither synced nor taken along to another one. */
+/** Stores approved cluster connections and context choices. They are local to this machine and never synced. */
 import os from "node:os";
 import * as vscode from "vscode";
 import type { TargetCluster } from "../shared/messages.ts";
@@ -10,24 +10,24 @@ export interface Connections {
   add(connection: Connection): Promise<void>;
   remove(connection: Connection): Promise<void>;
   readonly onChange: vscode.Event<void>;
-  /** Contexts that were chosen in this workspace, each by the one in whose place it is used. */
+  /** This workspace's context overrides, keyed by the context that they replace. */
   contexts(): Readonly<Record<string, string>>;
-  /** Undefined takes the choice back. */
+  /** An undefined `context` removes the override. */
   chooseContext(insteadOf: string, context: string | undefined): Promise<void>;
   readonly onChoose: vscode.Event<void>;
 }
 
 interface Remembered extends Connection {
-  /** VS Code keeps one memory for this machine and for those it works on remotely. */
+  /** Needed because VS Code shares one global state between the local machine and remote ones. */
   readonly machine: string;
 }
 
-/** Another than that of connections that said less of what is connected to: those are asked for again. */
+/** Differs from the key of older, less specific approvals, so that the user is asked for those again. */
 const key = "agreedConnections";
 
 const contextsKey = "chosenContexts";
 
-/** `ofWorkspace`: what is remembered for this workspace alone. */
+/** `ofWorkspace`: the workspace-scoped state. */
 export function openConnections(memory: vscode.Memento, ofWorkspace: vscode.Memento): Connections & vscode.Disposable {
   const changed = new vscode.EventEmitter<void>();
   const chosen = new vscode.EventEmitter<void>();

@@ -1,9 +1,9 @@
-/** Which documents the language server is started for, and where they lie. */
+/** Decides which documents start the language server, with helpers for their locations. */
 import * as vscode from "vscode";
 import { couldBeManifest } from "../shared/manifest/couldBeManifest.ts";
 import type { FileLocation } from "../shared/protocol/preview.ts";
 
-/** Other extensions call the templates of a chart "helm". */
+/** Other extensions assign the language ID "helm" to chart templates. */
 export const languages: readonly string[] = ["yaml", "json", "helm"];
 
 /** Whether the document is synchronized with the language server. The old side of a Git diff is not: it has its own scheme. */

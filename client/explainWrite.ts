@@ -1,6 +1,6 @@
 /**
- * "Explain a Write": what a request that somebody may send, a controller or a command, would do to the live object of the manifest at the cursor. The
- * answer is VS Code's diff of the live object before and after, with who sets what. Nothing is sent.
+ * "Explain a Write": predicts what a request from a controller or command would do to the live object at the cursor, and shows a
+ * diff with field owners. Nothing is sent.
  */
 import * as vscode from "vscode";
 import type { ExplainWriteParams, VerifyParams } from "../shared/messages.ts";
@@ -8,13 +8,13 @@ import type { Comparison } from "./comparison.ts";
 import { askForManifest } from "./plainText.ts";
 import type { Server } from "./server.ts";
 
-/** One kind of write, as the user chooses it. */
+/** A kind of write offered in the quick pick. */
 interface Way extends vscode.QuickPickItem, Pick<ExplainWriteParams, "how"> {
   readonly subresource?: string;
   readonly force?: boolean;
-  /** Who usually writes so. */
+  /** The field manager that typically makes this write. */
   readonly manager: string;
-  /** What is written; undefined where the user gives nothing. Left out: the object as the manifest has it. */
+  /** Prompts for the request body and returns undefined on cancel. If absent, the manifest's object is the body. */
   readonly ask?: () => Promise<string | undefined>;
 }
 
@@ -49,7 +49,7 @@ const ways: readonly Way[] = [
   },
 ];
 
-/** `place`: of the manifest's object; undefined where there is no editor. */
+/** `place`: the object's position; undefined if there is no editor. */
 export async function explainWrite(server: Server | undefined, place: VerifyParams | undefined, comparison: Comparison): Promise<void> {
   if (place === undefined || server === undefined) return void askForManifest();
   const way = await vscode.window.showQuickPick(ways, { title: "What is written to the live object?", matchOnDescription: true });

@@ -1,6 +1,6 @@
 /**
- * Where VS Code enters: it loads this file at the first YAML or JSON document. The language client takes longest to load, so it is loaded
- * once VS Code has its answer, and only when a document could be a manifest.
+ * The extension's entry point, activated by the first YAML or JSON document. The language client is slow to load, so it is loaded
+ * after activation and only when a document could be a manifest.
  */
 
 import * as vscode from "vscode";

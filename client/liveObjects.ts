@@ -1,4 +1,4 @@
-/** "Open Live Object": the whole live object as a read-only document, with who set what, that follows the cluster. */
+/** "Open Live Object": shows the live object with its field owners in a read-only document that updates with the cluster. */
 import * as vscode from "vscode";
 import { connectCommand, type LiveObjectAnswer, type LiveObjectParams, type NoLiveObject, type VerifyParams } from "../shared/messages.ts";
 import type { PlannedLiveObjectParams } from "../shared/protocol/units.ts";
@@ -11,9 +11,9 @@ const scheme = "field-ownership";
 const language = "kubernetes-live-object";
 
 export interface LiveObjects extends vscode.Disposable {
-  /** What is shown of live objects of these manifests may be out of date. */
+  /** Refreshes the open live-object documents of these manifests. */
   refresh(manifests: readonly vscode.Uri[]): Promise<void>;
-  /** Shows the live object of the manifest's object at a place, with the field there in view. Undefined: there is no editor. */
+  /** Opens the live object for a manifest position and reveals that field. `place` is undefined if there is no editor. */
   open(place: VerifyParams | undefined): Promise<void>;
   /** The same for an object of the Field Ownership view, whose files may be closed. */
   openPlanned(params: PlannedLiveObjectParams): Promise<void>;
@@ -21,7 +21,7 @@ export interface LiveObjects extends vscode.Disposable {
   read(document: vscode.Uri, manager?: string): ReturnType<Ask>;
 }
 
-/** Asks the server, if there is one. */
+/** Requests a live object from the language server, if it is running. */
 type Ask = (params: LiveObjectParams | PlannedLiveObjectParams) => Promise<LiveObjectAnswer> | undefined;
 
 export function showLiveObjects(ask: Ask): LiveObjects {
@@ -51,7 +51,7 @@ export function showLiveObjects(ask: Ask): LiveObjects {
     const document = await vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), language);
     const editor = await vscode.window.showTextDocument(document);
     await vscode.commands.executeCommand("editor.fold", { selectionLines: found.folded });
-    // No further down than it has to be: what stands above the object explains the notes.
+    // Scroll as little as possible, since the header explains the annotations.
     editor.selection = new vscode.Selection(found.line, 0, found.line, 0);
     editor.revealRange(editor.selection, vscode.TextEditorRevealType.Default);
   }
@@ -75,7 +75,7 @@ export function showLiveObjects(ask: Ask): LiveObjects {
   };
 }
 
-/** Says why there is no live object, with a button for what helps. */
+/** Shows why there is no live object, with a button for the next step. */
 export async function offerNextStep({ problem, next }: NoLiveObject, place: VerifyParams): Promise<void> {
   const step = next && nextSteps[next];
   const clicked = await notify(`${problem}.`, step && { button: step.button });

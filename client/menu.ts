@@ -1,6 +1,6 @@
 /**
- * The status item's menu: what makes the apply fail, who applies the file, what it is compared with, and what else can be done. Every choice is kept
- * where the user says; that of a context on this machine only.
+ * The status item's menu: errors, the applier, the comparison target and further actions. The user picks where each choice is
+ * saved, except that a context choice stays on this machine.
  */
 import path from "node:path";
 import * as vscode from "vscode";
@@ -33,7 +33,7 @@ export interface MenuOptions {
   readonly place: VerifyParams;
 }
 
-/** Opens at the row that the status asks about. */
+/** Shows the menu, preselecting the row that the status item asks about. */
 export async function showMenu(options: MenuOptions): Promise<void> {
   const menu = await options.server.menuOf(options.place);
   if (menu === null) return void askForManifest();
@@ -114,7 +114,7 @@ function actions({ place, connections }: MenuOptions, { canCheck, canMove, hasLi
   ];
 }
 
-/** The answers about the file follow by themselves. */
+/** Reads the Helm release. The server then refreshes the file's results itself. */
 async function readRelease({ server, place }: MenuOptions, name: string): Promise<void> {
   const problem = await server.readRelease(place);
   if (problem !== null) return void notify(`Release ${name} can't be read: ${problem}.`);
@@ -124,7 +124,7 @@ async function readRelease({ server, place }: MenuOptions, name: string): Promis
 async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: Menu, appliedBy: AppliedBy): Promise<void> {
   const { comment, choices, isRuled } = appliedBy;
   const keepHere = ({ manager, applyWith }: Applier): Promise<void> => keep(options, { manager, applyWith }, { ruleFile, isRuled, partOf });
-  // Nothing else would count.
+  // A directive comment overrides any other choice, so jump to it.
   if (comment !== undefined) return jumpTo(options.place, comment);
   const rows = choices.map((choice): Row => {
     const description = plainText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
@@ -138,7 +138,7 @@ async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: Menu, a
   await pick("Which tool applies this file?", [...rows, other]);
 }
 
-/** Of a file that several overlays use, the one is checked that was chosen. */
+/** Lets the user choose which of several overlays a file is checked with. */
 async function chooseOverlay(options: MenuOptions, { ruleFile }: Menu, overlays: readonly OverlayChoice[]): Promise<void> {
   const rows = overlays.map(
     ({ path: overlay, isNow, would = "" }): Row => ({
@@ -165,14 +165,14 @@ async function nameApplier(keepHere: (applier: Applier) => Promise<void>): Promi
 
 type Applier = Extract<FileChoice, { readonly manager: string }>;
 
-/** `isRuled`: a `.field-ownership.yaml` says it now, so settings would not count. */
+/** Where a choice can be saved. `isRuled`: `.field-ownership.yaml` already sets it, so a setting would have no effect. */
 interface Keeping {
   readonly ruleFile: string | undefined;
   readonly isRuled: boolean;
   readonly partOf: string | undefined;
 }
 
-/** Asks where the choice is kept, and writes it there. */
+/** Asks where to save the choice, and saves it. */
 async function keep({ server, place }: MenuOptions, chosen: FileChoice, { ruleFile, isRuled, partOf }: Keeping): Promise<void> {
   const uri = partOf === undefined ? vscode.Uri.parse(place.uri) : vscode.Uri.file(partOf);
   const folder = vscode.workspace.getWorkspaceFolder(uri);
@@ -200,7 +200,7 @@ async function keep({ server, place }: MenuOptions, chosen: FileChoice, { ruleFi
 
 async function keepInSettings(uri: vscode.Uri, chosen: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
   const settings = vscode.workspace.getConfiguration("fieldOwnership", uri);
-  // No setting names one.
+  // There is no setting for an overlay or a release.
   if ("overlay" in chosen || "release" in chosen) return;
   if ("namespace" in chosen) return void (await settings.update("cluster.namespace", chosen.namespace, target));
   await settings.update("apply.manager", chosen.manager, target);
@@ -245,7 +245,7 @@ function namespaceRow(options: MenuOptions, { name: value, text, isRuled }: Name
 
 type Namespace = NonNullable<ComparedWith["namespace"]>;
 
-/** Saved live objects are named by a setting, relative to the workspace folder. */
+/** Lets the user pick saved live objects and stores their workspace-relative path in the settings. */
 async function chooseSaved({ uri }: VerifyParams): Promise<void> {
   const folder = vscode.workspace.getWorkspaceFolder(vscode.Uri.parse(uri));
   const found = await vscode.window.showOpenDialog({

@@ -1,6 +1,6 @@
 /**
- * "Preview Move to Server-Side Apply": what goes when the object at the cursor, a file, a folder or the workspace is first applied server-side. The
- * answer is VS Code's diff of the live objects, then the commands for the user's own terminal. Nothing is run.
+ * "Preview Move to Server-Side Apply": shows what the first server-side apply removes for an object, file, folder or workspace.
+ * It opens a diff and offers commands for the user's terminal. Nothing is run.
  */
 import path from "node:path";
 import * as vscode from "vscode";
@@ -11,9 +11,9 @@ import { askForManifest, notify, plainText } from "./plainText.ts";
 import type { Server } from "./server.ts";
 
 export interface Moves extends vscode.Disposable {
-  /** Asks how much is meant. `place`: the cursor's; undefined where there is no editor. */
+  /** Asks for the scope and previews it. `place`: the cursor position, if there is an editor. */
   preview(server: Server, place: VerifyParams | undefined): Promise<void>;
-  /** Of all manifests in these files and folders. */
+  /** Previews all manifests in these files and folders. */
   previewAll(server: Server, chosen: readonly vscode.Uri[]): Promise<void>;
 }
 
@@ -21,13 +21,13 @@ interface Scope extends vscode.QuickPickItem {
   readonly show: () => Promise<void>;
 }
 
-/** More files than one looks through; whole repositories of charts and fixtures have them. */
+/** A cap on previewed files. Repositories of charts and fixtures can hold far more than a user would review. */
 const maxFiles = 2_000;
 
 export function createMigrations(comparison: Comparison): Moves {
-  /** What is shown last, with the commands that do it. */
+  /** The most recent preview and its migration commands. */
   let last: { readonly title: string; readonly showCommands: () => Promise<void> } | undefined;
-  /** The button for the commands stands above that diff, since a notification is soon gone. */
+  /** Also offer the commands in the diff's title bar, since notifications disappear quickly. */
   const follow = (): void => {
     const isShown = last !== undefined && vscode.window.tabGroups.activeTabGroup.activeTab?.label.startsWith(last.title) === true;
     void vscode.commands.executeCommand("setContext", "fieldOwnership.showsMove", isShown);
@@ -64,7 +64,7 @@ export function createMigrations(comparison: Comparison): Moves {
     const found = await ask(`Reading the live objects of ${name}`, false);
     if (found === undefined) return;
     if ("problem" in found) {
-      // Connecting is about a file that is open.
+      // The connect command needs an open file.
       if (found.next !== undefined) await vscode.workspace.openTextDocument(first);
       return void offerNextStep(found, { uri: first.toString(), position: { line: 0, character: 0 } });
     }
@@ -73,7 +73,7 @@ export function createMigrations(comparison: Comparison): Moves {
     if (found.states.length > 0) await comparison.showAll(found.states, title);
     follow();
     const button = found.hasCommands ? { button: "Show Commands" } : {};
-    // The command is done, however long the notification stays.
+    // Don't await the notification, or the command would run until it is dismissed.
     void notify(`${found.summary}.`, button).then((clicked) => (clicked ? showCommands() : undefined));
   }
 
@@ -97,7 +97,7 @@ export function createMigrations(comparison: Comparison): Moves {
 
 const move = "the move to server-side apply";
 
-/** The file itself, its folder and the workspace. */
+/** Lists the selectable scopes: the file, its folder and the workspace. */
 function scopesAround(file: vscode.Uri): readonly (vscode.QuickPickItem & { readonly of: vscode.Uri })[] {
   const folder = vscode.Uri.joinPath(file, "..");
   const workspace = vscode.workspace.getWorkspaceFolder(file);

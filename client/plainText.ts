@@ -1,34 +1,34 @@
 /**
- * Texts for VS Code's own surfaces. It reads `$(name)` as an icon there, and in notifications `[text](command:…)` as a link that runs any
- * command. Our texts quote names and messages that others chose, so all of them pass here.
+ * Escapes text for VS Code's UI, which renders `$(name)` as an icon and, in notifications, `[text](command:…)` as a link that
+ * runs any command. Our messages quote untrusted text, so all of them must pass through here.
  */
 import * as vscode from "vscode";
 
-/** The text as it stands: an invisible space keeps icons and links from being read in it. */
+/** Inserts zero-width spaces so that VS Code doesn't interpret icon or link syntax. */
 export function plainText(text: string): string {
   return text.replace(/(?<=[$\]])\(/g, "\u200b(");
 }
 
-/** A notification; the button that was clicked, if any. */
+/** Shows a notification and returns whether its button was clicked. */
 export async function notify(text: string, { button, warns = false }: { button?: string; warns?: boolean } = {}): Promise<boolean> {
   const show = warns ? vscode.window.showWarningMessage : vscode.window.showInformationMessage;
   return (await show(plainText(text), ...(button === undefined ? [] : [button]))) !== undefined;
 }
 
-/** For a command that is about an open manifest: who has none can take the sample's. */
+/** Tells the user that a command needs an open manifest, and offers the sample. */
 export async function askForManifest(): Promise<void> {
   if (await notify("Open a manifest first.", { button: "Open Sample" })) await vscode.commands.executeCommand("fieldOwnership.openSample");
 }
 
 /**
- * Where the language client traces its messages at log level Trace. By a setting, which a workspace may bring along, it would write whole
- * messages, and with them the text of a Secret: only their names are written.
+ * A trace channel that logs only message names. A workspace setting could otherwise make the language client log whole messages,
+ * including Secret values.
  */
 export function traceOfNames(log: vscode.LogOutputChannel): vscode.LogOutputChannel {
   return { ...log, trace: (message) => log.trace(message.split(/[\n{]/, 1)[0] ?? "") };
 }
 
-/** Asks before something is done. */
+/** Shows a modal confirmation dialog. */
 export async function agreesTo(question: string, detail: string, button: string): Promise<boolean> {
   const options = { modal: true, detail: plainText(detail) };
   return (await vscode.window.showInformationMessage(plainText(question), options, button)) === button;

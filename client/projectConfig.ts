@@ -5,9 +5,9 @@ import { toRange } from "./documents.ts";
 import { notify } from "./plainText.ts";
 import type { Server } from "./server.ts";
 
-/** The edit is shown beside the manifest, and saved, since it counts once it is on disk. */
+/** Edits the project config beside the manifest and saves it, since only the saved file takes effect. */
 export async function writeRule(server: Server, rules: vscode.Uri, pattern: string, chosen: FileChoice): Promise<void> {
-  // The editor knows a file for a while after it was deleted: its old text must not come back.
+  // Check the disk first: VS Code caches a deleted file for a while, and its old text must not be restored.
   const known = await vscode.workspace.fs
     .stat(rules)
     .then(() => vscode.workspace.openTextDocument(rules))

@@ -9,7 +9,7 @@ export function heading(label: string): Row {
   return { label, kind: vscode.QuickPickItemKind.Separator };
 }
 
-/** Runs the row that is chosen. */
+/** Shows a quick pick and runs the selected row's action. */
 export async function pick(title: string, rows: readonly Row[], active?: Row): Promise<void> {
   const list = vscode.window.createQuickPick<Row>();
   list.title = title;

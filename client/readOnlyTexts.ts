@@ -1,8 +1,8 @@
-/** Read-only documents that hold a text of ours, as a fixed file: each is kept for as long as it is open. */
+/** Provides read-only documents for generated text, such as a fix preview. Each is kept while it is open. */
 import * as vscode from "vscode";
 
 export interface ReadOnlyTexts extends vscode.Disposable {
-  /** The text of a document from now on, in an editor that shows it too. */
+  /** Sets a document's text and updates any editor that shows it. */
   put(uri: vscode.Uri, text: string): void;
 }
 

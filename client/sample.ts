@@ -8,7 +8,7 @@ const firstField = "replicas";
 export function registerSample({ extensionUri, globalStorageUri }: vscode.ExtensionContext): vscode.Disposable {
   const sample = vscode.Uri.joinPath(globalStorageUri, "sample");
   const isOpen = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath === sample.fsPath;
-  // The window that was opened for it begins with an empty editor.
+  // A window that was just opened for the sample has no tabs yet.
   if (isOpen && vscode.window.tabGroups.all.every(({ tabs }) => tabs.length === 0)) void showFirstField(sample);
   return vscode.commands.registerCommand("fieldOwnership.openSample", async () => {
     if (isOpen) return showFirstField(sample);
@@ -17,7 +17,7 @@ export function registerSample({ extensionUri, globalStorageUri }: vscode.Extens
   });
 }
 
-/** On the left the file, on the right the walkthrough that goes on from there. */
+/** Opens the sample file on the left and the walkthrough on the right. */
 async function showFirstField(sample: vscode.Uri): Promise<void> {
   const document = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(sample, firstFile));
   const place = document.positionAt(document.getText().indexOf(firstField));

@@ -1,4 +1,4 @@
-/** The language server as the rest of the extension sees it. What goes wrong is in the log; nothing pops up. */
+/** The extension's interface to the language server. Errors are logged, not shown as notifications. */
 
 import * as vscode from "vscode";
 import {
@@ -73,27 +73,27 @@ import { watchServer } from "./watchServer.ts";
 export interface Server extends vscode.Disposable, Pick<FeatureHost, "request"> {
   /** The cluster that a document is compared with. */
   targetOf(uri: vscode.Uri): Promise<TargetAnswer>;
-  /** What the status item's menu offers; null where the document is none of ours. */
+  /** Returns the status item's menu; null if the server doesn't handle the document. */
   menuOf(params: VerifyParams): Promise<Menu | null>;
-  /** The edits that write into a `.field-ownership.yaml` who applies something. */
+  /** Returns the edits that save an applier choice in `.field-ownership.yaml`. */
   ruleEdits(params: RuleEditsParams): Promise<RuleEditsAnswer>;
-  /** What is remembered of live objects, kinds and files is read again. */
+  /** Reloads cached live objects, schemas and files. */
   refresh(): void;
   liveObject(params: LiveObjectParams): Promise<LiveObjectAnswer>;
-  /** What the move to server-side apply does to an object. */
+  /** Previews an object's migration to server-side apply. */
   move(params: VerifyParams): Promise<ComparedStates>;
-  /** The same for all objects of many files. */
+  /** Previews the migration of all objects in the given files. */
   migrateFiles(params: MigrateFilesParams, token: vscode.CancellationToken): Promise<MigrateFilesAnswer>;
-  /** The releases of Helm in the cluster of a document. */
+  /** Lists the Helm releases in a document's target cluster. */
   helmReleases(params: { readonly uri: string }): Promise<readonly SeenHelmRelease[]>;
-  /** Reads Helm's last release of an object. Why it can't be read, or null. */
+  /** Reads an object's last Helm release. Returns an error message, or null on success. */
   readRelease(params: VerifyParams): Promise<string | null>;
   /** What a write to an object would do. */
   explainWrite(params: ExplainWriteParams): Promise<ComparedStates>;
-  /** What a dry run of an object would send where. */
+  /** Describes an object's dry run and its destination without sending it. */
   planDryRun(params: VerifyParams): Promise<VerifyPlanAnswer>;
   sendDryRun(params: VerifySendParams): Promise<VerifyAnswer>;
-  /** Why the fix could not be made, or null. */
+  /** Applies a fix. Returns an error message, or null on success. */
   applyFix(params: ApplyFixParams): Promise<string | null>;
 }
 
@@ -128,7 +128,7 @@ export function startServer({
 }: ServerOptions): Server {
   const watch = watchServer(log);
   const identities = (): readonly string[] => connections.list().map(({ identity }) => identity);
-  // Asked at every start: much may have changed when a server that crashed is started anew.
+  // Evaluated on every start, since the state may have changed before a crashed server restarts.
   const initializationOptions = (): InitializationOptions => ({
     trusted: vscode.workspace.isTrusted,
     connected: identities(),
@@ -142,7 +142,7 @@ export function startServer({
     "Field Ownership",
     {
       run: { module, transport: TransportKind.ipc, options: { execArgv: [...serverFlags], env: serverVariables(module) } },
-      // Where the extension itself is debugged; .vscode/launch.json attaches there.
+      // Used when debugging the extension; .vscode/launch.json attaches to this port.
       debug: { module, transport: TransportKind.ipc, options: { execArgv: [...serverFlags, "--inspect=6009"] } },
     },
     {
@@ -172,7 +172,7 @@ export function startServer({
     },
   );
 
-  /** A server that is not running misses nothing: it is given all of this when it is started again. */
+  /** A failed notification is harmless: the server receives the full state when it restarts. */
   const tell = (notification: string, params?: object): void =>
     void client.sendNotification(notification, params).catch((error: unknown) => log.debug(`${notification} was not sent:`, String(error)));
   const tellVisible = (): void => {
@@ -231,7 +231,7 @@ export function startServer({
   };
 }
 
-/** The settings, and which choice of a cluster is not the user's but came with the workspace: that one is asked for separately. */
+/** Annotates the settings with which cluster choice comes from the workspace, since that needs separate consent. */
 function withChoice(settings: unknown, scope: vscode.Uri | undefined): unknown {
   if (typeof settings !== "object" || settings === null) return settings;
   const configuration = vscode.workspace.getConfiguration(section, scope);
@@ -243,8 +243,8 @@ function withChoice(settings: unknown, scope: vscode.Uri | undefined): unknown {
 }
 
 /**
- * Makes an edit through the file's editor, which refuses it where the user can't type either. VS Code offers no fixes in a read-only file, but
- * the links in our hovers are there, and an edit that goes past the editor would change the text. Undefined where no editor shows the file.
+ * Applies an edit through the file's editor, so that read-only files are respected. VS Code hides quick fixes in such files but
+ * not our hover links, and a workspace edit would bypass the protection. Returns undefined if no editor shows the file.
  */
 async function editAsTyped(client: LanguageClient, { edit }: ApplyWorkspaceEditParams): Promise<ApplyWorkspaceEditResult | undefined> {
   const [change, ...others] = edit.documentChanges ?? [];

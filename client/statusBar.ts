@@ -1,4 +1,4 @@
-/** The status bar item of the active document, as the server worded it; hidden where the server says nothing. A click opens its menu. */
+/** Shows the server's status for the active document in the status bar, or hides the item if there is none. A click opens its menu. */
 import * as vscode from "vscode";
 import type { LanguageClient } from "vscode-languageclient/node";
 import { menuCommand, type Status, type StatusIcon, type StatusParams, statusNotification } from "../shared/messages.ts";
@@ -15,7 +15,7 @@ export function showStatus(client: LanguageClient): vscode.Disposable {
     const status = uri && statuses.get(uri.toString());
     void vscode.commands.executeCommand("setContext", "fieldOwnership.canMove", status?.canMove === true);
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isManifest", status !== undefined);
-    // Others than those who have something to move are not bothered with it in the Explorer.
+    // Show the Explorer's migration command only once there is something to migrate.
     if (status?.canMove) void vscode.commands.executeCommand("setContext", "fieldOwnership.canMoveSome", true);
     if (status) show(item, status);
     else item.hide();

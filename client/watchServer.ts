@@ -1,11 +1,11 @@
-/** Has a server that hangs started anew, and sees to it that none outlives the editor. */
+/** Restarts a hung language server and ensures that it does not outlive the editor. */
 import * as vscode from "vscode";
 import { type LanguageClient, type Middleware, State } from "vscode-languageclient/node";
 import { aliveRequest } from "../shared/messages.ts";
 import { createWatchdog, endProcess } from "./watchdog.ts";
 
 export interface ServerWatch {
-  /** What the client sends goes through it. */
+  /** Observes every message that the client sends. */
   readonly middleware: Pick<Middleware, "sendRequest" | "sendNotification">;
   /** URIs of the documents that a server hung on and that were not edited since. */
   leftAlone(): readonly string[];
@@ -25,7 +25,7 @@ export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
     },
   });
 
-  /** The document that a message is about, unless the server leaves it alone. */
+  /** Returns a message's document URI, unless the document is excluded after a hang. */
   function documentOf(params: unknown): string | undefined {
     const uri = (params as { readonly textDocument?: { readonly uri?: string } } | undefined)?.textDocument?.uri;
     return uri === undefined || leftAlone.has(uri) ? undefined : uri;
@@ -52,7 +52,7 @@ export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
       client = started;
       let server = client.serverProcess;
       process.once("exit", () => server?.kill());
-      // What arrives from a cluster may hang it too, while nobody types.
+      // Cluster data can also hang the server while the user is idle, so probe it regularly.
       const eachMinute = setInterval(() => watchdog.sent(undefined), 60_000);
       return vscode.Disposable.from(
         client.onDidChangeState(({ newState }) => {

@@ -1,20 +1,20 @@
 /**
- * Notices a server that hangs: one that answers nothing for ten seconds in which the client itself was running. The client's own ticks are
- * counted, so a laptop that sleeps, or a machine too busy to run the client, is no reason. `watchServer.ts` ties it to the language client.
+ * Detects a hung server: no response for ten seconds of client run time. Counting the client's own ticks avoids false alarms
+ * after sleep or on an overloaded machine. `watchServer.ts` connects this to the language client.
  */
 import type { ChildProcess } from "node:child_process";
 
 export interface WatchdogOptions {
-  /** Answered as soon as the server gets to it: whether a debugger is attached, which may hold it. */
+  /** Pings the server. Resolves to whether a debugger is attached, which may pause it. */
   ask(): Promise<boolean>;
-  /** `uri`: the document that it hangs on, as far as can be told from what it left unanswered. */
+  /** Called on a hang. `uri`: the likely cause, judging by the unanswered messages. */
   hangs(uri: string | undefined): void;
 }
 
 export interface Watchdog {
-  /** Something was sent to the server, which is watched until it answers; `uri`: the document that it is about. To be called with the answer. */
+  /** Records a sent message about `uri` and watches the server until it responds. Call the returned function on the response. */
   sent(uri: string | undefined): () => void;
-  /** The server was started anew. */
+  /** Call after the server restarts. */
   reset(): void;
 }
 
@@ -22,13 +22,13 @@ const tickMs = 1_000;
 const maxSilentTicks = 10;
 
 export function createWatchdog({ ask, hangs }: WatchdogOptions): Watchdog {
-  /** What has no answer yet, in the order in which it was sent. */
+  /** Unanswered messages, in send order. */
   const open = new Set<{ readonly uri: string | undefined }>();
   let timer: NodeJS.Timeout | undefined;
   let silentTicks = 0;
   let isAsked = false;
   let debugged = false;
-  /** Counts resets: an answer from before the last one says nothing. */
+  /** Counts resets, so that responses from before a restart are ignored. */
   let round = 0;
 
   function reset(): void {
@@ -69,7 +69,7 @@ export function createWatchdog({ ask, hangs }: WatchdogOptions): Watchdog {
       open.add(message);
       timer ??= setInterval(tick, tickMs);
       return () => {
-        // Messages are taken in their order: those before it about the same document are done with too.
+        // Messages are processed in order, so earlier ones for the same document are complete too.
         for (const earlier of open.has(message) ? open : []) {
           if (earlier.uri === uri) open.delete(earlier);
           if (earlier === message) break;
@@ -80,7 +80,7 @@ export function createWatchdog({ ask, hangs }: WatchdogOptions): Watchdog {
   };
 }
 
-/** A process that is stopped does not hear the first signal. */
+/** Sends SIGTERM, then SIGKILL, since a stopped process doesn't handle SIGTERM. */
 export function endProcess(server: ChildProcess | undefined): void {
   server?.kill();
   const killing = setTimeout(() => server?.kill("SIGKILL"), 2_000);

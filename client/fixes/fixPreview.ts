@@ -79,9 +79,9 @@ export function createFixPreviews(): FixPreviews {
   return { open, dispose: () => registered.dispose() };
 }
 
-/** Through the file's editor, which refuses it where the user can't type either. */
+/** Applies edits through the file's editor, so that read-only files are respected. */
 async function writeTo(document: vscode.TextDocument, { edits, version }: PreviewParams): Promise<void> {
-  // What the user had not saved yet is theirs to save.
+  // Don't save a file that already has unsaved changes by the user.
   const isSaved = !document.isDirty && !document.isUntitled;
   const editor = await vscode.window.showTextDocument(document);
   await editor.edit((builder) => {
@@ -91,7 +91,7 @@ async function writeTo(document: vscode.TextDocument, { edits, version }: Previe
   else if (isSaved) await document.save();
 }
 
-/** The document, if it still is as it was when the edits were worked out. */
+/** Returns the document if it hasn't changed since the edits were computed. */
 async function unchanged({ uri, version }: PreviewParams): Promise<vscode.TextDocument | undefined> {
   const document = await vscode.workspace.openTextDocument(vscode.Uri.parse(uri));
   if (document.version === version) return document;

@@ -1,8 +1,9 @@
 /**
- * Kinds that CustomResourceDefinition manifests of the workspace describe, and the Namespaces that it holds. Files are only searched for the
- * names of kinds; a definition is parsed when its kind is asked for, and no text is kept.
- * Where several define a kind, a field counts that one of them has: an old copy or a stub must not refuse what the real one allows. Those among
- * tests and examples count only where there is no other, and refuse no field even then. Invariant: answers don't depend on the order of the disk.
+ * Indexes the workspace's CRDs and Namespaces. Files are only searched for kind names; a CRD is parsed on demand and no text is
+ * cached.
+ * If several CRDs define a kind, their fields are merged, so that an old copy or a stub cannot reject what the real one allows.
+ * CRDs among tests and examples are a last resort and never reject a field.
+ * Invariant: results don't depend on directory order.
  */
 
 import { isList, isMap, maxDepth, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
@@ -15,7 +16,7 @@ import { type OnUnread, readRegularFile } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
 export interface CustomKinds {
-  /** Searches what changed on disk, all of it or only these files; true where a definition may be another than before. */
+  /** Rescans all files, or only `changed`. Returns true if a CRD may have changed. */
   refresh(roots: readonly string[], within?: readonly string[], changed?: readonly string[]): Promise<boolean>;
   find(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Whether some file holds a Namespace of this name. */
@@ -25,11 +26,11 @@ export interface CustomKinds {
 /** A CustomResourceDefinition. */
 export interface Definition {
   readonly crd: Value;
-  /** Where it stands, relative to its root; undefined where it was given to judge by. */
+  /** The CRD's file relative to its root; undefined if the CRD was passed explicitly. */
   readonly file: string | undefined;
 }
 
-/** The definitions in a text, and why kubectl would refuse one of these documents, if so. */
+/** Parses the CRDs in a text, and reports why kubectl would reject one of its documents, if it would. */
 export function definitionsIn(
   text: string,
   file: string | undefined,
@@ -39,7 +40,7 @@ export function definitionsIn(
   return { definitions, problem: read.find(({ error }) => error !== undefined)?.error };
 }
 
-/** A kind as these definitions describe it together. */
+/** Merges the CRDs' schemas for one kind. */
 export function kindIn(definitions: readonly Definition[], apiVersion: string, kind: string): CustomKind | undefined {
   const own = definitions.flatMap(({ crd, file }) => {
     const version = kindNamesOf(crd).find((found) => found.apiVersion === apiVersion && found.kind === kind)?.version;
@@ -59,18 +60,18 @@ export function kindIn(definitions: readonly Definition[], apiVersion: string, k
 }
 
 const schemaKey = "openAPIV3Schema";
-/** Nobody has more copies of one that differ. */
+/** The maximum number of CRD copies merged for one kind. */
 const maxDefinitions = 16;
 
 const lowestRank = 2;
 
-/** The lower, the more a definition counts. */
+/** Ranks a CRD by its location. Lower ranks take precedence. */
 function rankOf(file: string | undefined): number {
   if (file === undefined) return 0;
   return /(?:^|[\\/])(?:testdata|tests?|e2e|fixtures|examples?|samples?|demos?|vendor|third_party)[\\/]/i.test(file) ? lowestRank : 1;
 }
 
-/** The schema with the fields that only the other one has; required is what both require. */
+/** Returns the union of two schemas' fields. A field is required only if both require it. */
 function withFieldsOf(schema: Value | undefined, other: Value | undefined, depth: number): Value | undefined {
   if (!isMap(schema) || !isMap(other) || depth > maxDepth) return schema ?? other;
   const merged = new Map(schema);
@@ -96,7 +97,7 @@ function withFieldsOf(schema: Value | undefined, other: Value | undefined, depth
   return merged;
 }
 
-/** The schema where any field may be added, and none is required. */
+/** Relaxes a schema to allow unknown fields and require none. */
 function openTo(schema: Value | undefined, depth: number): Value | undefined {
   if (!isMap(schema) || depth > maxDepth) return schema;
   const opened = new Map([...schema].filter(([key]) => key !== "required"));
@@ -112,14 +113,14 @@ function openTo(schema: Value | undefined, depth: number): Value | undefined {
 
 const preserveUnknown = "x-kubernetes-preserve-unknown-fields";
 
-/** What a file holds of interest. */
+/** The scan result for one file. */
 interface Searched {
-  /** Kinds that its definitions mention. */
+  /** The kinds that the file's CRDs mention. */
   readonly mentions: ReadonlySet<string>;
   readonly namespaces: ReadonlySet<string>;
 }
 
-/** Bundles of definitions, as operators ship them, have up to 5 MB. */
+/** CRD bundles shipped by operators reach about 5 MB. */
 const maxBytes = 8 * 1024 * 1024;
 const maxInAll = 512 * 1024 * 1024;
 const maxFiles = 10_000;
@@ -139,11 +140,11 @@ export function createCustomKinds(onUnread: OnUnread): CustomKinds {
       const holders = [...files.all()].flatMap(([file, { parsed }]) =>
         parsed?.mentions.has(kind) === true ? [{ file, name: nameWithin(file, roots) }] : [],
       );
-      // Those that count least are not even read where others describe the kind.
+      // Skip the lowest-ranked CRDs if better ones define the kind.
       for (const rank of [1, lowestRank]) {
         const definitions: Definition[] = [];
         for (const { file, name } of holders.filter((holder) => rankOf(holder.name) === rank).slice(0, maxDefinitions)) {
-          // Where the file went away since, the next search will notice.
+          // If the file was deleted meanwhile, the next scan will notice.
           const text = await readRegularFile(file, maxBytes).then(decodeText, () => "");
           const chunks = chunksOf(text, definitionMark).filter((chunk) => mentionsIn(chunk).has(kind));
           definitions.push(...chunks.flatMap((chunk) => definitionsIn(chunk, name).definitions));
@@ -176,7 +177,7 @@ function namespacesIn(text: string): ReadonlySet<string> {
 
 const namespaceMark = /\bkind["']?\s*:\s*["']?Namespace\b/;
 
-/** The documents that may hold such an object: others need not be parsed. */
+/** Selects the documents that match `mention`, so that the others need no parsing. */
 function chunksOf(text: string, mention: RegExp): readonly string[] {
   const chunks = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
   return chunks.filter((chunk) => mention.test(chunk));

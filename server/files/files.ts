@@ -1,4 +1,4 @@
-/** What lies on disk around a manifest: saved live objects, definitions of kinds, and whether a file is applied as it stands. */
+/** Reads a manifest's context from disk: saved live objects, CRDs, and whether the file is applied directly. */
 
 import { realpath } from "node:fs/promises";
 import path from "node:path";
@@ -15,34 +15,34 @@ import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.t
 import { createSavedObjects, type SavedObject, type SavedObjects, type SavedQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
 
-/** Why a file is not compared with live objects as it stands. */
+/** How a file is used, which decides whether it is compared directly with live objects. */
 export type FileRole =
-  /** `listedBy`: the kustomization that applies it with others, and changes nothing. */
+  /** `listedBy`: the kustomization that lists the file without modifying it. */
   | { readonly kind: "manifest"; readonly listedBy?: string }
-  /** `of`: the kustomization.yaml that takes it as input, or the file of the Flux or Argo CD object that does, relative to its root. */
+  /** `of`: the root-relative path of the kustomization, or of the Flux or Argo CD object, that consumes the file. */
   | { readonly kind: "overlayInput"; readonly of: string }
-  /** Its `.field-ownership.yaml` is broken, so that nobody knows which cluster is meant. */
+  /** The file's `.field-ownership.yaml` is invalid, so its target cluster is unknown. */
   | { readonly kind: "misconfigured"; readonly problem: string }
-  /** What lies around it was not read yet. */
+  /** The surrounding files have not been scanned yet. */
   | { readonly kind: "unread" }
-  /** `rules`: a `.field-ownership.yaml`. `template`: below the templates folder of a Helm chart. `expectation`: of a test with KUTTL or Chainsaw. */
+  /** `rules`: a `.field-ownership.yaml`. `template`: a Helm chart template. `expectation`: a KUTTL or Chainsaw test assertion. */
   | { readonly kind: "kustomization" | "values" | "chart" | "template" | "expectation" | "savedLive" | "rules" };
 
 export interface FilesOptions {
   /** Folders that relative globs start from. */
   readonly roots: readonly string[];
   readonly liveGlobs: readonly string[];
-  /** Folders above which no `.field-ownership.yaml` is looked for; the roots where absent. */
+  /** The upward search for `.field-ownership.yaml` stops at these folders. Defaults to `roots`. */
   readonly repositoryRoots?: readonly string[];
-  /** Definitions of kinds that were given: the workspace is searched for none then. */
+  /** Explicit CRDs. If set, the workspace is not searched for CRDs. */
   readonly definitions?: readonly Definition[];
   /** For a single run, during which the disk is taken not to change. */
   readonly isDiskFixed?: boolean;
   /** The deployers whose objects are indexed. */
   readonly deployers?: readonly DeclarationReader[];
-  /** Default true. Until it is, nothing outside the roots is read. */
+  /** Default true. In an untrusted workspace nothing outside the roots is read. */
   readonly trusted?: boolean;
-  /** Told once of each file that is there and cannot be read, of the first hundred. */
+  /** Called once for each of the first hundred unreadable files. */
   readonly onUnread?: OnUnread;
   /** How long a menu waits for a disk, in ms; default 250. */
   readonly menuWaitMs?: number;
@@ -50,20 +50,20 @@ export interface FilesOptions {
 
 export interface Files {
   configure(options: Partial<FilesOptions>): void;
-  /** Reads saved objects and what lies around these files; true where a saved object changed. Later questions about either need no disk. */
+  /** Loads saved objects and these files' context, so that later lookups need no I/O. Returns true if a saved object changed. */
   refresh(around?: readonly string[]): Promise<boolean>;
   saved(query: SavedQuery): SavedObject | undefined;
   readonly savedMentioning: SavedObjects["mentioning"];
-  /** Looks for definitions of kinds, which takes a while in a large workspace, or in these files only; true where any changed. */
+  /** Scans the workspace (slow if it is large), or only `changed`, for CRDs. Returns true if any changed. */
   refreshCustomKinds(changed?: readonly string[]): Promise<boolean>;
   customKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
-  /** The same among the definitions that were given. */
+  /** Looks up a kind in the explicitly passed CRDs. */
   givenKind(apiVersion: string, kind: string): CustomKind | undefined;
-  /** Looks for the objects of Flux and Argo CD, which takes as long; true where there may be others. */
+  /** Scans for Flux and Argo CD objects (slow in a large workspace). Returns true if they may have changed. */
   refreshGitOps(changed?: readonly string[]): Promise<boolean>;
   /** Whether a deployer substitutes the variables of a file; true too before the first search. */
   hasVariables(file: string): boolean;
-  /** Whether a Namespace of this name was found with them. */
+  /** Whether the workspace scan found a Namespace with this name. */
   hasNamespace(name: string): boolean;
   roleOf(file: string): FileRole;
   /** The folders that are read, and whether the workspace is trusted. */
@@ -76,19 +76,19 @@ export interface Files {
   isChanged(file: string): boolean;
   /** The place at which indexing stopped at a limit, if it did. */
   listTruncated(): readonly string[];
-  /** The folders that a file may be applied as part of. */
+  /** Lists the applied folders that may include a file. */
   appliedFoldersOf(file: string): readonly AppliedFolder[];
-  /** Whether just this text is saved; false too where the disk does not tell at once. */
+  /** Whether the file on disk has exactly this text. False if the disk is slow to respond. */
   isSaved(file: string, text: string): Promise<boolean>;
-  /** Where saved objects are not looked for although the settings say so, and why: one sentence each. */
+  /** One message for each configured saved-object glob that is not searched, with the reason. */
   refusals(): readonly string[];
-  /** What `.field-ownership.yaml` says of a file. */
+  /** Returns the `.field-ownership.yaml` settings for a file. */
   rulesOf(file: string): FileRules | undefined;
   /** The releases in `.field-ownership.yaml` that a file of a chart, or a values file, is a part of. */
   configuredReleasesOf(file: string): readonly ConfiguredRelease[];
 }
 
-/** More patterns for saved objects than anybody writes. */
+/** A generous cap on saved-object globs. */
 const maxGlobs = 100;
 const maxUnread = 100;
 
@@ -114,11 +114,11 @@ export function createFiles(initial: FilesOptions): Files {
   const index = createRepositoryIndex({ readers: () => options.deployers ?? [], kustomizations, isSavedLive, onUnread: onUnindexed });
   const projectConfigs = createProjectConfigs(onUnread);
   const charts = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxInAll: 64 * 1024 * 1024, onUnread });
-  /** Folders of which it is known what lies around their files. */
+  /** The folders whose context has been loaded. */
   let readFolders: ReadonlySet<string> = new Set();
   const repositoryRoots = (): readonly string[] => options.repositoryRoots ?? options.roots;
   const within = (): readonly string[] | undefined => (options.trusted === false ? options.roots : undefined);
-  /** With where the roots really are. */
+  /** The allowed folders, including their symlink-resolved paths. */
   const reallyWithin = async (): Promise<readonly string[] | undefined> => {
     const real = within()?.map((root) => inTime(() => realpath(root)).catch(() => root));
     return real && [...options.roots, ...(await Promise.all(real))];
@@ -231,7 +231,7 @@ function roleInChart(file: string, isChart: (folder: string) => boolean): "value
   return templatesAbove(folder).some((templates) => isChart(path.dirname(templates))) ? "template" : undefined;
 }
 
-/** Where the description of a chart may be that a file in the folder belongs to. */
+/** Lists the possible locations of the Chart.yaml for a file in this folder. */
 function chartsAround(folder: string): readonly string[] {
   return [folder, ...templatesAbove(folder).map((templates) => path.dirname(templates))].map(chartIn);
 }

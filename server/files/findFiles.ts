@@ -1,7 +1,4 @@
-/**
- * Files that match a glob, and what paths say of each other. Folders that hold no manifests of the workspace's own are left out, and so are
- * endless trees.
- */
+/** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
 import { readdir, realpath } from "node:fs/promises";
 import path from "node:path";
 import { fixedFolder, globProblem, parseGlob } from "../../shared/manifest/glob.ts";
@@ -43,8 +40,8 @@ export function isFound(file: string, globs: readonly string[], roots: readonly 
 }
 
 /**
- * Why nothing is looked for by a glob; completes "`GLOB` …". A network path is never read: Windows would send the user's credentials
- * to whoever is named there. `within`: until a workspace is trusted its settings lead nowhere else.
+ * Explains why a glob is not searched; the result completes "`GLOB` …". Network paths are never read, since Windows would send
+ * the user's credentials to that host. `within`: the folders to which an untrusted workspace is confined.
  */
 export function refusalOf(glob: string, roots: readonly string[], within: readonly string[] | undefined): string | undefined {
   const problem = globProblem(glob);
@@ -92,37 +89,37 @@ async function walk(glob: string, within: readonly string[] | undefined, onUnrea
   return files;
 }
 
-/** A file as people know it: relative to its root, where it lies in one. */
+/** A file's display name: its path relative to its root, if it is inside one. */
 export function nameWithin(file: string, roots: readonly string[]): string {
   const root = roots.find((one) => isWithin(file, one));
   return root === undefined ? file : path.relative(root, file);
 }
 
-/** Whether a file or folder lies in one of these folders once its links are followed. */
+/** Whether a path is inside one of the folders after resolving symlinks. */
 export async function leadsInto(file: string, folders: readonly string[]): Promise<boolean> {
   const real = await inTime(() => realpath(file));
   return folders.some((folder) => isWithin(real, folder));
 }
 
-/** Whether a file or folder is a folder or lies below it. */
+/** Whether a path equals `folder` or is inside it. */
 export function isWithin(file: string, folder: string): boolean {
   const relative = path.relative(folder, file);
   return relative !== ".." && !relative.startsWith(`..${path.sep}`) && !path.isAbsolute(relative);
 }
 
-/** The folder and all above it, the nearest first. */
+/** Lists a folder and its ancestors, nearest first. */
 export function foldersFrom(folder: string): readonly string[] {
   const folders = [folder];
   for (let at = folder; at !== path.dirname(at); at = path.dirname(at)) folders.push(path.dirname(at));
   return folders;
 }
 
-/** How far up from a file one has to go to find another: what lies nearest belongs to it. */
+/** Counts the levels from `file` up to a folder that contains `other`, to rank files by proximity. */
 export function levelsBetween(file: string, other: string): number {
   return foldersFrom(path.dirname(file)).findIndex((folder) => isWithin(other, folder));
 }
 
-/** The path as globs write it. */
+/** Converts a path to forward slashes, as used in globs. */
 export function toSlashes(file: string): string {
   return path.sep === "/" ? file : file.split(path.sep).join("/");
 }

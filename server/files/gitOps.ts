@@ -2,7 +2,7 @@
 import type { Value } from "../../shared/fieldpath/value.ts";
 
 export interface DeployerObject {
-  /** The file in which it is written. */
+  /** The file that declares the object. */
   readonly file: string;
   readonly tool: "flux" | "argo";
   readonly name: string;
@@ -10,7 +10,7 @@ export interface DeployerObject {
   readonly namespace: string | undefined;
   /** The whole object. */
   readonly value: Value;
-  /** The objects of this name in the workspace, itself included: there may be one for each cluster. */
+  /** All objects with this name in the workspace, including this one. There may be one per cluster. */
   readonly sameName: ReadonlySet<Value>;
 }
 

@@ -1,7 +1,7 @@
 /**
- * What kustomizations make of the files that they name. One that only lists resources changes nothing, so its files are applied as they
- * stand, unless another that lists it does more: an overlay changes names, namespaces, labels or images before anybody applies them.
- * Invariant: what is named as a patch, a transformer and the like is never applied itself.
+ * Determines how kustomizations use the files that they reference. If one only lists resources, its files are applied unmodified,
+ * unless an overlay that includes it changes names, namespaces, labels or images.
+ * Invariant: a file referenced as a patch, transformer or similar input is never applied itself.
  */
 import path from "node:path";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
@@ -22,28 +22,28 @@ export interface Kustomizations {
   ): Promise<unknown>;
   /** Whether the file is named as a patch or another input, and never as a resource. */
   isFragment(file: string): boolean;
-  /** The kustomization that changes the file or takes it as input; else the one by which it is applied with others, as it stands. */
+  /** Returns the kustomization that modifies or consumes the file, or else the one that lists it unmodified. */
   usageOf(file: string): Usage | undefined;
-  /** The folders of all kustomizations that reach a file, its own where it is one, the nearest first. */
+  /** Lists the folders of all kustomizations that include a file, nearest first. A kustomization includes itself. */
   foldersReaching(file: string): readonly string[];
   /** Whether another kustomization lists a folder. */
   isListed(folder: string): boolean;
-  /** Whether there is a kustomization in a folder, as far as they were read. */
+  /** Whether a kustomization has been found in the folder. */
   isIn(folder: string): boolean;
 }
 
 /** What a kustomization does with a file or folder. */
 interface Usage {
-  /** Its path. */
+  /** The kustomization's path. */
   readonly by: string;
   readonly changes: boolean;
   readonly isResource: boolean;
 }
 
-/** What a kustomization names: an absolute path, where a folder stands for the kustomization in it. */
+/** A kustomization's reference to an absolute path. A folder refers to the kustomization in it. */
 interface Named {
   readonly path: string;
-  /** Whether it is applied otherwise than it stands, or not at all. */
+  /** True if the referenced file is modified before it is applied, or is not applied itself. */
   readonly changes: boolean;
   readonly isResource: boolean;
 }
@@ -64,7 +64,7 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
       const around = new Set([...folders].flatMap((folder) => foldersFrom(folder).slice(0, maxFoldersUp)));
       const near = [...around].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
       if (!everywhere && others.length === 0) await kustomizations.refresh(near, within);
-      // What is listed may be changed by an overlay anywhere else.
+      // An overlay anywhere in the workspace may modify a listed file.
       if (everywhere || others.length > 0 || near.some((file) => (kustomizations.get(file) ?? []).length > 0)) {
         others = await filesMatching([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, within, onUnread);
         const firstSkipped = others[maxFiles];
@@ -74,7 +74,7 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
       usages = usagesIn(kustomizations.all());
     },
     usageOf(file) {
-      // The file, then the folders of those that list it: an overlay names a folder.
+      // Follow the file, then the folders of the kustomizations that list it, since overlays reference folders.
       const names = new Set([file]);
       let last: Usage | undefined;
       for (const name of names) {
@@ -98,7 +98,7 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
   };
 }
 
-/** Who uses a file or folder, by its path. */
+/** Indexes usages by the path of the referenced file or folder. */
 function usagesIn(all: Iterable<readonly [file: string, ParsedFile<readonly Named[]>]>): Map<string, Usage[]> {
   const usages = new Map<string, Usage[]>();
   for (const [by, { parsed = [] }] of all) {
@@ -111,7 +111,7 @@ function usagesIn(all: Iterable<readonly [file: string, ParsedFile<readonly Name
   return usages;
 }
 
-/** Fields with which a kustomization still leaves its resources as they are. */
+/** Kustomization fields that don't modify resources. */
 const harmless: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata", "resources", "bases", "sortOptions", "crds", "openapi"]);
 const inputLists: readonly string[] = [
   "components",

@@ -1,7 +1,4 @@
-/**
- * Files that we look for by their names or patterns, although nobody said that they are there. What was parsed of their texts is kept, so
- * a question never waits for the disk.
- */
+/** A cache of parsed optional files, found by name or glob. Lookups never wait for the disk. */
 
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { filesMatching, isFound, leadsInto } from "./findFiles.ts";
@@ -10,13 +7,13 @@ import { decodeText } from "./textEncoding.ts";
 
 export interface ParsedFiles<T> {
   /**
-   * Looks at these files, reads those that changed and forgets all others; true where anything is another than before.
-   * `within`: what lies in none of these folders, once links are followed, is not there.
+   * Rereads those of `files` that changed and evicts files not listed. Returns true if anything changed. A file that resolves
+   * outside `within` is treated as missing.
    */
   refresh(files: Iterable<string>, within?: readonly string[]): Promise<boolean>;
-  /** The same of all files that match. Where it is known which ones changed, the others are not looked at. */
+  /** Like `refresh`, for all files matching the scope. If `changed` is given, only those are checked. */
   search(where: SearchScope, changed: readonly string[] | undefined): Promise<boolean>;
-  /** What a file holds; undefined where there is no such file. */
+  /** Returns a file's parsed content; undefined if the file is missing. */
   get(file: string): T | undefined;
   all(): Iterable<readonly [file: string, found: ParsedFile<T>]>;
 }
@@ -30,30 +27,30 @@ export interface SearchScope {
 }
 
 export interface ParsedFile<T> {
-  /** Changes when the file does. */
+  /** A fingerprint that changes when the file does. */
   readonly stamp: string;
   readonly size: number;
   /** In ms since the epoch. */
   readonly writtenAt: number;
-  /** Undefined where the text holds nothing of interest: that is as if there were no such file. */
+  /** Undefined if the file has no relevant content; it is then treated as missing. */
   readonly parsed: T | undefined;
 }
 
 export interface ParsedFilesOptions<T> {
   readonly parse: (text: string, file: string) => T | undefined;
-  /** A larger file is not there. */
+  /** Larger files are treated as missing. */
   readonly maxBytes: number;
-  /** Nor are those that come after this much. */
+  /** The total byte budget. Files beyond it are treated as missing. */
   readonly maxInAll: number;
   readonly onUnread: OnUnread;
-  /** What stands for a file that is there and can't be read; without it such a file is not there. */
+  /** Provides the value for an unreadable file, which is otherwise treated as missing. */
   readonly unreadable?: (code: string) => T;
 }
 
 /** Fewer than Node has threads, so that a disk that hangs leaves one for host names. */
 const maxReadsAtOnce = 3;
 
-/** Errors that say that there is no such file. */
+/** Error codes that mean the file does not exist. */
 const noFileCodes: ReadonlySet<string> = new Set(["ENOENT", "ENOTFILE", "ENOTDIR", "ELOOP", "ENAMETOOLONG"]);
 
 export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unreadable }: ParsedFilesOptions<T>): ParsedFiles<T> {
@@ -73,13 +70,13 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
       if (noFileCodes.has(code)) return undefined;
       onUnread(file, code);
       if (unreadable === undefined) return undefined;
-      // The last answer of a disk that hangs now is better than none.
+      // If the disk hangs, the previous result is better than none.
       if (before !== undefined && (code === "ETIMEDOUT" || before.stamp === code)) return before;
       return { stamp: code, size: 0, writtenAt: 0, parsed: unreadable(code) };
     }
   }
 
-  /** Adds the files that are there to `next`, which then is what is known; true where anything is another than before. */
+  /** Reads the existing files into `next`, which becomes the cache. Returns true if anything changed. */
   async function readInto(
     files: Iterable<string>,
     within: readonly string[] | undefined,

@@ -1,7 +1,7 @@
 /**
- * The `.field-ownership.yaml` that holds for a file: the nearest one from its folder up to the workspace folder, as a whole. Of its
- * rules all that match count, a later one before an earlier one, key by key; who names a manager says anew how it applies; severities,
- * ignores and names of all of them hold.
+ * Resolves a file's project config: only the nearest `.field-ownership.yaml` up to the workspace folder applies. All matching
+ * rules are merged key by key, later ones winning. A rule that names a manager resets the apply options; severities, ignores and
+ * names accumulate.
  */
 import path from "node:path";
 import { type Glob, parseGlob } from "../../shared/manifest/glob.ts";
@@ -14,20 +14,20 @@ import type { OnUnread } from "./regularFile.ts";
 
 export const projectConfigName = ".field-ownership.yaml";
 
-/** What a rule file says of one file. */
+/** The project config resolved for one file. */
 export interface FileRules extends Omit<PathRule, "path"> {
-  /** Path of the rule file. */
+  /** The path of the `.field-ownership.yaml`. */
   readonly file: string;
   /** The pattern that names the manager. */
   readonly managerPath?: string;
-  /** Why none of its rules may be used: "clusters/.field-ownership.yaml, line 3: paths must be a list". */
+  /** Why the config is unusable, such as "clusters/.field-ownership.yaml, line 3: paths must be a list". */
   readonly error?: string;
-  /** What of it is left out, likewise. */
+  /** Messages about ignored entries, in the same format as `error`. */
   readonly warnings: readonly string[];
 }
 
 export interface ProjectConfigs {
-  /** Reads those in these folders and above. */
+  /** Loads the configs in these folders and their ancestors. */
   refresh(folders: Iterable<string>, repositoryRoots: readonly string[], within: readonly string[] | undefined): Promise<unknown>;
   /** `repositoryRoots`: the folders above which nothing is looked for; files outside of them have no rules. */
   of(file: string, repositoryRoots: readonly string[]): FileRules | undefined;
@@ -108,14 +108,14 @@ function listReleases(config: ProjectConfig, file: string, repositoryRoots: read
   return [...byIdentity.values()];
 }
 
-/** Where the rule file of a folder may be, the nearest first. */
+/** Lists the candidate config paths for a folder, nearest first. */
 function namesFrom(folder: string, repositoryRoots: ReadonlySet<string>): readonly string[] {
   const folders = foldersFrom(folder);
   const highest = folders.findLastIndex((one) => repositoryRoots.has(sameCase(one)));
   return folders.slice(0, highest + 1).map((one) => path.join(one, projectConfigName));
 }
 
-/** Made once for each list: on the command line there may be thousands of tops, and each file asks. */
+/** Cached per array: the CLI can have thousands of repository roots, and every file looks them up. */
 const topSets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
 function setOf(repositoryRoots: readonly string[]): ReadonlySet<string> {
@@ -124,7 +124,7 @@ function setOf(repositoryRoots: readonly string[]): ReadonlySet<string> {
   return set;
 }
 
-/** Windows doesn't care, and editors write the drive either way. */
+/** Normalizes case on Windows, where paths are case-insensitive and editors vary the drive letter. */
 function sameCase(folder: string): string {
   return path.sep === "/" ? folder : folder.toLowerCase();
 }
@@ -139,7 +139,7 @@ function rulesIn(text: string): ProjectConfig {
   };
 }
 
-/** Nobody knows which cluster it names, so the files that it holds for are compared with none. */
+/** An unreadable config could name any cluster, so its files are compared with none. */
 function unreadable(code: string): ProjectConfig {
   const message = `it cannot be read (${code})`;
   return { text: "", rules: [], patterns: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };

@@ -1,18 +1,17 @@
 /**
- * Reads files that may be anything: a link to a device, a pipe, a folder, a file that grows without end, or one on a disk that hangs.
- * Regular files only, and nobody waits for ever. Errors have Node's codes, and our own `ENOTFILE`; `EFBIG` is too large, `ETIMEDOUT` a disk
- * that does not answer.
+ * Reads regular files safely, with size and time limits: a path may lead to a device, a pipe, a folder, an endless file or a hung
+ * disk. Errors carry Node's codes, plus `ENOTFILE` (not a regular file), `EFBIG` (too large) and `ETIMEDOUT` (unresponsive disk).
  */
 import { constants, type Stats } from "node:fs";
 import { type FileHandle, open, stat } from "node:fs/promises";
 
-/** Longer than a disk takes that works at all. */
+/** A timeout that no working disk reaches. */
 const maxWaitMs = 10_000;
-/** Node has four threads for all disks and for the names of hosts. What hangs holds one, so further questions are refused in time. */
+/** Node has four threads for file I/O and DNS. Each hung call blocks one, so fail fast before they run out. */
 const maxStuck = 2;
 let stuck = 0;
 
-/** Told of a file or folder that is there and cannot be read, each time that it is looked at. */
+/** Called on every attempt to read an existing but unreadable file or folder. */
 export type OnUnread = (file: string, code: string) => void;
 
 /** The code for `OnUnread` where a search stopped at a limit. */
@@ -26,9 +25,9 @@ export async function statRegularFile(file: string): Promise<Stats> {
 
 export function readRegularFile(file: string, maxBytes: number): Promise<Buffer> {
   return inTime(async () => {
-    // To open some devices is to use them: a watchdog starts, a tape moves.
+    // Check before opening: opening some devices has side effects, such as starting a watchdog.
     if (!(await stat(file)).isFile()) throw withCode("ENOTFILE");
-    // Opening a pipe would wait for somebody who writes into it. Windows has neither such files nor the flag.
+    // Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag.
     const handle = await open(file, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
     try {
       const stats = await handle.stat();
@@ -41,7 +40,7 @@ export function readRegularFile(file: string, maxBytes: number): Promise<Buffer>
   });
 }
 
-/** As much as the file had when it was opened. */
+/** Reads at most the size that the file had when it was opened. */
 async function readAll(handle: FileHandle, size: number): Promise<Buffer> {
   const content = Buffer.allocUnsafe(size);
   let length = 0;
@@ -53,7 +52,7 @@ async function readAll(handle: FileHandle, size: number): Promise<Buffer> {
   return content.subarray(0, length);
 }
 
-/** Rejects where the disk takes too long; the work goes on, since Node can't end it. */
+/** Rejects if disk I/O times out. The operation keeps running, since Node can't cancel it. */
 export async function inTime<T>(work: () => Promise<T>): Promise<T> {
   if (stuck >= maxStuck) throw withCode("ETIMEDOUT");
   const working = work();
@@ -65,7 +64,7 @@ export async function inTime<T>(work: () => Promise<T>): Promise<T> {
       working.then(free, free);
       reject(withCode("ETIMEDOUT"));
     };
-    // On a busy machine the answer may be here already, and only we are late.
+    // On a busy machine the result may already be queued, so wait one more event loop turn.
     timer = setTimeout(() => setImmediate(giveUp), maxWaitMs);
   });
   return Promise.race([working, late]).finally(() => clearTimeout(timer));

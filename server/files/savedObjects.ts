@@ -1,6 +1,6 @@
 /**
- * Saved live objects (`kubectl get … -o yaml --show-managed-fields`, JSON and Lists too), found by name without parsing them all:
- * a chunk of text is parsed only when an object is asked for whose name it mentions, and forgotten when memory is needed.
+ * Indexes saved live objects (`kubectl get … -o yaml --show-managed-fields`, also JSON and Lists) by name. A chunk of text is
+ * parsed only when it mentions a requested name, and the parse may be evicted later.
  */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
@@ -21,16 +21,16 @@ export interface SavedObject {
 }
 
 export interface SavedQuery {
-  /** Its group and kind must agree; another version of the group will do. */
+  /** Group and kind must match; the version may differ. */
   readonly apiVersion: string;
   readonly kind: string;
-  /** Undefined: whichever, if there is but one. */
+  /** Undefined matches any namespace if the match is unique. */
   readonly namespace: string | undefined;
   readonly name: string;
 }
 
 export interface SavedObjects {
-  /** Reads what changed on disk; true where anything did. `within`: the folders that they must lie in. */
+  /** Rereads changed files and returns true if there were any. `within`: the folders that the files must be in. */
   refresh(globs: readonly string[], roots: readonly string[], within: readonly string[] | undefined): Promise<boolean>;
   find(query: SavedQuery): SavedObject | undefined;
   /** The objects of all documents that contain this text; only those are parsed. */
@@ -43,13 +43,13 @@ interface Chunk {
   readonly objects: () => readonly Value[];
 }
 
-/** Their texts stay in memory. A dump of a large cluster has some 50 MB. */
+/** The texts stay in memory. A dump of a large cluster is about 50 MB. */
 const [maxBytes, maxInAll] = [100 * 1024 * 1024, 200 * 1024 * 1024];
 
 export function createSavedObjects(onUnread: OnUnread): SavedObjects {
   const files = createParsedFiles({ parse: chunksIn, maxBytes, maxInAll, onUnread });
   let roots: readonly string[] = [];
-  /** Where a name is mentioned: thousands of objects are looked up in thousands of files. */
+  /** An index by name, since thousands of objects are looked up in thousands of files. */
   let mentions: ReadonlyMap<string, readonly Mention[]> = new Map();
   return {
     async refresh(globs, nextRoots, within) {
@@ -122,8 +122,8 @@ function* candidates(mentions: readonly Mention[], roots: readonly string[], que
 }
 
 /**
- * The one of the namespace asked for; where none is, the only one, or that in `default`, into which kubectl would apply. At the version asked
- * for if there is a choice; the newest of equals.
+ * Picks the candidate in the requested namespace. Without one, picks the only candidate or the one in `default`, as kubectl
+ * would. Prefers the requested API version, then the newest file.
  */
 function best(found: Iterable<Candidate>, query: SavedQuery): SavedObject | undefined {
   const all = [...found].sort((a, b) => b.readAt - a.readAt);

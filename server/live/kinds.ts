@@ -35,7 +35,7 @@ export interface Kinds {
 export interface KindsOptions {
   /** Looks up a kind in the workspace's CRDs. */
   readonly custom: (apiVersion: string, kind: string) => CustomKind | undefined;
-  /** A cluster described a kind, or describes it otherwise now. */
+  /** Called when a cluster's schema for a kind arrives or changes. */
   readonly onChange: () => void;
   readonly log: Log;
   /** Schemas are read at once, beside the objects, since no first findings are waiting. */
@@ -51,9 +51,9 @@ interface Asked {
 
 /** How long a live object waits for the schema of its kind, which may be large. */
 const patienceMs = 1_500;
-/** Reading the cluster's schema of a kind takes as long as finding out all that is wrong with an object. */
+/** Schema requests are delayed because parsing a schema takes as long as computing an object's findings. */
 const laterMs = 300;
-/** More than anybody has open. While somebody types, each keystroke names another kind. */
+/** A generous cap on cached kinds, since each keystroke can name a new one. */
 const maxKinds = 500;
 
 export function createKinds(graph: Graph, { custom, onChange, log, isBatch = false }: KindsOptions): Kinds {
@@ -163,7 +163,7 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
   };
 }
 
-/** Until it is done, nobody waits any more, or it takes too long. */
+/** Resolves when `done` does, the signal aborts, or `ms` elapse. */
 function atMost(ms: number, done: Promise<void>, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {

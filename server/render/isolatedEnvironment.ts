@@ -13,7 +13,7 @@ export function createIsolatedEnvironment(folder: string): NodeJS.ProcessEnv {
     KUBERC: "off",
     // These programs are short-lived: collecting garbage less often makes them a third faster.
     GOGC: "400",
-    // Windows starts nothing without these.
+    // Windows needs these variables to start a process.
     ...(process.env.SystemRoot !== undefined && { SystemRoot: process.env.SystemRoot, TEMP: folder, TMP: folder, USERPROFILE: folder }),
     ...Object.fromEntries(proxies.map((name) => [name, "http://127.0.0.1:9"])),
   };

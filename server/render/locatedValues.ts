@@ -1,4 +1,4 @@
-/** A YAML text as values with their places: documents, their fields and their items. */
+/** Parses YAML into documents, fields and items that carry their source locations. */
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { readTrees, splitDocuments } from "../../shared/manifest/documents.ts";
 import { type LineIndex, lineIndex } from "../../shared/manifest/lineIndex.ts";
@@ -8,27 +8,27 @@ import { evaluate } from "../../shared/yaml/evaluate.ts";
 import { targetOf, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
 import { Refused } from "./model.ts";
 
-/** A value, and where it is written. */
+/** A value with its source location. */
 export interface LocatedValue {
   readonly value: Value;
   readonly node: YamlNode;
-  /** The key beside it. */
+  /** The value's key node, if it is a map entry. */
   readonly key: YamlNode | undefined;
   readonly text: TextPlace;
-  /** The parts of a map or list that is gathered from several places. */
+  /** The children of a map or list assembled from several locations. */
   readonly gathered?: ReadonlyMap<string, LocatedValue> | readonly LocatedValue[];
 }
 
-/** Where a text is written: it is a whole file, or a value in one. */
+/** The location of a text: a whole file, or a string inside one. */
 export interface TextPlace {
   readonly file: string;
-  /** All of it stands for one place: nobody can tell where its parts are written. */
+  /** True if the whole text maps to one range, because its parts can't be located. */
   readonly isOnePlace?: boolean;
-  /** It is taken as it stands: a part of a value. */
+  /** True for raw text that is a substring of a value. */
   readonly isText?: boolean;
   /** The lines of the file. */
   readonly lines: () => LineIndex;
-  /** Offsets of the text as offsets of the file. */
+  /** Converts a range in the text to a range in the file. */
   rangeOf(range: Range): Range;
 }
 
@@ -37,23 +37,23 @@ export function wholeFile(file: string, text: string): TextPlace {
   return { file, rangeOf: ({ start, end }) => ({ start, end }), lines: () => (lines ??= lineIndex(text)) };
 }
 
-/** A text of ours that stands for this part: nobody wrote its parts. */
+/** Returns a location for generated text that maps all of it to `part`. */
 export function inPlaceOf(part: LocatedValue): TextPlace {
   const whole = placeOf(part).value;
   return { file: part.text.file, isOnePlace: true, lines: part.text.lines, rangeOf: () => whole };
 }
 
-/** A list of parts from several places, which stands where `at` does. */
+/** Assembles a list from values in several locations, itself located at `at`. */
 export function listOf(parts: readonly LocatedValue[], at: LocatedValue): LocatedValue {
   return { ...at, value: parts.map(({ value }) => value), gathered: parts };
 }
 
-/** The same of a map. */
+/** Assembles a map from values in several locations, itself located at `at`. */
 export function mapOf(parts: ReadonlyMap<string, LocatedValue>, at: LocatedValue): LocatedValue {
   return { ...at, value: new Map([...parts].map(([name, { value }]) => [name, value])), gathered: parts };
 }
 
-/** What became of a template: its parts with other values. */
+/** Combines a template's locations with its expanded values. */
 export function withValues(part: LocatedValue, value: Value): LocatedValue {
   if (isMap(value)) {
     const fields = fieldsOf(part);
@@ -69,7 +69,7 @@ export function withValues(part: LocatedValue, value: Value): LocatedValue {
   return value === part.value ? part : { ...part, value, text: inPlaceOf(part) };
 }
 
-/** The documents of a text. Throws where kustomize would refuse them, or understand something else than we do. */
+/** Parses a text's documents. Throws if kustomize would reject them or parse them differently. */
 export function documentsIn(text: string, place: TextPlace): readonly LocatedValue[] {
   return splitDocuments(text).flatMap((document) => {
     const shifted = shift(place, document.start);
@@ -98,7 +98,7 @@ function shift({ rangeOf, ...place }: TextPlace, by: number): TextPlace {
   return { ...place, rangeOf: ({ start, end }) => rangeOf({ start: start + by, end: end + by }) };
 }
 
-/** The fields of a map, as merge keys and aliases leave them; none of anything else. */
+/** Returns a map's fields with merge keys and aliases resolved; empty for other values. */
 export function fieldsOf({ value, node, text, gathered }: LocatedValue): ReadonlyMap<string, LocatedValue> {
   if (gathered !== undefined) return gathered instanceof Map ? gathered : new Map();
   const fields = new Map<string, LocatedValue>();
@@ -111,14 +111,14 @@ export function fieldsOf({ value, node, text, gathered }: LocatedValue): Readonl
   return fields;
 }
 
-/** The fields of the map that stands at these keys; none where there is no such map. */
+/** Returns the fields of the map at a key path; empty if there is no such map. */
 export function fieldsAt(part: LocatedValue, ...names: readonly string[]): ReadonlyMap<string, LocatedValue> {
   let at: LocatedValue | undefined = part;
   for (const name of names) at = at && fieldsOf(at).get(name);
   return at === undefined ? new Map() : fieldsOf(at);
 }
 
-/** The items of a list; none of anything else. */
+/** Returns a list's items; empty for other values. */
 export function itemsOf({ value, node, text, gathered }: LocatedValue): readonly LocatedValue[] {
   if (gathered !== undefined) return gathered instanceof Map ? [] : [...gathered.values()];
   const list = targetOf(node);
@@ -136,7 +136,7 @@ export function placeOf({ node, key, text }: LocatedValue): Place {
   return { file: text.file, value: text.rangeOf(node), key: key && text.rangeOf(key) };
 }
 
-/** The place of the end of a text, such as the value in `key=value`; undefined where escapes or line breaks are in between. */
+/** Locates a string's suffix, such as the value in `key=value`; undefined if escapes or line breaks prevent it. */
 export function placeOfEnd(part: LocatedValue, start: number): Place | undefined {
   const node = targetOf(part.node);
   if (node.kind !== "scalar" || part.text.isOnePlace === true) return undefined;
@@ -145,7 +145,7 @@ export function placeOfEnd(part: LocatedValue, start: number): Place | undefined
   return { ...placeOf(part), value: part.text.rangeOf({ start: node.start + quotes + start, end: node.end - quotes }) };
 }
 
-/** The text that stands in a value, such as an inline patch. Its lines are found again in the file where it is a literal block. */
+/** Extracts text embedded in a string, such as an inline patch. Only a literal block's lines map back to the file. */
 export function textInside(part: LocatedValue): { readonly text: string; readonly place: TextPlace } {
   const node = targetOf(part.node);
   const text = typeof part.value === "string" ? part.value : "";
@@ -164,7 +164,7 @@ export function textInside(part: LocatedValue): { readonly text: string; readonl
   return { text, place: { file, lines, rangeOf: ({ start, end }) => ({ start: outer(start), end: outer(end) }) } };
 }
 
-/** A part of a text, at its own place. */
+/** Returns a substring with its own location. */
 export function textIn(part: LocatedValue, start: number, end: number): LocatedValue {
   const place = placeOfEnd(part, start)?.value;
   const range = place && { start: place.start, end: place.start + end - start };

@@ -1,4 +1,4 @@
-/** What a kustomization or a Helm chart makes of its files, and where each part of it is written. */
+/** Types for the rendered output of a kustomization or Helm chart, and its source map. */
 import { comparePathElements, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
@@ -9,19 +9,17 @@ import { partsOf } from "../../shared/typed/atPath.ts";
 
 export interface Rendering {
   readonly objects: readonly RenderedObject[];
-  /** All files that were read for it, with their texts: the ranges of sources are offsets in these. */
+  /** The texts of all input files. Source ranges are offsets into these. */
   readonly files: ReadonlyMap<string, string>;
-  /**
-   * Those of them that set something without being a part of it: ConfigMaps of variables, and what patches the Flux or Argo CD object that applies it.
-   */
+  /** Inputs that set values without belonging to the unit: variable ConfigMaps, and patches of its Flux or Argo CD object. */
   readonly outside?: ReadonlySet<string>;
-  /** What was typed since is laid over it: places that went with it are not known until it is made anew. */
+  /** Set if later edits were patched in. Locations that they removed are unknown until the next render. */
   readonly isTyped?: true;
-  /** More may be applied than this: several could patch the object that applies it. */
+  /** Set if the result may be incomplete, because several sources could patch its deployer object. */
   readonly isUnsure?: true;
   /** Why there are no objects. */
   readonly refusal?: Refusal;
-  /** Why some objects are missing, without which the others are the same: each at its place. */
+  /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */
   readonly leftOut?: readonly Refusal[];
   /** Why the tool rejects the whole unit before it applies anything, such as values that violate the chart's schema. */
   readonly errors?: readonly (Rejection & Pick<Refusal, "file" | "range">)[];
@@ -33,10 +31,7 @@ export interface Rendering {
 
 export interface RenderedObject {
   readonly value: Value;
-  /**
-   * Where its fields are written, by JSON pointer (`/spec/replicas`, `/spec/ports/0`); see `sourceAt`. What is not here was made of several
-   * things, or nobody can tell.
-   */
+  /** The source of each field by JSON pointer (`/spec/ports/0`); see `sourceAt`. Fields with several or unknown sources are absent. */
   readonly sources: ReadonlyMap<string, Source>;
   /** The parts that the real apply may render differently. */
   readonly unknownInputs?: readonly UnknownInput[];
@@ -46,24 +41,24 @@ export interface RenderedObject {
 
 export interface Source {
   /**
-   * The absolute path: of a manifest, a patch, a kustomization, or a file that a generator reads. Empty where somebody deletes the text just now: what
-   * is applied then shows when it is rendered again.
+   * The absolute path of a manifest, patch, kustomization or generator input. Empty if the source text was just deleted; the
+   * value is then unknown until the next render.
    */
   readonly file: string;
-  /** The value, in the file's text. */
+  /** The value's range in the file. */
   readonly value: Range;
-  /** Its key, where it stands beside one. */
+  /** The range of the value's key, if it has one. */
   readonly key: Range | undefined;
-  /** It is no YAML value but a text that is taken as it stands: a file, a line of it, or a part of a value. */
+  /** True if the source is raw text (a file, a line or a substring) rather than a YAML value. */
   readonly isText: boolean;
-  /** It is from a strategic merge patch: null removes the field there, even if others set it too. */
+  /** Set if the source is a strategic merge patch, where null removes the field even if other files set it. */
   readonly isMerged?: true;
   /**
-   * What the kustomization put around the written value: `prod-` before a name, its image before a new tag. Both empty where the value is applied
-   * as it is written; undefined where it is applied as something else, so that no edit of it can be worked out.
+   * The prefix and suffix that rendering added, such as `prod-` before a name or the image name before a tag. Both are empty for
+   * an unchanged value; undefined if the value was otherwise transformed, so that no edit can be derived.
    */
   readonly around: { readonly before: string; readonly after: string } | undefined;
-  /** The line of a chart's template, or with a variable, that writes the value, where it is set elsewhere. */
+  /** The template line or variable reference that emits the value, if the value is defined elsewhere. */
   readonly writtenBy?: Pick<Source, "file" | "value" | "key">;
   /** The chart value that sets the field, where a values file can override it without replacing a list. */
   readonly chartValue?: {
@@ -77,7 +72,7 @@ export interface Source {
   readonly isDeclaration?: true;
 }
 
-/** Where a field of the object is written. */
+/** Returns the source of an object's field. */
 export function sourceAt({ value, sources }: RenderedObject, path: FieldPath, objectType: SchemaType): Source | undefined {
   let [at, found, type]: [string, Value, SchemaType | undefined] = ["", value, objectType];
   for (const element of path) {
@@ -91,21 +86,21 @@ export function sourceAt({ value, sources }: RenderedObject, path: FieldPath, ob
   return sources.get(at);
 }
 
-/** Whether anything of an object is written in this file. */
+/** Whether this file sets any field of the object. */
 export function isSetIn(object: RenderedObject | undefined, file: string): boolean {
   return object !== undefined && filesOf(object).has(file);
 }
 
 const filesOf = memoize(({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)));
 
-/** The JSON pointer of a field of what stands at another. */
+/** Appends a field name to a JSON pointer. */
 export function pointer(above: string, name: string): string {
   return `${above}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
 
 /**
- * `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`: what the files say, which is never run. `kubectl`: it is needed, and is missing or may
- * not run. `failed`: it ran, and says that the kustomization is wrong.
+ * Why rendering produced no result. `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`: the input was refused without
+ * running anything. `kubectl`: it is needed but missing or not allowed. `failed`: the renderer ran and reported an error.
  */
 export interface Refusal {
   readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "kubectl" | "failed";
@@ -113,7 +108,7 @@ export interface Refusal {
   readonly message: string;
   /** The kustomization, or the file that it names. */
   readonly file: string;
-  /** In the text of the file. */
+  /** The range in `file`. */
   readonly range: Range;
   readonly nextStep?: string;
   /** The only kinds of which objects may be missing for this reason, where that is known. Deletions of other kinds stay certain. */

@@ -19,9 +19,9 @@ interface RunOptions extends Pick<ProgramRun, "signal" | "input"> {
 
 const defaultMaxMs = 60_000;
 const maxBytes = 64 * 1024 * 1024;
-/** In KiB. Go reserves much that it never uses. */
+/** The memory limit in KiB. It is generous because Go reserves far more than it uses. */
 const maxMemory = 3 * 1024 * 1024;
-/** Of CPU time, which a busy machine does not change. */
+/** The limit is on CPU time, which does not depend on machine load. */
 const maxSeconds = 10;
 
 /** One limit for kustomize and Helm together. */
@@ -84,7 +84,7 @@ function limited(program: string, args: readonly string[]): [string, readonly st
   return ["/bin/sh", ["-c", `${memory}ulimit -t ${maxSeconds} && exec "$0" "$@"`, program, ...args]];
 }
 
-/** Why a program did not run to its end; undefined where it did. */
+/** Describes why a program did not finish; undefined if it did. */
 export function whatHappened(failure: string | undefined, maxMs: number = defaultMaxMs): string | undefined {
   if (failure === undefined) return undefined;
   if (failure === "ETIMEDOUT") return `did not end within ${maxMs / 1000} s`;

@@ -1,13 +1,13 @@
 /**
- * A rendering while somebody types: the change of a text is laid over the last answer at once, and confirmed when the new one is there.
- * Invariant: nothing is guessed. A change outside of the values that are applied only moves the places behind it.
+ * Patches the last rendering with an edit immediately, until the next render confirms it.
+ * Invariant: nothing is guessed. An edit outside rendered values only shifts the source ranges after it.
  */
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { documentsIn, wholeFile } from "./locatedValues.ts";
 import { pointer, Refused, type RenderedObject, type Rendering, type Source } from "./model.ts";
 
-/** The rendering as it is with another text of one of its files. */
+/** Updates a rendering for the new text of one input file. */
 export function withText(rendering: Rendering, file: string, text: string): Rendering {
   const before = rendering.files.get(file);
   if (before === undefined || before === text) return rendering;
@@ -16,10 +16,10 @@ export function withText(rendering: Rendering, file: string, text: string): Rend
   return { ...rendering, objects, files: new Map([...rendering.files, [file, text]]), isTyped: true };
 }
 
-/** What was replaced, and by how much the text behind it moves. */
+/** The replaced range, and the shift of the text after it. */
 interface Change extends Range {
   readonly by: number;
-  /** New lines push away what stood there; other text becomes a part of it. */
+  /** Inserted lines displace the existing value, whereas other inserted text extends it. */
   readonly hasLines: boolean;
 }
 
@@ -60,7 +60,7 @@ function placeAfter({ key, value }: Pick<Source, "key" | "value">, change: Chang
   return { value: movedBy(value, change), key: key && movedBy(key, change) };
 }
 
-/** Whether a part of it is gone, and more than that. */
+/** Whether the change removes part of the range together with text outside it. */
 function isCut(range: Range | undefined, { start, end }: Change): boolean {
   if (range === undefined || end <= range.start || start >= range.end) return false;
   return start < range.start || end > range.end;
@@ -71,7 +71,7 @@ function movedBy({ start, end }: Range, { by, hasLines, ...change }: Change): Ra
   return { start: isBehind ? start + by : start, end: end >= change.end ? end + by : end };
 }
 
-/** What is applied now for a place; undefined where that can't be told, or is no single value. */
+/** Computes the rendered value for an edited source; undefined if it is unknown or not a scalar. */
 function valueIn(text: string, { value: { start, end }, around, isText }: Source): Value | undefined {
   if (around === undefined) return undefined;
   const written = text.slice(start, end);
@@ -81,7 +81,7 @@ function valueIn(text: string, { value: { start, end }, around, isText }: Source
 }
 
 function scalarIn(written: string): Value | undefined {
-  // A block needs its lines' indent.
+  // A block scalar can't be parsed without its indentation context.
   if (/^[|>]/.test(written)) return undefined;
   try {
     const [document] = documentsIn(written, wholeFile("", written));
@@ -92,7 +92,7 @@ function scalarIn(written: string): Value | undefined {
   }
 }
 
-/** The value with others at some places, and its own parts everywhere else. */
+/** Replaces the values at the given JSON pointers and shares the unchanged subtrees. */
 function replaced(value: Value, at: string, values: ReadonlyMap<string, Value>): Value {
   const own = values.get(at);
   if (own !== undefined && !isMap(value) && !isList(value)) return own;

@@ -72,7 +72,7 @@ export function createValueSentinels(): ValueSentinels {
       }
       const { written } = last;
       const after = text.slice(at);
-      // A text of several lines is the template's own.
+      // Multi-line text is attributed to the template rather than to the value.
       if (`${before}${after}`.includes("\n")) return undefined;
       const fits = isEmpty(written.part.value)
         ? plain.length > before.length + after.length && plain.startsWith(before) && plain.endsWith(after)

@@ -14,7 +14,7 @@ export interface HelmObject {
   readonly part: LocatedValue;
   /** The document that the part's offsets refer to. */
   readonly text: string;
-  /** "shop/templates/deployment.yaml" */
+  /** The source template, such as "shop/templates/deployment.yaml". */
   readonly template: string;
 }
 

@@ -69,7 +69,7 @@ function namespacesIn(layers: readonly Layer[]): readonly NamespaceSetting[] {
     if (part === undefined) return [];
     const below = [...layersFrom(layer)].flatMap(({ file, resources }) => [file, ...resources.map((one) => one.file)]);
     const files = new Set(below);
-    // A component changes what others list.
+    // A component also modifies resources that other layers list.
     return [{ part, reaches: (file: string) => layer.isComponent || files.has(file) }];
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Copies of a tree of kustomizations, for kustomize to build: each kustomization written anew from what we read, each file under a new name,
- * so that nothing in them leads anywhere else.
+ * Builds the sanitized copy of a kustomization tree that kustomize runs on. Kustomizations are regenerated from their parsed form
+ * and files are renamed, so that nothing can reference a path outside the copy.
  */
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -13,11 +13,11 @@ import type { Sentinels } from "./sentinels.ts";
 
 const maxCopies = 12;
 
-/** Contents by their paths, and the folder to build. */
+/** File contents by path, and the folder to build. */
 export interface Copy {
   readonly folder: string;
   readonly files: ReadonlyMap<string, string | Buffer>;
-  /** What a path in it, relative to the folder, is a copy of. */
+  /** Returns the original of a copied path, given relative to `folder`. */
   originOf(path: string): Layer | NamedFile | undefined;
 }
 
@@ -40,7 +40,7 @@ function writtenCopy(
   const done = new Set<Layer>();
   let copies = 0;
 
-  /** Each may double an object. */
+  /** Counts JSON patch `copy` operations, each of which can double an object's size. */
   function countCopies(patches: readonly LocatedValue[]): void {
     copies += patches.flatMap(itemsOf).filter(({ value }) => stringAt(value, "op") === "copy").length;
     if (copies > maxCopies) throw new Refused("tooLarge", `Not checked: its patches copy more than ${maxCopies} times`, root.file);
@@ -49,7 +49,7 @@ function writtenCopy(
   function write(layer: Layer): void {
     if (done.has(layer)) return;
     done.add(layer);
-    // Outer layers last, so that theirs are the later marks.
+    // Write outer layers last, so that their sentinels get the higher numbers.
     for (const below of [...layer.resources, ...layer.components]) if (isLayer(below)) write(below);
     const at = `${nameOf(layer)}/kustomization.yaml`;
     origins.set(at, layer);
@@ -113,7 +113,7 @@ function writtenCopy(
       if (name === "labels" || name === "annotations") return markedFields(part);
       return name === "imageTag" ? image(part) : name === "replica" ? count(part) : part.value;
     };
-    /** Written anew like the kustomization: kustomize must not find in it what we did not. */
+    /** Regenerate transformers too, so that kustomize sees only what we parsed. */
     const transformer = ({ value }: LocatedValue): Value => {
       const { id, documents = [] } = layer.inputs.get(String(value)) ?? {};
       const name = `transformer${id}.yaml`;
@@ -204,7 +204,7 @@ function writtenCopy(
   return { folder: nameOf(root), files, originOf: (name) => origins.get(path.posix.join(nameOf(root), name)) };
 }
 
-/** Files that follow each other as one, since a hundred take long to write, to read and to remove. */
+/** Concatenates consecutive files, since many small files are slow to write, read and delete. */
 function withFilesJoined(resources: Layer["resources"]): Layer["resources"] {
   const groups: (Layer | NamedFile | [NamedFile, ...NamedFile[]])[] = [];
   for (const one of resources) {
@@ -221,15 +221,15 @@ function withFilesJoined(resources: Layer["resources"]): Layer["resources"] {
 }
 
 /**
- * Not where a line break at its end would become part of a value, or its bytes are not just its text. kustomize reads a List in another way where it is
- * alone in its file, and what follows `---` in the first line.
+ * Whether concatenation preserves a file's meaning. It doesn't if a trailing newline would join a value or the bytes differ from
+ * the decoded text. kustomize also treats a lone List, and content after `---` on the first line, differently.
  */
 function isSameAmongOthers({ text, documents }: NamedFile): boolean {
   const areObjects = documents.every(({ value }) => stringAt(value, "kind")?.endsWith("List") === false);
   return documents.length > 0 && areObjects && text.endsWith("\n") && !/^--- |[\uFEFF\uFFFD]/.test(text);
 }
 
-/** A map with other values. */
+/** Transforms each field value of a map. */
 function changed(part: LocatedValue, change: (field: LocatedValue, name: string) => Value): Value {
   if (!isMap(part.value)) return part.value;
   return new Map([...fieldsOf(part)].map(([name, field]) => [name, change(field, name)]));
@@ -239,7 +239,7 @@ function nameOf({ id }: Layer): string {
   return `layer${id}`;
 }
 
-/** What marks must leave alone in a tree, because something in it compares with it. */
+/** Collects the fields and delimiters that sentinels must preserve because the tree matches on them. */
 export function comparedIn(layers: Iterable<Layer>): { readonly kept: ReadonlySet<string>; readonly delimiters: readonly string[] } {
   const kept = new Set<string>();
   const delimiters = new Set<string>();

@@ -1,7 +1,7 @@
 /**
- * Kustomizations that need no kustomize: those that only list their resources, or set a namespace, labels or images. All others are left to it, and
- * so is every case in which it does more than these words say.
- * Counterpart in Go: kustomize's namespace, label and image filters, for as much.
+ * Renders simple kustomizations without running kustomize: those that only list resources or set a namespace, labels or images.
+ * Everything else, including special cases of these fields, falls back to kustomize.
+ * Models a subset of kustomize's namespace, label and image filters.
  */
 import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -18,16 +18,16 @@ const harmless: ReadonlySet<string> = new Set([
   ...["apiVersion", "kind", "metadata", "resources", "bases", "components", "sortOptions", "crds", "openapi", "generatorOptions"],
 ]);
 
-/** Fields that change objects, in a way that we know too. */
+/** Fields that modify objects and are implemented here. */
 const understood: ReadonlySet<string> = new Set(["namespace", "labels", "images"]);
 
-/** Fields that change no definition of a kind, unless they name one. */
+/** Fields that don't affect CRDs unless they target one. */
 const harmlessToDefinitions: ReadonlySet<string> = new Set([
   ...["namePrefix", "nameSuffix", "replicas", "vars", "configMapGenerator", "secretGenerator"],
   ...["patches", "patchesStrategicMerge", "patchesJson6902", "replacements"],
 ]);
 
-/** An object while something is done to it. */
+/** An object that is being transformed. */
 export interface Growing {
   value: Value;
   readonly sources: Map<string, Source>;
@@ -42,14 +42,14 @@ export function renderInProcess(root: Layer): readonly RenderedObject[] | undefi
 }
 
 /**
- * Only the definitions of kinds, from files that hold nothing else: they are long and hardly ever changed, and kustomize is several times faster
- * without them. Undefined where one of them needs it.
+ * Renders only the files that hold nothing but CRDs. They are large and rarely modified, and kustomize is several times faster
+ * without them. Returns undefined if one needs kustomize.
  */
 export function definitionsIn(root: Layer, layers: readonly Layer[]): readonly RenderedObject[] | undefined {
   return layers.some(namesDefinitions) ? undefined : tried(() => grow(root, [], true));
 }
 
-/** Whether a file holds definitions of kinds and nothing else. */
+/** Whether a file contains only CRDs. */
 export function holdsDefinitions(documents: readonly LocatedValue[]): boolean {
   return documents.length > 0 && documents.every(({ value }) => isDefinition(value));
 }
@@ -58,7 +58,7 @@ function isDefinition(object: Value): boolean {
   return stringAt(object, "kind") === "CustomResourceDefinition";
 }
 
-/** Whether a patch or replacement may be for a definition: it says so, or doesn't say for which kind it is. */
+/** Whether a patch or replacement may target a CRD: it names that kind, or no kind. */
 function namesDefinitions({ fields, inputs }: Layer): boolean {
   const isFor = (target: Value | undefined): boolean => /^$|Custom|[^A-Za-z]/.test(stringAt(target, "kind") ?? "");
   const documents = [...inputs.values()].flatMap((file) => file.documents.map(({ value }) => value));
@@ -93,7 +93,7 @@ function tried(work: () => readonly Growing[]): readonly RenderedObject[] | unde
   }
 }
 
-/** kustomize refuses two objects of one name, but names our copies of the files. */
+/** Rejects duplicate objects here, since kustomize's own error would name our temporary copies. */
 function refuseTwins(objects: readonly Growing[]): void {
   const files = new Map<string, string>();
   for (const { value, sources } of objects) {
@@ -113,7 +113,7 @@ function idOf(object: Value): string {
   return [group, stringAt(object, "kind"), stringAt(object, "metadata", "namespace"), stringAt(object, "metadata", "name")].join(" ");
 }
 
-/** `before`: the objects of those who list a component, which changes them too. */
+/** Renders a layer. `before`: for a component, the including layer's objects, which it also modifies. */
 function grow(layer: Layer, before: readonly Growing[], onlyDefinitions: boolean): readonly Growing[] {
   const isIdle = (name: string): boolean => harmless.has(name) || (onlyDefinitions && harmlessToDefinitions.has(name));
   const changes = [...layer.fields].filter(([name, { value }]) => !isIdle(name) && !isEmpty(value));
@@ -139,10 +139,10 @@ function isEmpty(value: Value): boolean {
 function objectOf(part: LocatedValue): Growing {
   const { value } = part;
   const [kind, name] = [stringAt(value, "kind") ?? "", stringAt(value, "metadata", "name") ?? ""];
-  // Lists are taken apart.
+  // kustomize flattens Lists, which is not implemented here.
   if (name === "" || kind === "" || (stringAt(value, "apiVersion") ?? "") === "" || kind.endsWith("List")) throw beyondUs;
   const annotations = valueAt(value, "metadata", "annotations");
-  // Words of kustomize's own.
+  // These annotations have special meaning to kustomize.
   if (isMap(annotations) && [...annotations.keys()].some((one) => /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(one)))
     throw beyondUs;
   const sources = new Map<string, Source>();
@@ -152,7 +152,7 @@ function objectOf(part: LocatedValue): Growing {
 
 function addSources(part: LocatedValue, at: string, sources: Map<string, Source>): void {
   const node = targetOf(part.node);
-  // kustomize reads some texts in its own way: `yes` is no boolean, a date is a time, and a folded text gets more line breaks.
+  // kustomize parses some scalars differently: `yes` is a string, a date is a timestamp, and folded text gains line breaks.
   if (node.kind === "scalar" && node.style === "plain" && /^(?:y|n|yes|no|on|off|[\d-]+-\d+.*|0\d.*)$/i.test(node.text)) throw beyondUs;
   if (node.kind === "scalar" && node.style === "folded" && /\n\s/.test(node.text)) throw beyondUs;
   sources.set(at, sourceOfPart(part, part.value));
@@ -163,7 +163,7 @@ function addSources(part: LocatedValue, at: string, sources: Map<string, Source>
   }
 }
 
-/** Kinds that name the namespaces of others, which kustomize changes with those. */
+/** Kinds with namespace references that kustomize also rewrites. */
 const namesNamespaces = /^(?:(?:Cluster)?RoleBinding|\w+WebhookConfiguration|APIService|CustomResourceDefinition|PersistentVolume)$/;
 
 function setNamespace(object: Growing, part: LocatedValue): void {
@@ -175,7 +175,7 @@ function setNamespace(object: Growing, part: LocatedValue): void {
     setAt(object, ["metadata", "namespace"], namespace, sourceOfPart(part, namespace));
 }
 
-/** Whether it refers to something that is in another namespace, or doesn't say in which. `name`: the key at which the value stands. */
+/** Whether a value references an object in another or an unspecified namespace. `name`: the value's key. */
 function refersElsewhere(value: Value, namespace: Value, name = ""): boolean {
   if (isList(value)) return value.some((item) => refersElsewhere(item, namespace, name));
   if (!isMap(value) || name === "schema") return false;
@@ -203,7 +203,7 @@ function setImage(object: Growing, entry: LocatedValue): void {
     return value;
   };
   const [name, newName, newTag, digest] = [text("name"), text("newName"), text("newTag"), text("digest")];
-  // To kustomize the name is a pattern.
+  // kustomize treats the image name as a regular expression.
   if (fields.has("tagSuffix") || name === "" || !/^[\w./:-]+$/.test(name)) throw beyondUs;
   for (const { path, image } of imagesIn(object.value, [], "")) {
     const own = imageName(image);
@@ -216,7 +216,7 @@ function setImage(object: Growing, entry: LocatedValue): void {
   }
 }
 
-/** The images of all containers, wherever they stand. `name`: the key at which the value stands. */
+/** Yields the images of all containers at any depth. `name`: the value's key. */
 function* imagesIn(
   value: Value,
   path: readonly string[],
@@ -234,7 +234,7 @@ function* imagesIn(
   }
 }
 
-/** Writes a value, and the maps above it where they are missing. */
+/** Sets a value, creating missing parent maps. */
 export function setAt(object: Growing, path: readonly string[], value: Value, source: Source): void {
   const write = (at: Value | undefined, depth: number, above: string): Value => {
     const name = path[depth];

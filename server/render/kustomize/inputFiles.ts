@@ -40,7 +40,7 @@ export async function createInputFiles(
   async function read(file: string, isYaml: boolean, by: LocatedValue | undefined): Promise<NamedFile> {
     const name = path.basename(file);
     const unsaved = open.get(file);
-    // What was not saved yet has no real path.
+    // A file that was never saved has no real path.
     const there = inTime(() => realpath(file)).catch((error: unknown) =>
       unsaved === undefined ? Promise.reject(error) : realFolderOf(file),
     );
@@ -79,14 +79,14 @@ export function refuse(code: Refusal["code"], message: string, by: LocatedValue 
   throw new Refused(code, `Not checked: ${message}`, place?.file ?? file ?? "", place?.value);
 }
 
-/** Why a file can't be read, behind its name. */
+/** Describes a read error, as a phrase that follows the file name. */
 export function unreadWords(error: unknown): string {
   const code = codeOf(error);
   if (code === "ENOENT" || code === "ENOTDIR") return "is not there";
   return code === "EFBIG" ? "is too large" : `cannot be read (${code})`;
 }
 
-/** Of a new file, which may lie in a new folder. */
+/** Resolves symlinks for an unsaved file, whose folder may not exist yet either. */
 async function realFolderOf(file: string): Promise<string> {
   for (const folder of foldersFrom(path.dirname(file))) {
     const real = await inTime(() => realpath(folder)).catch(() => undefined);
@@ -102,7 +102,7 @@ export async function isFile(file: string): Promise<boolean> {
   );
 }
 
-/** How many values there are, each counted as often as an alias repeats it, up to a limit. */
+/** Counts values with aliases expanded, stopping at `limit`. */
 export function countValues(value: Value, limit: number): number {
   let count = 1;
   if (isMap(value) || isList(value)) for (const item of value.values()) if (count < limit) count += countValues(item, limit - count);

@@ -8,28 +8,28 @@ import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
 import type { Refusal } from "../model.ts";
 import { refuse } from "./inputFiles.ts";
 
-/** Something that a kustomization names. */
+/** A path that a kustomization references. */
 export interface Named {
-  /** As it is written. */
+  /** The path as written in the kustomization. */
   readonly path: string;
   /** `yaml`: a patch or the like. `raw`: what a generator reads. */
   readonly role: "resource" | "component" | "yaml" | "raw";
   readonly part: LocatedValue;
 }
 
-/** What kustomize would fetch: it knows repositories by their hosts too. */
+/** Whether kustomize would fetch this path. It also recognizes repositories by host name. */
 export function isRemote(name: string): boolean {
   return /^(?:[a-z][a-z0-9+.-]*:|[\w.-]+@|(?:www\.)?github\.com[/:])/i.test(name) || /[?]ref=/.test(name);
 }
 
-/** Keys by which a kustomization runs programs or fetches, with what to do about them. */
+/** Keys that would run programs or fetch content, with the refusal for each. */
 const refusedKeys: ReadonlyMap<string, readonly [Refusal["code"], string]> = new Map([
   ["generators", ["plugin", "generators are plugins, which are never run"]],
   ["validators", ["plugin", "validators are plugins, which are never run"]],
   ["helmChartInflationGenerator", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
 ]);
 
-/** Whether it is built into kustomize and names no file. An annotation would make it a program. */
+/** Whether a transformer is built in and references no file. An annotation could turn it into a plugin. */
 export function isHarmlessTransformer(value: Value): boolean {
   const metadata = valueAt(value, "metadata");
   return (
@@ -56,8 +56,8 @@ const chartKeys: readonly string[] = [
 const patchKeys: readonly string[] = ["path", "patch", "target", "options"];
 
 /**
- * All keys that are understood, with those of their entries where these name files. kustomize takes keys in any case, so `Path` would be a path too:
- * what is not here as it stands refuses the whole.
+ * The allowlist of kustomization keys, with the sub-keys of entries that reference files. kustomize matches keys
+ * case-insensitively (`Path` is a path too), so any key not spelled exactly as here refuses the build.
  */
 const knownKeys: ReadonlyMap<string, readonly string[] | undefined> = new Map([
   ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions", "buildMetadata"].map(plain),
@@ -82,7 +82,7 @@ export function refuseUnknown(fields: ReadonlyMap<string, LocatedValue>): void {
     const refused = refusedKeys.get(name);
     if (refused !== undefined && !isEmpty(part.value)) refuse(...refused, part);
     if (!knownKeys.has(name) && refused === undefined) refuse("broken", `"${name}" is no key of a kustomization`, part);
-    // They would name the files of our copy.
+    // The other buildMetadata options would record paths of our temporary copy.
     if (name === "buildMetadata" && isList(part.value) && part.value.some((one) => one !== "managedByLabel"))
       refuse("broken", "its buildMetadata would write into each object where it comes from", part);
     const keys = knownKeys.get(name);
@@ -118,7 +118,7 @@ export function namedIn(fields: ReadonlyMap<string, LocatedValue>): readonly Nam
   return [
     ...named("resource", entries("resources", "bases")),
     ...named("component", entries("components")),
-    // Before the others: what is a patch too is read as one.
+    // Raw inputs come first, so that a file that is also a patch is read as a patch.
     ...named("raw", openapi === undefined ? [] : [fieldsOf(openapi).get("path")]),
     ...named("raw", [...lists("envs"), ...below("env", generators)]),
     ...named("raw", lists("files"), (text) => fileSource(text).path),
@@ -131,7 +131,7 @@ export function namedIn(fields: ReadonlyMap<string, LocatedValue>): readonly Nam
   ];
 }
 
-/** A patch that is written where its path could be. */
+/** Whether an entry is an inline patch rather than a path. */
 export function isInline(value: Value): boolean {
   return typeof value === "string" && /[\n{]/.test(value);
 }

@@ -14,7 +14,7 @@ export interface Layer {
   /** In the order in which they are listed. */
   readonly resources: readonly (Layer | NamedFile)[];
   readonly components: readonly Layer[];
-  /** Patches, sources of generators and the like, by the path as it is written. */
+  /** Patches, generator sources and other inputs, keyed by the path as written. */
   readonly inputs: ReadonlyMap<string, NamedFile>;
 }
 
@@ -28,7 +28,7 @@ export interface NamedFile {
 }
 
 export interface ReadOptions {
-  /** The repository: nothing outside of it is read. */
+  /** The repository root. Nothing outside it is read. */
   readonly top: string;
   /** Unsaved texts by absolute path. */
   readonly open?: ReadonlyMap<string, string>;

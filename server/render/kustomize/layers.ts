@@ -15,7 +15,7 @@ import { type BuildOverrides, isLayer, type Layer, type NamedFile, type ReadOpti
 import { createRemoteEntries, type RemoteEntries } from "./remoteEntries.ts";
 
 const maxLayers = 1_000;
-/** What a layer takes besides the files that it lists. */
+/** The size charged for each layer in addition to its files. */
 const layerBytes = 1_000;
 
 /** A kustomization whose folders are not read yet. */
@@ -58,13 +58,13 @@ export async function readLayers(
       refuse("tooLarge", `more than ${maxLayers} kustomizations belong to this one`, by);
   }
   const layers = new Map<string, Layer>();
-  /** Of all that a layer is made of, each as often as it is used: two that use the same two below them, and so on, double it at each step. */
+  /** The expanded size of each layer, counting shared layers once per use. Diamond-shaped includes grow exponentially. */
   const sizes = new Map<Layer, number>();
   const assemble = (at: string, above: readonly string[]): Layer => {
     const known = layers.get(at);
     if (known !== undefined) return known;
     const layer = read.get(at) as ReadLayer;
-    // A folder around one that uses it counts as that one too.
+    // Including an ancestor folder also counts as a cycle.
     if (above.some((user) => isWithin(user, at)))
       throw new Refused("broken", "Not checked: kustomize refuses a kustomization that uses itself or a folder around it", layer.file);
     const users = [...above, at];
@@ -83,7 +83,7 @@ export async function readLayers(
 
 interface Reader {
   readonly texts: ReadonlyMap<string, string>;
-  /** Why resources are missing that lie elsewhere. */
+  /** The reasons why remote resources were omitted. */
   readonly leftOut: readonly Refused[];
   /** The kustomization in a folder, and the folders that it names. */
   layer(

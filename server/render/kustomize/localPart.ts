@@ -1,6 +1,7 @@
 /**
- * A tree of kustomizations without what lies elsewhere, which is never fetched.
- * Invariant: each object that is left becomes the same as with the rest. Where that can't be told, nothing is left, or not that object.
+ * Extracts the part of a kustomization tree that can be rendered without its unavailable remote resources.
+ * Invariant: each remaining object renders exactly as in the full tree. If that is uncertain, the object or the whole result is
+ * dropped.
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { documentsIn, fieldsOf, itemsOf, type LocatedValue, listOf, placeOf, textInside } from "../locatedValues.ts";
@@ -10,16 +11,16 @@ import { isLayer, type Layer } from "./layerModel.ts";
 
 export interface LocalPart {
   readonly root: Layer;
-  /** What is left out besides: patches for objects that are not here. */
+  /** Patches that were dropped because their targets are not local. */
   readonly leftOut: readonly Refusal[];
-  /** What an object names that may get another name where it comes from; undefined where there is no such thing. */
+  /** Returns a reference in the object whose target a remote base might rename, if there is one. */
   namesElsewhere(object: Value): string | undefined;
 }
 
-/** By these anything may change its name, or take values from anywhere. */
+/** Fields that can rename any object or copy values from anywhere. */
 const farReaching: readonly string[] = ["namePrefix", "nameSuffix", "replacements", "vars", "configurations", "openapi", "transformers"];
 
-/** Undefined where all that is here may depend on the rest. */
+/** Returns undefined if all local objects may depend on remote ones. */
 export function localPart(root: Layer, layers: readonly Layer[]): LocalPart | undefined {
   if (layers.some(({ fields }) => farReaching.some((name) => !isNothing(fields.get(name)?.value)))) return undefined;
   const here = new Set(layers.flatMap(namesIn));
@@ -29,7 +30,7 @@ export function localPart(root: Layer, layers: readonly Layer[]): LocalPart | un
   const leftOut: Refusal[] = [];
   let isMixed = false;
 
-  /** Whether a patch is for objects that are here; those that name a target do no harm without one. */
+  /** Whether to keep a patch: it matches a local object, or has a `target`, which may match nothing. */
   function isWanted(layer: Layer, name: string, entry: LocatedValue): boolean {
     if (name === "replicas") return hasName(valueAt(entry.value, "name"));
     if (name.endsWith("Generator")) return isNothing(valueAt(entry.value, "behavior")) || hasName(valueAt(entry.value, "name"));
@@ -89,7 +90,7 @@ function patchesIn({ inputs }: Layer, entry: LocatedValue): readonly LocatedValu
   return (typeof file === "string" && inputs.get(file)?.documents) || [];
 }
 
-/** "ConfigMap settings", of all that a layer lists or generates itself. */
+/** Names the objects that a layer itself lists or generates, such as "ConfigMap settings". */
 function namesIn({ resources, fields }: Layer): readonly string[] {
   const listed = resources.flatMap((one) => (isLayer(one) ? [] : one.documents));
   const generated = (name: string, kind: string): readonly string[] => {
@@ -104,20 +105,20 @@ function namesIn({ resources, fields }: Layer): readonly string[] {
   ];
 }
 
-/** By the key at which they are named: generated ConfigMaps and Secrets get a hash behind their name. */
+/** The kind that each reference key points to. Generated ConfigMaps and Secrets get a hash suffix. */
 const kindsByKey: ReadonlyMap<string, string> = new Map([
   ...["configMap", "configMapRef", "configMapKeyRef"].map((key) => [key, "ConfigMap"] as const),
   ...["secret", "secretRef", "secretKeyRef", "imagePullSecrets", "secrets"].map((key) => [key, "Secret"] as const),
-  // These are named with their namespace, which changes with theirs.
+  // These references include a namespace, which kustomize rewrites along with the target's.
   ...[["service", "Service"] as const, ["claimRef", "PersistentVolumeClaim"] as const, ["subjects", "ServiceAccount"] as const],
 ]);
 
-/** `key`: the one at which the value stands. */
+/** Finds a reference to a non-local object. `key`: the value's key. */
 function referenceBeyond(value: Value, key: string, here: ReadonlySet<string>): string | undefined {
   if (isList(value)) return firstOf(value, (item) => referenceBeyond(item, key, here));
   if (!isMap(value)) return undefined;
   const [kind, name, secret] = [kindsByKey.get(key), stringAt(value, "name"), stringAt(value, "secretName")];
-  // An Ingress names a Service of its own namespace, and a subject may be a person.
+  // An Ingress references a Service in its own namespace, and a subject may be a user.
   const isReference = key === "service" ? value.has("namespace") : key !== "subjects" || stringAt(value, "kind") === "ServiceAccount";
   const named = [
     ...(kind === undefined || name === undefined || !isReference ? [] : [`${kind} ${name}`]),

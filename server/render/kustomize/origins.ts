@@ -10,7 +10,7 @@ import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.
 import { pointer, type RenderedObject, type Source } from "../model.ts";
 import { isLayer, type Layer, type NamedFile } from "./layerModel.ts";
 
-/** `annotated`: the same objects with kustomize's annotations; none where not even those could be built. `originOf`: a file of the copy. */
+/** `annotated`: the same objects with origin annotations, empty if that build failed too. `originOf` resolves a copied path. */
 export function withOrigins(
   plain: readonly Value[],
   annotated: readonly Value[],
@@ -64,10 +64,10 @@ function listDeclarations({ resources, fields }: Layer): readonly Declaration[] 
   return [...written, ...generated("configMapGenerator", "ConfigMap"), ...generated("secretGenerator", "Secret")];
 }
 
-/** No edit is worked out for a place that a patch may set too. */
+/** A non-editable source, for fields that a patch may also set. */
 const unknown = { value: { start: 0, end: 0 }, key: undefined, isText: false, around: undefined };
 
-/** The one that the object was made of: its name may have got a prefix and a suffix. */
+/** Finds an object's source document. The rendered name may have a prefix and a suffix. */
 function documentOf(object: Value, documents: readonly LocatedValue[]): LocatedValue | undefined {
   const name = stringAt(object, "metadata", "name") ?? "";
   const nameOf = ({ value }: LocatedValue): string => stringAt(value, "metadata", "name") ?? "";

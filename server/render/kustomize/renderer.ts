@@ -1,7 +1,7 @@
 /**
- * From a kustomization to the objects that are applied, and for each of their fields the place that sets it.
- * Invariants: kustomize never sees the user's folder, only copies of what we read and understood; it runs in trusted workspaces only, and not
- * where we know its answer.
+ * Renders a kustomization into objects, with the source location of each field.
+ * Invariants: kustomize sees only sanitized copies, never the user's folder; it runs only in trusted workspaces, and only if
+ * in-process rendering is not enough.
  */
 
 import { createHash } from "node:crypto";
@@ -78,12 +78,12 @@ export function createRenderer(): Renderer<string, RenderOptions> {
   };
 }
 
-/** Whether something can be said of what is here without what lies elsewhere. */
+/** Whether any local objects can be rendered without the remote resources. */
 export function standsAlone(root: Layer): boolean {
   return (renderInProcess(root) ?? []).length > 0 || localPart(root, [...layersFrom(root)]) !== undefined;
 }
 
-/** Why an object may not be what is applied, where another that lies elsewhere decides. */
+/** Explains why an object's rendering is uncertain, if it depends on a remote object. */
 function unsureOf({ value, sources }: RenderedObject, { namesElsewhere }: LocalPart): Refusal | undefined {
   const [name, source] = [namesElsewhere(value), sources.get("")];
   if (name === undefined) return undefined;
@@ -95,7 +95,7 @@ function unsureOf({ value, sources }: RenderedObject, { namesElsewhere }: LocalP
 function digestOf(layers: readonly Layer[], files: ReadonlyMap<string, string>): string {
   const hash = createHash("sha256");
   for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(`${file}\0${text.length}\0${text}`);
-  // What is no text.
+  // Hash the raw bytes too, since inputs may be binary.
   for (const { inputs } of layers)
     for (const { file, content } of inputs.values()) hash.update(`${file}\0${content.length}\0`).update(content);
   const add = (part: LocatedValue): void => {

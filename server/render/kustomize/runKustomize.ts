@@ -1,4 +1,4 @@
-/** The user's own `kubectl kustomize`, or `kustomize`, on copies of ours. */
+/** Runs the user's `kubectl kustomize` or `kustomize` on a sanitized copy. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { findTool, type ToolName, toolVariables } from "../../files/findTool.ts";

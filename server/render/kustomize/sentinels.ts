@@ -1,7 +1,8 @@
 /**
- * Marks: values that kustomize passes on and that name the place where they come from. Each free scalar of a text becomes one, and each map gets
- * a key that is one, which survives merging.
- * Invariant: what kustomize finds objects, list items and images by stays as it is, so that a marked copy is built like the plain one.
+ * Sentinels are unique values that pass through kustomize and identify their source location. Each replaceable scalar becomes a
+ * sentinel, and each map gets a sentinel key, which survives merging.
+ * Invariant: values by which kustomize matches objects, list items and images are preserved, so that the traced copy builds like
+ * the original.
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
@@ -9,41 +10,41 @@ import { fieldsOf, itemsOf, type LocatedValue, type Place, placeOf, placeOfEnd }
 import { Refused } from "../model.ts";
 import type { NamedFile } from "./layerModel.ts";
 
-/** What a mark stands for. */
+/** The source that a sentinel identifies. */
 export interface Marked extends Place {
-  /** What is written there. */
+  /** The original value in the source. */
   readonly written: Value;
-  /** Absent where it is no YAML value, but a text that is taken as it stands. */
+  /** Absent if the source is raw text rather than a YAML value. */
   readonly part?: LocatedValue;
-  /** It is from a strategic merge patch. */
+  /** Set if the value comes from a strategic merge patch. */
   readonly isMerged?: true;
 }
 
 export interface SentinelOptions {
-  /** Whether maps get a mark as a key. */
+  /** Whether maps get a sentinel key. */
   readonly keys: boolean;
-  /** Fields that something else in the kustomization compares with. */
+  /** Fields to preserve because the kustomization matches on them. */
   readonly kept: ReadonlySet<string>;
-  /** Texts that a replacement splits values at. */
+  /** The delimiters at which replacements split values. */
   readonly delimiters: readonly string[];
 }
 
 export interface Sentinels {
-  /** The text of objects or patches, with marks. */
+  /** Serializes objects or patches with sentinels. */
   documents(documents: readonly LocatedValue[], what: "objects" | "patches"): string;
-  /** A mark for a value in a kustomization. */
+  /** Creates a sentinel for a value in a kustomization. */
   value(part: LocatedValue): Value;
-  /** A mark for what holds other values, to be used as a key. */
+  /** Creates a sentinel key for a collection. */
   key(part: LocatedValue): string;
-  /** A mark for the text of a generator's `literals`, behind its key. */
+  /** Creates a sentinel for the value in a generator's `key=value` literal. */
   literal(part: LocatedValue): string;
-  /** A mark for the whole content of a file. */
+  /** Creates a sentinel for a file's whole content. */
   content(file: NamedFile): string;
-  /** The lines of a file with variables, each value a mark. */
+  /** Rewrites an env file with a sentinel for each value. */
   variables(file: NamedFile): string;
-  /** The marks in a value, in order. */
+  /** Finds the sentinels in a value, in order. */
   in(value: Value): readonly Marked[];
-  /** What a key stands for, if it is a mark. */
+  /** Returns the source of a key if it is a sentinel. */
   ofKey(name: string): Marked | undefined;
 }
 
@@ -51,7 +52,7 @@ const [before, after] = ["ownsource", "z"];
 const firstNumber = 7_000_000_000;
 const maxMarks = 2_000_000;
 
-/** By these kustomize tells the items of lists from each other. */
+/** The merge keys by which kustomize identifies list items. */
 const itemKeys: ReadonlySet<string> = new Set([
   ...[
     "name",
@@ -71,7 +72,7 @@ const itemKeys: ReadonlySet<string> = new Set([
 const identities: ReadonlySet<string> = new Set(["apiVersion", "kind", "apiGroup"]);
 const names: ReadonlySet<string> = new Set(["name", "namespace", "generateName"]);
 
-/** Where a value stands, as far as that matters. */
+/** A value's position in its object, as needed to decide whether it can be replaced. */
 interface Where {
   readonly name: string;
   readonly parent: string;
@@ -103,7 +104,7 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
     const id = addPart(part, isMerged);
     if (typeof value === "number" || typeof value === "bigint") return firstNumber + id;
     if (typeof value !== "string") return textOf(id);
-    // An image is found by its name.
+    // Keep the image name, since kustomize matches images by it.
     if (name === "image") return `${imageName(value)}:${textOf(id)}`;
     const delimiter = delimiters.find((one) => value.includes(one));
     return delimiter === undefined ? textOf(id) : value.split(delimiter).fill(textOf(id)).join(delimiter);
@@ -121,7 +122,7 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
     return map;
   }
 
-  /** One operation of a JSON patch. Tests compare with what is marked now, so they are left out. */
+  /** Adds sentinels to a JSON patch operation. Drops `test` operations, which would fail against sentinels. */
   function operation(part: LocatedValue): readonly Value[] {
     const fields = fieldsOf(part);
     const value = fields.get("value");
@@ -150,7 +151,7 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
       const start = text.indexOf("=") + 1;
       const value = text.slice(start);
       const place = placeOfEnd(part, start);
-      // It takes off quotes around a value.
+      // kustomize strips quotes around a literal's value.
       if (place === undefined || /^(["']).*\1$/s.test(value)) return textOf(addPart(part));
       return textOf(add({ ...place, key: { start: place.value.start - start, end: place.value.start - 1 }, written: value }));
     },

@@ -1,6 +1,6 @@
 /**
- * From a plain and a marked building of the same kustomization to the places of all fields: both have the same paths, and where one has a value the
- * other has the mark of the place that set it.
+ * Builds a source map by comparing a normal build with a sentinel build of the same kustomization. Both have the same paths, and
+ * each sentinel identifies the location that set the corresponding value.
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
@@ -9,10 +9,10 @@ import { fieldsOf, inPlaceOf, itemsOf, type LocatedValue, listOf, mapOf, placeOf
 import { pointer, type RenderedObject, type Rendering, type Source } from "../model.ts";
 import type { Marked, Sentinels } from "./sentinels.ts";
 
-/** The `namespace` of a kustomization, which can have no mark: objects are found by it. */
+/** A kustomization's `namespace`. It can't be a sentinel, since objects are matched by it. */
 export interface NamespaceSetting {
   readonly part: LocatedValue;
-  /** Whether it is set on the objects of a file. */
+  /** Whether the namespace applies to a file's objects. */
   reaches(file: string): boolean;
 }
 
@@ -31,7 +31,7 @@ export function withSources(
   });
 }
 
-/** Generated objects have a hash of their content behind their name, which is another in a marked copy. */
+/** Identifies an object across both builds. A generated name ends in a content hash, which differs in the sentinel build. */
 function identityOf(object: Value, withoutHash: boolean): string {
   const name = stringAt(object, "metadata", "name") ?? "";
   const parts = [stringAt(object, "apiVersion"), stringAt(object, "kind"), stringAt(object, "metadata", "namespace")];
@@ -42,14 +42,14 @@ function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces:
   const sources = new Map<string, Source>();
   const marksIn = (value: Value | undefined): readonly Marked[] =>
     isMap(value) ? [...value.keys()].flatMap((name) => sentinels.ofKey(name) ?? []) : [];
-  // A generated object is marked in its data only.
+  // A generated object has sentinels only in its data.
   const generated = marksIn(valueAt(twin, "data"));
   const isSecret = stringAt(object, "kind") === "Secret";
-  // It is renamed too.
+  // The `namespace` setting also renames a Namespace object.
   const isNamespace = stringAt(object, "kind") === "Namespace";
   const origin = marksIn(twin)[0] ?? generated[0];
 
-  /** `around`: what the map that holds the value is made of. */
+  /** `around`: the sources of the enclosing map. */
   function visit(value: Value, other: Value | undefined, at: string, name: string, around: readonly Marked[]): Source | undefined {
     const source = isMap(value) || isList(value) ? collection(value, other, at, name, around) : scalar(value, other, at, name, around);
     if (source !== undefined) sources.set(at, source);
@@ -107,7 +107,7 @@ function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces:
     return (
       written.find((one) => one.around?.before === "" && one.around.after === "") ??
       written.find((one) => one.around !== undefined) ??
-      // What a generator adds by itself.
+      // Attribute fields that a generator adds to the generator itself.
       (maker && { ...asWritten(maker), around: undefined })
     );
   }
@@ -116,7 +116,7 @@ function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces:
   return sources;
 }
 
-/** A rendered object as a part, with the places of all that it is made of. */
+/** Converts a rendered object to a located value that keeps the source of each field. */
 export function partOfRendered({ value, sources }: RenderedObject, files: Rendering["files"]): LocatedValue {
   const places = new Map([...files].map(([file, text]) => [file, wholeFile(file, text)]));
   const partAt = (below: Value, at: string, around: LocatedValue): LocatedValue => {
@@ -156,7 +156,7 @@ function scalarNode({ start, end }: Range, style: ScalarStyle = "plain", value: 
 
 const unchanged = { before: "", after: "" };
 
-/** The place of a mark, whatever became of what is written there. */
+/** Returns a sentinel's source location, regardless of how the value was transformed. */
 function asWritten({ file, value, key, part, isMerged }: Marked): Source {
   const isText = part === undefined || part.text.isText === true;
   const around = part?.text.isOnePlace === true ? undefined : unchanged;
@@ -168,7 +168,7 @@ function sourceOf(mark: Marked, rendered: Value): Source {
   return { ...source, around: source.around && aroundOf(mark.written, rendered) };
 }
 
-/** The place of a part of a kustomization or manifest, for the value that became of it. */
+/** Returns the source of a rendered value, given the located value that produced it. */
 export function sourceOfPart(part: LocatedValue, rendered: Value): Source {
   return sourceOf({ ...placeOf(part), written: part.value, part }, rendered);
 }
@@ -185,7 +185,7 @@ export function locateFields(object: LocatedValue): ReadonlyMap<string, Source> 
   return sources;
 }
 
-/** What stands around the written value in the rendered one. */
+/** Returns the prefix and suffix that rendering added to the source value. */
 function aroundOf(written: Value, rendered: Value): Source["around"] {
   if (written === rendered) return unchanged;
   if (typeof written !== "string" || typeof rendered !== "string" || written === "") return undefined;
