@@ -1,7 +1,7 @@
 /**
- * The object and the records after an apply that nobody speaks against.
- * Invariant: others keep their times, the applier's is new only where the object changed; where nothing but times would differ, all
- * stays as it was.
+ * Computes the object and managedFields after an accepted apply.
+ * Invariant: other managers keep their timestamps, and the applier's is updated only if the object changed. If only timestamps would
+ * differ, nothing changes.
  * Counterpart in Go: what managedfields' LastAppliedUpdater, ManagedFieldsUpdater and StripMeta do on the way out, and apiserver's store.
  */
 import { equalValues } from "../fieldpath/compare.ts";
@@ -18,7 +18,7 @@ import { withServerFields } from "./serverFields.ts";
 import { stripMeta } from "./stripMeta.ts";
 import type { Owners, Written } from "./updater.ts";
 
-/** What is stored. */
+/** Builds the result that the server stores. */
 export function acceptedOutcome(
   request: ApplyRequest,
   prepared: PreparedApply,
@@ -26,7 +26,7 @@ export function acceptedOutcome(
 ): Extract<ApplyOutcome, { verdict: "accepted" }> {
   const { live, type } = prepared.write;
   const renewed = request.manager === kubectlManager ? renewLastApplied(outcome.object, request.config) : outcome.object;
-  // A new object has no status yet; whatever else an endpoint resets is kept. An object without a namespace gets none.
+  // A new object has no status yet but keeps its other reset fields. A cluster-scoped object gets no namespace.
   const resetFields =
     request.live === undefined
       ? union(setByServer, intersection(request.resetFields, statusField))
@@ -36,7 +36,7 @@ export function acceptedOutcome(
   const records = recordsAfter(request, prepared, outcome.owners, outcome.unchanged);
   if (request.live === undefined)
     return { verdict: "accepted", created: true, unchanged: false, object, managedFields: sortEntries(records) };
-  // Where nothing but times would differ, the server writes nothing.
+  // The server skips the write if only timestamps would differ.
   const before = request.live.managedFields;
   const unchanged = equalValues(object, live) && sameRecords(records, before);
   return { verdict: "accepted", created: false, unchanged, object, managedFields: sortEntries(unchanged ? before : records) };
@@ -46,14 +46,14 @@ const statusField: FieldSet = setOf(fieldPath("status"));
 
 export const namespaceField: FieldSet = setOf(fieldPath("metadata", "namespace"));
 
-/** What a write says of these is not heard. */
+/** Server-managed metadata; values in a request are ignored. */
 export const setByServer: FieldSet = setOf(
   ...["creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generation", "resourceVersion", "selfLink", "uid"].map(
     (name) => fieldPath("metadata", name),
   ),
 );
 
-/** Others keep their times; the applier's is new where the object changed. */
+/** The new managedFields. Only the applier's timestamp is updated, and only if the object changed. */
 function recordsAfter(
   request: ApplyRequest,
   { write, self, entries }: PreparedApply,
@@ -74,7 +74,7 @@ function recordsAfter(
   return records;
 }
 
-/** Whether two lists say the same, times apart. */
+/** Whether two managedFields lists are equal, ignoring timestamps. */
 export function sameRecords(after: readonly ManagedFieldsEntry[], before: readonly ManagedFieldsEntry[]): boolean {
   if (after.length !== before.length) return false;
   const known = new Map(before.map((entry) => [identityText(entry), entry]));

@@ -1,9 +1,7 @@
 /**
- * A merged object of a built-in kind after its way through the API server's Go type.
- *
- * Invariant: null, empty lists and free maps, and zeros of scalars that are no pointers are written as the Go type does, or left
- * out; null in a map of strings becomes "". Amounts get their canonical text, bytes lose their line breaks. Defaults are not added. What
- * `live` shares is stored like that already.
+ * Normalizes a merged built-in object as a round trip through the API server's Go type does.
+ * Invariant: null, empty lists and maps, and zero non-pointer scalars are written or omitted as in Go; null in a string map becomes "".
+ * Quantities are canonicalized and base64 loses its line breaks. No defaults are added. Parts shared with `live` are already normalized.
  * Counterpart in Go: runtime `DefaultUnstructuredConverter` and the `json` tags of k8s.io/api.
  */
 import { type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
@@ -19,7 +17,7 @@ export function asStored(object: Value, live: Value, { schema, type }: SchemaTyp
   return store(object, live, type, schema);
 }
 
-/** A custom resource is stored as it is, but for its metadata and that of resources embedded in it, which are Go types here too. */
+/** Normalizes a custom resource. Only its metadata and that of embedded resources pass through Go types. */
 export function metadataAsStored(object: Value, live: Value, { schema, type }: SchemaType): Value {
   return storeMetadata(object, live, type, schema);
 }
@@ -42,7 +40,7 @@ function storeMetadata(value: Value, live: Value | undefined, ref: TypeRef, sche
   return items.every((item, at) => item === (value as ValueList)[at]) ? value : items;
 }
 
-/** The map with its values as `edit` makes them, undefined leaving them out; itself where nothing changes. */
+/** Maps the values through `edit`, dropping undefined results. Returns the same map if nothing changes. */
 function edited(value: ValueMap, edit: (child: Value, key: string) => Value | undefined): ValueMap {
   let after: Map<string, Value> | undefined;
   for (const [key, child] of value) {
@@ -61,7 +59,7 @@ function store(value: Value, live: Value | undefined, ref: TypeRef, schema: Sche
   const inner = value instanceof Map && ref.named !== undefined ? innerSchema.exec(ref.named)?.[1] : undefined;
   if (inner !== undefined) return store(withoutUnknown(value, live, { named: inner }, schema), live, { named: inner }, schema);
   const atom = resolveRef(schema, ref);
-  // A type with alternatives is raw content, which travels as it is.
+  // A type with alternatives is raw content, which is stored unchanged.
   if (atom === undefined || atom.scalar !== undefined) return value;
   if (value instanceof Map && atom.map !== undefined)
     return storeMap(withNewName(withoutDropped(value, ref), ref), live, ref, atom.map, schema);
@@ -69,15 +67,15 @@ function store(value: Value, live: Value | undefined, ref: TypeRef, schema: Sche
   if (!Array.isArray(value) || list === undefined) return value;
   const type = { schema, type: ref };
   const parts = partsOf(value, type);
-  // The live item that an item was merged with, or that it stands in the place of.
+  // Pair each item with the live item that it merged with or replaces.
   const stored = parts.map((part) => store(part.value, live && valueBelow(live, part.element, type), list.element, schema));
   return stored.every((item, at) => item === parts[at]?.value) ? value : stored;
 }
 
-/** What stands under `items` and `additionalProperties` in the schema of a CustomResourceDefinition: a schema again, or something else than a map. */
+/** The union types of `items` and `additionalProperties` in a CRD: a nested schema, or an array or boolean. */
 const innerSchema = /^(.*\.JSONSchemaProps)Or(?:Array|Bool)$/;
 
-/** The server reads an inner schema by itself, and there it leaves out without a word what it doesn't know. */
+/** The server decodes nested schemas separately and silently drops their unknown fields. */
 function withoutUnknown(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   const atom = resolveRef(schema, ref);
   if (Array.isArray(value) && atom?.list !== undefined) {
@@ -89,13 +87,13 @@ function withoutUnknown(value: Value, live: Value | undefined, ref: TypeRef, sch
   const before = live instanceof Map ? (live as ValueMap) : undefined;
   return edited(value, (child, key) => {
     const type = keyType(map, key);
-    // What is live is known to the server, whatever this schema says.
+    // A field in the live object is known to the server, even if this schema lacks it.
     if (type === undefined) return before?.has(key) ? child : undefined;
     return withoutUnknown(child, before?.get(key), type, schema);
   });
 }
 
-/** Annotations of the days before a field had its own place, which the server drops on the way in; by the type that carries them. */
+/** Legacy annotations, since replaced by fields, that the server drops. Listed by the type that carries them. */
 const droppedAnnotations: readonly { readonly types: RegExp; readonly keys: RegExp }[] = [
   { types: /\.core\.v1\.(Pod|PodTemplateSpec)$/, keys: /^pod\.(alpha|beta)\.kubernetes\.io\/init-container(s|-statuses)$/ },
   {
@@ -112,21 +110,21 @@ function withoutDropped(object: ValueMap, { named = "" }: TypeRef): ValueMap {
   return kept.length === annotations.size ? object : new Map(object).set("metadata", new Map(metadata).set("annotations", new Map(kept)));
 }
 
-/** Of a field with an old and a new name the new one counts. */
+/** `serviceAccountName` takes precedence over the deprecated `serviceAccount`. */
 function withNewName(pod: ValueMap, { named }: TypeRef): ValueMap {
   if (named !== "io.k8s.api.core.v1.PodSpec" || !pod.has("serviceAccount")) return pod;
   const account = pod.get("serviceAccountName");
   return account ? new Map(pod).set("serviceAccount", account) : pod;
 }
 
-/** Where it is not known how an amount is stored, the live object's text is as good as any of the same amount. */
+/** Canonicalizes a quantity. If the canonical form is unknown, an equivalent live value is reused. */
 function canonicalizeQuantity(value: Value, live: Value | undefined): Value {
   const text = typeof value === "number" || typeof value === "bigint" ? String(value) : value;
   if (typeof text !== "string") return value;
   return storedQuantity(text) ?? (typeof live === "string" && isSameQuantity(text, live) ? live : value);
 }
 
-/** Base64 text, or a map of such; a field that is empty is left out where the Go type does so. */
+/** Normalizes a base64 string or a map of them, omitting an empty field if the Go type does. */
 function bytesAsStored(value: Value, field: Field | undefined): Value | undefined {
   const isEmpty = value === "" || (value instanceof Map && value.size === 0);
   if (isEmpty && field !== undefined && field.empty === undefined) return undefined;
@@ -146,7 +144,7 @@ function storeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, map: M
   });
 }
 
-/** `empty`: what is written where nothing is set, undefined where it is left out then. */
+/** How Go serializes a struct field. `empty`: the value written if the field is unset, or undefined if it is omitted. */
 interface Field {
   readonly empty: Value | undefined;
   readonly omitsZero: boolean;
@@ -156,7 +154,7 @@ function fieldOf({ written, omitted }: GoFields, name: string): Field {
   return { empty: written.get(name), omitsZero: omitted.has(name) };
 }
 
-/** A field of a struct, or without `field` a key of a free map. */
+/** Normalizes a struct field or, without `field`, an entry of a free-form map. */
 function storeEntry(child: Value, live: Value | undefined, type: TypeRef, schema: Schema, field: Field | undefined): Value | undefined {
   const atom = resolveRef(schema, type);
   if (field === undefined) return child === null && atom?.scalar === "string" ? "" : store(child, live, type, schema);
@@ -170,7 +168,7 @@ function isZero(value: Value): boolean {
   return value === 0 || value === "" || value === false;
 }
 
-/** Structs, which have names, are kept when empty, also those without any field; collections are not. */
+/** Whether the value is an empty list or map, which Go omits. Structs (named types) are kept, even without fields. */
 function isEmptyCollection(value: Value, type: TypeRef, map: MapType | undefined): boolean {
   if (Array.isArray(value)) return value.length === 0;
   return value instanceof Map && value.size === 0 && map?.fields.size === 0 && type.named === undefined;

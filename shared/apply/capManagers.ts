@@ -1,7 +1,7 @@
 /**
- * The API server keeps at most ten records of updates: the oldest of a version are put together.
- * Invariant: records of different versions never merge, so that ten may be exceeded. As in the reference, a bucket of an earlier time
- * takes all but the oldest record, and is lost itself if its own turn comes.
+ * The API server keeps at most ten Update entries, merging the oldest into one bucket per API version.
+ * Invariant: entries of different versions never merge, so the limit can be exceeded. As in Go, an existing bucket absorbs all but the
+ * oldest entry, and is itself lost when its turn comes.
  * Counterpart in Go: managedfields/internal capmanagers.go.
  */
 import { compareNames } from "../fieldpath/compare.ts";
@@ -13,14 +13,14 @@ import type { ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 const maxUpdates = 10;
 const bucketManager = "ancient-changes";
 
-/** The records after an update. */
+/** Merges the oldest Update entries to respect the limit. */
 export function capManagers(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
   const byIdentity = new Map(entries.map((entry) => [identityText(entry), entry]));
   const oldest = entries
     .filter((entry) => entry.operation === "Update")
     .sort((a, b) => compareAge(a, b) || compareNames(identityText(a), identityText(b)));
   let left = oldest.length;
-  /** The first record seen of each version, which becomes the bucket when a second one is to go, unless there is a bucket already. */
+  /** The first entry of each version. It becomes the bucket when a second one must be merged, unless a bucket exists. */
   const firsts = new Map<string, string>();
   for (const { apiVersion, time, ...entry } of oldest) {
     if (left <= maxUpdates) break;

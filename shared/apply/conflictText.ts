@@ -1,5 +1,5 @@
 /**
- * The words in which an apply is refused because of others' fields.
+ * Formats the error message of an apply conflict.
  * Invariant: byte for byte what the API server answers, and what kubectl prints below it.
  * Counterpart in Go: managedfields/internal conflict.go, kubectl's apply command.
  */
@@ -7,7 +7,7 @@ import { printPath, quote } from "../fieldpath/printPath.ts";
 import { identityText } from "./identity.ts";
 import type { Conflict, ManagerIdentity } from "./model.ts";
 
-/** The message of the 409. The conflicts must stand in the server's order. */
+/** The message of the 409. The conflicts must be in the server's order. */
 export function conflictMessage(conflicts: readonly Conflict[]): string {
   if (conflicts.length === 1) {
     const [{ manager, path }] = conflicts as [Conflict];

@@ -1,8 +1,7 @@
 /**
- * The step from client-side to server-side apply: records of updates become the record of an applier.
- *
- * Invariant: works on the list as a client reads and writes it: of an entry only what its Go type has remains, and a list with an
- * unreadable entry is no list; of several updates of one name only the one at the applier's version is kept, as in the reference.
+ * Migrates from client-side to server-side apply by converting Update entries into an Apply entry.
+ * Invariant: the list is treated as a Go client treats it: unknown entry fields are dropped, and one unreadable entry invalidates the list.
+ * As in Go, of a manager's several Update entries only the one at the applier's version is kept.
  * Counterpart in Go: client-go csaupgrade `UpgradeManagedFields`, `FindFieldsOwners`; Unstructured `GetManagedFields`.
  */
 import { printFieldsV1, readFieldsV1 } from "../fieldpath/fieldsV1.ts";
@@ -13,13 +12,13 @@ import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath
 import type { ManagedFieldsEntry } from "./model.ts";
 
 export interface Upgrade {
-  /** Names whose updates are taken over, in the order to take them. */
+  /** The managers whose Update entries are migrated, in order. */
   readonly clientSideManagers: readonly string[];
   readonly serverSideManager: string;
   readonly subresource: string;
 }
 
-/** The list after the upgrade; undefined where there is none that a client can read. Problem: an entry that takes part cannot be decoded. */
+/** Returns the migrated list, no entries if a client could not read it, or a problem if an affected entry cannot be decoded. */
 export function upgradeManagedFields(
   list: Value | undefined,
   { clientSideManagers, serverSideManager, subresource }: Upgrade,
@@ -59,7 +58,7 @@ function readList(list: Value | undefined): readonly ValueMap[] | undefined {
   return entries.every((entry) => entry !== undefined) ? entries : undefined;
 }
 
-/** An entry as its Go type writes it again; undefined where that type cannot read it. */
+/** Round-trips an entry through its Go type; undefined if that type cannot decode it. */
 function readEntry(item: Value): ValueMap | undefined {
   if (!isMap(item)) return undefined;
   let entry = new Map<string, Value>();
@@ -76,7 +75,7 @@ function readEntry(item: Value): ValueMap | undefined {
 
 const texts = ["manager", "operation", "apiVersion", "fieldsType", "subresource"];
 
-/** Empty texts are left out. */
+/** Sets a string field, or removes it if the string is empty. */
 function withText(entry: ValueMap, name: string, text: string): Map<string, Value> {
   const changed = new Map(entry);
   if (text === "") changed.delete(name);
@@ -84,7 +83,7 @@ function withText(entry: ValueMap, name: string, text: string): Map<string, Valu
   return changed;
 }
 
-/** In whole seconds and UTC; empty for none and for the zero time. Undefined: malformed. */
+/** Normalizes a timestamp to whole seconds in UTC. Returns "" for null or the zero time, and undefined if it is malformed. */
 function writtenTime(time: Value): string | undefined {
   if (time === null) return "";
   const match = typeof time === "string" ? timePattern.exec(time) : null;
@@ -110,7 +109,7 @@ function isEntry(entry: ValueMap, manager: string, operation: string, subresourc
   return textOf("manager") === manager && textOf("operation") === operation && textOf("subresource") === subresource;
 }
 
-/** The target is written anew even where there is nothing to add. */
+/** Merges the fields of two entries. The target is re-encoded even if nothing is added. */
 function unite(target: ValueMap, source: ValueMap | undefined): ValueMap | undefined {
   const a = fieldsOf(target);
   const b = source === undefined ? emptySet : fieldsOf(source);

@@ -1,7 +1,7 @@
 /**
  * The configuration that a manager applied, read back from the live object.
- * Invariant: holds the manager's fields with their live values, and what names the object; merge keys that the applier left to
- * their defaults stay left out.
+ * Invariant: holds the manager's fields with their live values, and the object's identity fields; merge keys that the applier left to their
+ * defaults stay left out.
  * Counterpart in Go: managedfields `ExtractInto`, with what the generated helpers add.
  */
 import { leaves } from "../fieldpath/set.ts";

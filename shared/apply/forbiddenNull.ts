@@ -1,7 +1,7 @@
 /**
- * Null where a custom resource's schema doesn't allow it: what a map or list becomes whose last field nobody owns any more, while
- * the manifest still holds it as `{}`. The API server's validation refuses that.
- * Invariant: says nothing about metadata, fields with a default, and content without a definite type.
+ * Detects nulls that a custom resource's schema forbids. A map or list becomes null when its last field is pruned while the manifest still
+ * has it as `{}`, and the API server's validation rejects that.
+ * Invariant: metadata, defaulted fields and untyped content are never reported.
  * Counterpart in Go: apiextensions-apiserver structural schema pruning of nulls, and its validation.
  */
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
@@ -12,7 +12,7 @@ import { keyType, resolveRef } from "../schema/resolve.ts";
 import type { ApplyOutcome } from "./model.ts";
 import { invalidObject } from "./refusals.ts";
 
-/** The refusal of an object that holds such a null where `live` doesn't. */
+/** The server's error for a forbidden null that `live` does not have. */
 export function refusalOfNull(
   object: Value,
   live: Value,
@@ -35,7 +35,7 @@ interface FoundNull {
   readonly type: string;
 }
 
-/** Lists are not entered: an item that is null has been refused before. */
+/** Lists are skipped, because null items are rejected earlier. */
 function findNull(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema, path: FieldPath): FoundNull | undefined {
   const map = resolveRef(schema, ref)?.map;
   if (value === live || !(value instanceof Map) || map === undefined) return undefined;
@@ -54,7 +54,7 @@ function findNull(value: Value, live: Value | undefined, ref: TypeRef, schema: S
   return undefined;
 }
 
-/** The one kind of value that a field must have, undefined where null may pass. */
+/** The type that a field must have, or undefined if null is allowed. */
 function forbids(type: TypeRef, struct: StructField | undefined, atom: Atom | undefined): string | undefined {
   if (type.nullable === true || struct?.default !== undefined || atom === undefined) return undefined;
   if (atom.scalar === undefined && atom.list === undefined && atom.map !== undefined) return "object";

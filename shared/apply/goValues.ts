@@ -1,6 +1,6 @@
 /**
- * Values that the merge takes but a Go type of a built-in kind cannot read: quantities, times, int-or-string.
- * Invariant: they come in the order of the manifest; what the live object holds was read before.
+ * Finds values that the merge accepts but a built-in Go type cannot parse: quantities, timestamps, int-or-string.
+ * Invariant: results are in manifest order. Live values were already parsed by the server.
  * Counterpart in Go: UnmarshalJSON of resource.Quantity, meta/v1 Time and MicroTime, intstr.IntOrString.
  */
 import { printJsonNumber } from "../fieldpath/json.ts";
@@ -11,13 +11,13 @@ import type { SchemaType, TypeRef } from "../schema/model.ts";
 import { keyType, resolveRef } from "../schema/resolve.ts";
 import { elementsOf } from "../typed/listItem.ts";
 
-/** A value that cannot be read, and Go's words for it. */
+/** An unparsable value and Go's error message. */
 export interface Unreadable {
   readonly path: FieldPath;
   readonly reason: string;
 }
 
-/** What of a manifest the server fails on when it turns the merged object into its Go type. */
+/** Finds the manifest values that fail when the server converts the merged object to its Go type. */
 export function unreadableValues(config: Value, { schema, type }: SchemaType): readonly Unreadable[] {
   const found: Unreadable[] = [];
   const steps: PathElement[] = [];
@@ -30,7 +30,7 @@ export function unreadableValues(config: Value, { schema, type }: SchemaType): r
     if (value === null) return;
     const read = ref.named === undefined ? undefined : readers.get(ref.named);
     if (read !== undefined) {
-      // A map or list that fits no type was found before.
+      // Schema validation has already reported a map or list of the wrong type.
       const isValidationError = typeof value === "object" && resolveRef(schema, ref)?.map === undefined;
       const reason = isValidationError ? undefined : read(value);
       if (reason !== undefined) found.push({ path: [...steps], reason });
@@ -66,7 +66,7 @@ function intOrStringProblem(value: Value): string | undefined {
   return `json: cannot unmarshal ${number} into Go value of type int32`;
 }
 
-/** Go reads a time along its layout, part by part. */
+/** Go parses a timestamp by matching its layout part by part. */
 function timeProblem(fraction: readonly [string, RegExp]): (value: Value) => string | undefined {
   const parts = [...dateAndTime, fraction, ["Z07:00", /^(?:Z|[+-]\d\d:\d\d)/]] as const;
   const layout = parts.map(([text]) => text).join("");

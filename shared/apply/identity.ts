@@ -1,12 +1,12 @@
 /**
- * Who a manager is, as text.
+ * Serializes a field manager's identity.
  * Invariant: two entries are one manager exactly if these texts are equal; conflicts are listed in the order of these texts.
  * Counterpart in Go: managedfields `BuildManagerIdentifier`.
  */
 import { printJsonString } from "../fieldpath/json.ts";
 import type { ManagerIdentity } from "./model.ts";
 
-/** The identity as the JSON text under which the API server keeps it: an applier is the same at every version. */
+/** The JSON key under which the API server tracks a manager. Apply entries omit the API version. */
 export function identityText({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
   const version = operation === "Update" ? apiVersion : "";
   const all =
@@ -14,12 +14,12 @@ export function identityText({ manager, operation, apiVersion, subresource }: Ma
   return `{${all.slice(1)}}`;
 }
 
-/** With a comma before it. What is empty is left out. */
+/** Prints a JSON member with a leading comma, or nothing for an empty value. */
 function member(key: string, value: string): string {
   return value === "" ? "" : `,"${key}":${printJsonString(value, true)}`;
 }
 
-/** Whether a record was made through the API group of a version. */
+/** Whether a managedFields entry belongs to the API group of `apiVersion`. */
 export function isOfGroup(entry: ManagerIdentity, apiVersion: string): boolean {
   return groupOf(entry.apiVersion) === groupOf(apiVersion);
 }

@@ -15,7 +15,7 @@ import { compare } from "../typed/compare.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import { validate } from "../typed/validate.ts";
 
-/** The one manager that the server treats so. */
+/** The only manager for which the server handles the last-applied annotation. */
 export const kubectlManager = "kubectl";
 
 export const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
@@ -30,7 +30,7 @@ export function fieldsOfLastApplied(live: Value, apiVersion: string, type: Schem
   return [modified, added, removed].reduce(difference, fieldSetOf(value, type));
 }
 
-/** The object with the annotation renewed from what was applied; as it is where it carries none. */
+/** Updates the last-applied annotation from the applied configuration, if the object has one. */
 export function renewLastApplied(object: Value, config: Value): Value {
   const annotations = annotationsOf(object);
   if ((annotations?.get(lastAppliedAnnotation) ?? "") === "") return object;
@@ -39,14 +39,14 @@ export function renewLastApplied(object: Value, config: Value): Value {
   return withAnnotations(object, renewed);
 }
 
-/** The text that tells an object in its annotation. */
+/** Serializes an object for its last-applied annotation. */
 export function lastAppliedText(object: Value): string {
   const annotations = annotationsOf(object);
   annotations?.delete(lastAppliedAnnotation);
   return `${printStandardJson(withAnnotations(object, annotations))}\n`;
 }
 
-/** The annotations as Go reads them into texts: null is "", and where one is anything else there are none. */
+/** Reads annotations as Go does: null becomes "", and any other non-string value discards them all. */
 export function annotationsOf(object: Value): Map<string, string> | undefined {
   const annotations = valueAt(object, "metadata", "annotations");
   if (!isMap(annotations)) return undefined;
@@ -58,7 +58,7 @@ export function annotationsOf(object: Value): Map<string, string> | undefined {
   return texts;
 }
 
-/** The object with these annotations, or without any; as it is where it has no metadata. */
+/** Replaces or removes an object's annotations. An object without metadata is unchanged. */
 export function withAnnotations(object: Value, annotations: ReadonlyMap<string, string> | undefined): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata)) return object;

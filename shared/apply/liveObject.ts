@@ -1,6 +1,6 @@
 /**
- * What an apply needs of the live object, computed once per object: an editor asks at every keystroke, the object stays.
- * Invariant: memoised on the object itself, which nobody changes.
+ * Data derived from the live object, cached because the editor predicts on every keystroke while the object rarely changes.
+ * Invariant: caches are keyed by the object, which is immutable.
  * No counterpart in Go: the server sees an object once.
  */
 import type { FieldPath } from "../fieldpath/pathElement.ts";
@@ -23,7 +23,7 @@ export function withoutManagedFields(object: Value): Value {
   return answer;
 }
 
-/** Why the object doesn't fit its type; items with equal keys are no reason. */
+/** Validates a live object against its type, allowing duplicate list keys. */
 export function liveProblems(object: Value, type: SchemaType): readonly Problem[] {
   if (!isMap(object)) return validate(object, type, { allowDuplicates: true });
   const known = checked.get(object);
@@ -33,7 +33,7 @@ export function liveProblems(object: Value, type: SchemaType): readonly Problem[
   return problems;
 }
 
-/** The object with the given fields, and what lies below them, as they are in `live`: so endpoints ignore what is not theirs. */
+/** Restores the given subtrees from `live`, as an endpoint does for fields that it does not write. */
 export function withReset(object: Value, live: Value, resetFields: FieldSet): Value {
   let reset = object;
   for (const path of pathsOf(resetFields)) reset = resetAt(reset, live, path);

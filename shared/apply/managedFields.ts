@@ -1,6 +1,6 @@
 /**
- * `metadata.managedFields`, in and out.
- * Invariant: what the API server could not decode is a problem with the server's words; of two entries of one manager the later counts.
+ * Decodes and encodes `metadata.managedFields`.
+ * Invariant: undecodable entries are reported with the server's error text. If a manager has two entries, the later wins.
  * Counterpart in Go: managedfields/internal managedfields.go.
  */
 import { compareNames } from "../fieldpath/compare.ts";
@@ -31,12 +31,12 @@ export function decodeManagedFields(object: Value): {
   return { entries: [...byManager.values()], problems };
 }
 
-/** The list as the API server stores it, in its order; undefined where nobody owns anything. */
+/** The list as the API server stores it, in its order; undefined if it is empty. */
 export function encodeManagedFields(entries: readonly ManagedFieldsEntry[]): Value | undefined {
   return entries.length === 0 ? undefined : sortEntries(entries).map(encodeEntry);
 }
 
-/** The order of storing: appliers first, then by time in seconds, manager, version and subresource. */
+/** Sorts in the server's order: Apply entries first, then by time in seconds, manager, version and subresource. */
 export function sortEntries(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
   return [...entries].sort(
     (a, b) =>

@@ -1,13 +1,13 @@
 /**
- * What this room speaks of: managers and their records, live objects, an apply, and what the API server answers.
- * Invariant: plain data, never changed once made.
+ * The types of the apply module: managers, managedFields entries, live objects, requests and outcomes.
+ * Invariant: all are plain, immutable data.
  */
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 
-/** Who wrote: the identity under which the API server keeps a field set. Counterpart in Go: managedfields BuildManagerIdentifier. */
+/** The identity under which the API server keeps a field set. Counterpart in Go: managedfields BuildManagerIdentifier. */
 export interface ManagerIdentity {
   readonly manager: string;
   readonly operation: "Apply" | "Update";
@@ -19,24 +19,24 @@ export interface ManagerIdentity {
 
 /** One decoded entry of `metadata.managedFields`. */
 export interface ManagedFieldsEntry extends ManagerIdentity {
-  /** RFC 3339 as recorded; a manager that joined by sharing and writes to `/scale` have none. */
+  /** An RFC 3339 timestamp. Absent for `/scale` writes and for a manager that only shared existing fields. */
   readonly time: string | undefined;
   readonly fields: FieldSet;
 }
 
-/** An object with its ownership decoded, which is worth doing once per version of it. */
+/** An object with decoded managedFields. Decode it once per resourceVersion. */
 export interface DecodedObject {
   readonly object: Value;
   readonly managedFields: readonly ManagedFieldsEntry[];
   /** Entries that could not be decoded: the API server refuses every apply on them. */
   readonly problems: readonly string[];
-  /** The same object as served at other versions that its records name; a version that was not read is missing. */
+  /** The object as served at the other API versions in its managedFields, as far as they were read. */
   readonly atVersions?: ReadonlyMap<string, Value>;
 }
 
 /** A server-side apply. */
 export interface ApplyRequest {
-  /** Undefined: there is no such object yet. */
+  /** Undefined if the object does not exist yet. */
   readonly live: DecodedObject | undefined;
   /** The manifest's object. */
   readonly config: Value;
@@ -49,9 +49,9 @@ export interface ApplyRequest {
   /** "" for the object itself. */
   readonly subresource: string;
   readonly resetFields: FieldSet;
-  /** The time to record, RFC 3339; absent: new records have none. */
+  /** The RFC 3339 timestamp for new managedFields entries, if any. */
   readonly time?: string;
-  /** All versions at which the server knows the kind, where that is known: it fails on records of others. */
+  /** All versions of the kind on the server, if known. Entries of other versions make the apply fail. */
   readonly versions?: readonly string[];
 }
 
@@ -80,7 +80,9 @@ export type ApplyOutcome =
       readonly conflicts: readonly Conflict[];
       readonly forced: () => ApplyOutcome;
     }
-  /** Refused before or beside ownership: typed validation, managedFields in the manifest, undecodable records, stale resourceVersion. */
+  /**
+   * Refused for a reason other than ownership: typed validation, managedFields in the manifest, undecodable entries, stale resourceVersion.
+   */
   | { readonly verdict: "refused"; readonly code: number; readonly message: string; readonly path?: FieldPath }
-  /** The server decides, for these reasons: records at another version of the kind, a schema that does not fit. `conflicts`: what is certain already. */
+  /** Only the server can decide, because of entries at another API version or a mismatched schema. `conflicts`: those already certain. */
   | { readonly verdict: "undecided"; readonly reasons: readonly string[]; readonly conflicts: readonly Conflict[] };

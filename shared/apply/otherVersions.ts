@@ -1,9 +1,8 @@
 /**
- * Owners recorded at another version of the kind. The API server converts the object to judge them; we cannot convert.
- *
- * Invariant: a field is taken to be the same at both versions where both schemas name and merge it alike and, if the live object was
- * read at both, it has one value in both. An owner is judged if all that it owns, or all that the write touches, are such fields: then
- * no field of the one can be a renamed field of the other. Everything else is left to the server.
+ * Handles managers recorded at another API version. The server converts the object to check them, which is not possible here.
+ * Invariant: a field counts as the same in both versions if both schemas name and merge it alike and, when the live object was read at
+ * both, its values match. A manager is checked only if all its fields, or all fields that the write touches, are the same, which rules out
+ * renamed fields. Everything else is left to the server.
  * Counterpart in Go: managedfields/internal versionconverter.go, which converts where we compare.
  */
 import { equalValues } from "../fieldpath/compare.ts";
@@ -28,7 +27,7 @@ export interface OtherVersions {
   readonly filter: Filter;
 }
 
-/** Whether an owner at another version can be judged about a write that touches these fields, and if not, why. */
+/** Whether conflicts with a manager at another API version can be predicted for these fields, and if not, why. */
 export function certaintyAbout(entry: ManagedFieldsEntry, touched: FieldSet, versions: OtherVersions): Certainty {
   const { manager, apiVersion } = entry;
   const recorded = `${manager} was recorded at ${apiVersion}`;
@@ -42,14 +41,14 @@ export function certaintyAbout(entry: ManagedFieldsEntry, touched: FieldSet, ver
   const there: Rendering = { type, object: versions.liveAt?.get(apiVersion) };
   const same = (set: FieldSet, whenAbsent: boolean): boolean =>
     [...pathsOf(set)].every((path) => isSameField(path, here, there, whenAbsent));
-  // What is touched may not be there yet; an owned field that is nowhere may be made of anything.
+  // A touched field may not exist yet, but an owned field that is absent could be converted from any other field.
   if (same(touched, true) || same(versions.filter(entry.fields), false)) return { kind: "certain" };
   return { kind: "serverDecides", reason: `${recorded}, which names some fields differently` };
 }
 
 /**
- * Without a webhook, custom resources are taken as they are, and the server fails on fields that the other version lacks. There is a
- * webhook where the object at the other version holds what it doesn't hold here.
+ * Without a conversion webhook, custom resources are copied unchanged, and the server fails on fields that the other version lacks. A
+ * webhook is assumed if the object has content at the other version that it lacks at this one.
  */
 function mayFailToConvert({ live, config, builtIn }: OtherVersions, there: SchemaType, liveThere: Value | undefined): boolean {
   const fits = (object: Value): boolean => validate(object, there, { allowDuplicates: true }).length === 0;
@@ -64,7 +63,7 @@ function isPartOf(part: Value, whole: Value | undefined): boolean {
   return [...part].every(([key, value]) => isPartOf(value, whole.get(key)));
 }
 
-/** The object at one version; unknown where it was not read there. */
+/** The object at one API version; `object` is undefined if it was not read at that version. */
 interface Rendering {
   readonly type: SchemaType;
   readonly object: Value | undefined;
@@ -94,7 +93,7 @@ function isMergedAlike(a: Atom | undefined, b: Atom | undefined): boolean {
   );
 }
 
-/** A container that is no leaf: its fields and items are paths of their own. */
+/** Whether the value is a granular container, whose fields or items have their own paths. */
 function holdsFields(value: Value, type: SchemaType): boolean {
   const atom = resolve(type);
   return (isMap(value) && atom?.map?.relationship !== "atomic") || (isList(value) && atom?.list?.relationship === "associative");

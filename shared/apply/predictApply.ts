@@ -51,7 +51,7 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
   return { verdict: "conflict", message: conflictMessage(conflicts), conflicts, forced: () => stored(outcome.forced()) };
 }
 
-/** Manager `kubectl` may take what the last-applied annotation covers; it is told only of the other conflicts. */
+/** The `kubectl` manager may take fields that the last-applied annotation covers, so only other conflicts are reported. */
 function asKubectl({ live, manager, type }: ApplyRequest, { write }: PreparedApply, outcome: WriteOutcome): WriteOutcome {
   if (outcome.kind !== "conflict" || manager !== kubectlManager || live === undefined) return outcome;
   const allowed = fieldsOfLastApplied(write.live, write.apiVersion, type);
@@ -64,7 +64,7 @@ function asKubectl({ live, manager, type }: ApplyRequest, { write }: PreparedApp
   return conflicts.size === 0 ? outcome.forced() : { ...outcome, conflicts };
 }
 
-/** Managers in the order of their identity, and of each the paths in the order of its set. */
+/** Lists conflicts by manager identity, then in field set order. */
 function listConflicts({ entries }: PreparedApply, conflicts: ReadonlyMap<string, FieldSet>): readonly Conflict[] {
   const listed: Conflict[] = [];
   for (const [key, set] of [...conflicts].sort(([a], [b]) => compareNames(a, b))) {
@@ -74,7 +74,7 @@ function listConflicts({ entries }: PreparedApply, conflicts: ReadonlyMap<string
   return listed;
 }
 
-/** The records at other versions that cannot be judged, each with the reason. */
+/** The entries at other API versions whose conflicts cannot be predicted, each with the reason. */
 function doubtsAbout(
   request: ApplyRequest,
   { entries, write, builtIn }: PreparedApply,
@@ -85,7 +85,7 @@ function doubtsAbout(
   const doubts = new Map<ManagerIdentity, string>();
   for (const [key, entry] of entries) {
     if (entry.apiVersion === write.apiVersion) continue;
-    // What the applier drops of its last apply is found at the version of that one.
+    // The server prunes the applier's dropped fields at the API version of its previous apply.
     const concerned = key === write.self ? union(touched, entry.fields) : touched;
     const certainty = certaintyAbout(entry, concerned, versions);
     if (certainty.kind === "serverDecides") doubts.set(entry, certainty.reason);

@@ -1,8 +1,7 @@
 /**
- * What an ordinary write (create, edit, PUT, patch, a controller's update) does to ownership.
- *
- * Invariant: the writer owns what it changed or added, everybody else loses it; writing a value that is there already gives
- * nothing. An object that nobody is recorded on stays so until the first apply. Values that don't fit their type change no record.
+ * Predicts how a non-apply write (create, edit, PUT, patch, a controller's update) changes ownership.
+ * Invariant: the writer takes the fields that it changes or adds from all other managers; an unchanged value gains no ownership. An object
+ * without managedFields stays untracked until its first apply. Values of the wrong type leave managedFields unchanged.
  * Counterpart in Go: the managedfields package's chain for Update, from FieldManager to StructuredMerge.
  */
 import { emptySet, equalSets, type FieldSet, isEmpty, union } from "../fieldpath/set.ts";
@@ -19,7 +18,7 @@ import { stripMeta } from "./stripMeta.ts";
 import { type OwnedSet, update } from "./updater.ts";
 
 export interface UpdateRequest {
-  /** Undefined: the object is created. */
+  /** Undefined if the write creates the object. */
   readonly live: DecodedObject | undefined;
   /** The whole object as it is written, its managedFields included if the writer sent them. */
   readonly object: Value;
@@ -28,16 +27,16 @@ export interface UpdateRequest {
   /** "" for the object itself. */
   readonly subresource: string;
   readonly resetFields: FieldSet;
-  /** The time to record, RFC 3339; absent: new records have none. */
+  /** The RFC 3339 timestamp for new managedFields entries, if any. */
   readonly time?: string;
 }
 
-/** The records after the write, in the order of storing. */
+/** The managedFields after the write, in the server's order. */
 export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEntry[] {
   const { live, object, type, subresource } = request;
   const recorded = recordsToStartFrom(request);
   if (live !== undefined && recorded.length === 0) return [];
-  // A write whose effect on ownership the server cannot tell leaves the records as they are stored.
+  // If the server cannot compute ownership for a write, it keeps the stored managedFields.
   if ([live?.object ?? null, object].some((value) => liveProblems(value, type).length > 0)) return live?.managedFields ?? [];
   const apiVersion = stringAt(object, "apiVersion") ?? "";
   const kind = stringAt(object, "kind") ?? "";
@@ -48,7 +47,7 @@ export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEnt
   }
   const before = live === undefined ? zeroValue(type) : withoutManagedFields(live.object);
   const filter = writeFilter(kind, subresource, request.resetFields);
-  // The writer's older record is somebody else's until the end: only what it changes now gets the new time.
+  // Treat the writer's existing entry as a separate manager until the end, so that only actual changes update its timestamp.
   const outcome = update({ live: before, object: withoutManagedFields(object), type, apiVersion, owners, self: currentOperation, filter });
   if (outcome.kind !== "written") return live?.managedFields ?? [];
 
@@ -66,12 +65,12 @@ export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEnt
   return sortEntries(capManagers([...records.values()]));
 }
 
-/** No identity of a real manager looks like this. */
+/** A temporary key that cannot collide with a real manager identity. */
 const currentOperation = "current-operation";
 
 /**
- * The records that the server starts from: the live object's for a subresource; else those that the writer sent, where they can be
- * read. A writer that sends an empty list wipes them.
+ * The managedFields that the server starts from: the live object's for a subresource, otherwise those in the request if they can be
+ * decoded. Sending an empty list clears them.
  */
 function recordsToStartFrom({ live, object, subresource }: UpdateRequest): readonly ManagedFieldsEntry[] {
   const stored = live === undefined || live.problems.length > 0 ? [] : live.managedFields;

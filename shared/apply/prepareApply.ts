@@ -1,6 +1,6 @@
 /**
- * An apply as the merge takes it: the live object without records, owners by identity, and the fields that count.
- * Invariant: what is prepared depends on nothing but the request; where nobody is recorded, `before-first-apply` is.
+ * Prepares the merge's inputs: the live object without managedFields, owners by identity, and the field filter.
+ * Invariant: the result depends only on the request. An object without managers gets `before-first-apply`.
  * Counterpart in Go: what managedfields' FieldManager, SkipNonApplied and BuildManagerInfo do on the way in.
  */
 import { emptySet, isEmpty } from "../fieldpath/set.ts";
@@ -17,13 +17,13 @@ import { type Filter, type OwnedSet, update, type Write } from "./updater.ts";
 export interface PreparedApply {
   readonly write: Write;
   readonly self: ManagerIdentity;
-  /** The records by identity, `before-first-apply` among them where it comes into being. */
+  /** The managedFields entries by identity, including a new `before-first-apply` entry. */
   readonly entries: ReadonlyMap<string, ManagedFieldsEntry>;
-  /** The kind comes with Kubernetes, so a Go type stands behind it. */
+  /** Whether the kind is built in, and so backed by a Go type. */
   readonly builtIn: boolean;
 }
 
-/** Prepares a request that nothing speaks against. */
+/** Prepares a request that has passed the pre-merge checks. */
 export function prepareApply(request: ApplyRequest): PreparedApply {
   const { config, type, typeAt, subresource } = request;
   const apiVersion = stringAt(config, "apiVersion") ?? "";
@@ -42,7 +42,7 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
   return { write, self, entries, builtIn };
 }
 
-/** What is written: the object's version, whether it is a built-in kind, and which fields count. */
+/** The write's API version, whether its kind is built in, and its field filter. */
 interface Target {
   readonly apiVersion: string;
   readonly builtIn: boolean;
@@ -50,8 +50,8 @@ interface Target {
 }
 
 /**
- * Records at a version that the server knows no more are dropped, where it did not refuse; so are those of a built-in kind that were
- * made through another group (events have two).
+ * Drops entries of versions that the server no longer knows, if it did not reject them, and a built-in kind's entries from another API
+ * group (events have two).
  */
 function recordedEntries(request: ApplyRequest, live: Value, target: Target): readonly ManagedFieldsEntry[] {
   const recorded = request.live?.managedFields ?? [];
@@ -63,8 +63,8 @@ function recordedEntries(request: ApplyRequest, live: Value, target: Target): re
 }
 
 /**
- * The owner that the API server invents when an object without any record is first applied to: all that is there belongs to it, but for
- * what the Go type of a built-in kind writes on its own.
+ * The entry that the API server creates on the first apply to an object without managedFields. It owns all existing fields, except those
+ * that a built-in Go type always writes.
  */
 function beforeFirstApply({ type, subresource, time }: ApplyRequest, live: Value, target: Target): readonly ManagedFieldsEntry[] {
   const { apiVersion, filter } = target;

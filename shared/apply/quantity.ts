@@ -1,14 +1,15 @@
 /**
- * Amounts, as Kubernetes reads quantities ("1000m" and "1"). The API server stores each in one canonical spelling, and decides conflicts by
- * the texts, not the amounts. Counterpart in Go: apimachinery `resource.Quantity`.
+ * Parses and compares Kubernetes quantities ("1000m" equals "1"). The API server stores a canonical form, but detects conflicts by
+ * comparing strings rather than numeric values.
+ * Counterpart in Go: apimachinery `resource.Quantity`.
  */
 
-/** Both are quantities, and of one amount. */
+/** Whether both strings are quantities of equal value. */
 export function isSameQuantity(a: string, b: string): boolean {
   return compareQuantities(a, b) === 0;
 }
 
-/** Below zero where the first is less; undefined where one of them is no quantity. */
+/** Negative if the first is smaller; undefined if either is not a quantity. */
 export function compareQuantities(a: string, b: string): number | undefined {
   const left = parse(a);
   const right = parse(b);
@@ -20,8 +21,8 @@ export function compareQuantities(a: string, b: string): number | undefined {
 }
 
 /**
- * The text that the API server stores of an amount: "1" of "1000m", "1536Mi" of "1.5Gi"; suffixes by powers of two stay such. Undefined for
- * what is no quantity, is rounded, or has no suffix that is large enough.
+ * The canonical form that the API server stores: "1" for "1000m", "1536Mi" for "1.5Gi". Binary suffixes stay binary. Undefined if the
+ * quantity is invalid, would be rounded, or is too large for any suffix.
  */
 export function storedQuantity(text: string): string | undefined {
   const amount = parse(text);
@@ -45,14 +46,14 @@ export function storedQuantity(text: string): string | undefined {
   return power === 0 ? `${digits}` : suffix === undefined ? undefined : `${digits}${suffix}`;
 }
 
-/** In units of nano; what is larger is cut down to it. */
+/** The cap on binary quantities, in nano units. */
 const maxBinary = 2n ** 63n * 10n ** 9n;
 
 function magnitude(value: bigint): bigint {
   return value < 0n ? -value : value;
 }
 
-/** What looks canonical to Go's parser at first sight stays as it is written. */
+/** Whether Go's parser takes the string as already canonical and keeps it verbatim. */
 function isKept(text: string): boolean {
   const match = /^[+-]?0*([1-9]\d*)?(?:\.(\d*))?(?:([A-Za-z]+)([+-]?\d+)?)?$/.exec(text);
   if (text === "0" || match === null) return text === "0";
@@ -64,7 +65,7 @@ function isKept(text: string): boolean {
   return digits.length <= 18 && scale >= -9 && scale % 3 === 0 && !digits.endsWith("000") && !digits.startsWith("0");
 }
 
-/** The amount in units of 10^ten, undefined where it is no whole number of them. */
+/** The quantity in units of 10^unit; undefined if that is not an integer. */
 function scaled({ digits, ten, two }: Quantity, unit: number): bigint | undefined {
   const all = digits * 2n ** BigInt(two);
   const by = ten - unit;

@@ -1,6 +1,6 @@
 /**
  * Why the API server refuses an apply before it merges, or right after.
- * Invariant: code and words are the server's own, as far as it does not print internals of Go; of several reasons its first is given.
+ * Invariant: status codes and messages match the server's, except for Go internals. Only the server's first error is returned.
  * Counterpart in Go: managedfields/internal structuredmerge.go, apiserver's patch handler.
  */
 import { fieldPath } from "../fieldpath/pathElement.ts";
@@ -16,7 +16,7 @@ import type { ApplyOutcome, ApplyRequest } from "./model.ts";
 
 type Refusal = Extract<ApplyOutcome, { verdict: "refused" }>;
 
-/** In the server's order: undecodable records, records in the manifest, values that don't fit, versions that are gone. */
+/** Checks in the server's order: undecodable entries, managedFields in the manifest, schema errors, removed API versions. */
 export function refusalBeforeMerge(request: ApplyRequest): Refusal | undefined {
   const { live, config, type } = request;
   const [undecodable] = live?.problems ?? [];
@@ -31,8 +31,8 @@ export function refusalBeforeMerge(request: ApplyRequest): Refusal | undefined {
 }
 
 /**
- * A value that the Go type of a built-in kind cannot read. Where records at another version make the server convert, it finds this out
- * before it looks for conflicts.
+ * Rejects a value that the Go type of a built-in kind cannot read. Where entries at another version make the server convert, it finds this
+ * out before it looks for conflicts.
  */
 export function refusalOfValue(request: ApplyRequest, converts: boolean): Refusal | undefined {
   const [found] = unreadableValues(request.config, request.type);
@@ -43,7 +43,7 @@ export function refusalOfValue(request: ApplyRequest, converts: boolean): Refusa
   return { ...refuse(500, message), path: found.path };
 }
 
-/** A manifest that says which object or which version of it it was written against, and that is not the live one; one without a name. */
+/** Rejects a manifest that has no name, or whose uid or resourceVersion does not match the live object. */
 export function staleObject({ live, config, resetFields }: Pick<ApplyRequest, "live" | "config" | "resetFields">): Refusal | undefined {
   const name = stringAt(live?.object, "metadata", "name") ?? stringAt(config, "metadata", "name") ?? "";
   if (name === "") return refuse(400, "the name of the object was undeterminable: name must be provided");
@@ -61,13 +61,13 @@ export function staleObject({ live, config, resetFields }: Pick<ApplyRequest, "l
   return refuse(422, invalidObject(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`));
 }
 
-/** What the server says of an object that its validation refuses, for these reasons. */
+/** The server's error message for an object that fails validation. */
 export function invalidObject(object: Value, reasons: string): string {
   const [kind, name] = [stringAt(object, "kind") ?? "", stringAt(object, "metadata", "name") ?? ""];
   return `${kind}${dotGroup(stringAt(object, "apiVersion") ?? "")} "${name}" is invalid: ${reasons}`;
 }
 
-/** What the server says to a write that was made from another version of the object. */
+/** The server's error message for a stale resourceVersion. */
 export const modified = "the object has been modified; please apply your changes to the latest version and try again";
 
 interface NamedObject {
@@ -76,12 +76,12 @@ interface NamedObject {
   readonly name: string;
 }
 
-/** What the server says of a write whose preconditions don't hold, for this reason. */
+/** The server's error message for a failed precondition. */
 export function unfulfilled(object: NamedObject, reason: string): string {
   return `Operation cannot be fulfilled on ${resourceOf(object)} "${object.name}": ${reason}`;
 }
 
-/** "deployments.apps"; of a kind that is not built in the usual plural. */
+/** The qualified resource name, "deployments.apps". Custom kinds are assumed to have a regular plural. */
 export function resourceOf({ apiVersion, kind }: Omit<NamedObject, "name">): string {
   return `${bundledKind(apiVersion, kind)?.resource ?? `${kind.toLowerCase()}s`}${dotGroup(apiVersion)}`;
 }
@@ -90,11 +90,11 @@ function dotGroup(apiVersion: string): string {
   return apiVersion.includes("/") ? `.${apiVersion.slice(0, apiVersion.indexOf("/"))}` : "";
 }
 
-/** Records at other versions make the server convert the live object, which fails on items with equal keys and on lost versions. */
+/** Entries at other API versions make the server convert the live object, which fails on duplicate keys and removed versions. */
 function refusalOfVersions({ live, config, type, versions }: ApplyRequest): Refusal | undefined {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   const builtIn = bundledKind(apiVersion, stringAt(config, "kind") ?? "") !== undefined;
-  // Records of a built-in kind that were made through another group are dropped unseen.
+  // The server silently drops a built-in kind's entries from another API group.
   const others = live?.managedFields.filter((entry) => entry.apiVersion !== apiVersion && (!builtIn || isOfGroup(entry, apiVersion))) ?? [];
   if (live === undefined || others.length === 0) return undefined;
   const lost = others.find((entry) => versions?.includes(entry.apiVersion) === false);
@@ -105,7 +105,7 @@ function refusalOfVersions({ live, config, type, versions }: ApplyRequest): Refu
   return problems.length === 0 ? undefined : refuse(500, `failed to convert the live object: ${printProblems(problems)}`);
 }
 
-/** As Go prints them: the core group's version after a slash. */
+/** The group, version and kind as Go prints them: "/v1" for the core group. */
 function kindOf(config: Value): { readonly groupVersion: string; readonly kind: string } {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   return { groupVersion: apiVersion.includes("/") ? apiVersion : `/${apiVersion}`, kind: stringAt(config, "kind") ?? "" };

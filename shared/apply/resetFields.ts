@@ -1,7 +1,7 @@
 /**
- * The fields that an endpoint of the API server resets before a write: nobody gets to own them there, and they never conflict.
- * Invariant: of a built-in kind what a real server did (resetFields.json, learned by test/cluster/tables); of any other only what holds for
- * every custom resource.
+ * The fields that an API endpoint resets before a write. They cannot be owned through that endpoint and never conflict.
+ * Invariant: built-in kinds use resetFields.json, recorded from a real server by test/cluster/tables. Other kinds use only the rules common
+ * to all custom resources.
  * Counterpart in Go: each kind's strategy, `GetResetFields`.
  */
 import { keepAlong, type Pattern } from "../fieldpath/filter.ts";
@@ -10,13 +10,13 @@ import { emptySet, type FieldSet, recursiveDifference, setOf } from "../fieldpat
 import data from "../schema/resetFields.json" with { type: "json" };
 import type { Filter } from "./updater.ts";
 
-/** By kind and endpoint ("" for the object itself) the paths that are reset, each with all that lies below. */
+/** The reset subtrees by kind and subresource ("" for the main resource). */
 export interface ResetsTable {
   readonly version: string;
   readonly kinds: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 }
 
-/** What a write to `subresource` ("" for the object itself) leaves as it is, with all that lies below. */
+/** The subtrees that a write to `subresource` ("" for the main resource) cannot change. */
 export function resetFieldsOf(apiVersion: string, kind: string, subresource: string, hasStatusSubresource: boolean): FieldSet {
   const key = `${apiVersion} ${kind}`;
   const row = Object.hasOwn(table.kinds, key) ? table.kinds[key] : undefined;
@@ -27,13 +27,13 @@ export function resetFieldsOf(apiVersion: string, kind: string, subresource: str
 
 const table: ResetsTable = data;
 
-/** What a write leaves of a field set. */
+/** Builds a filter that keeps only the fields that the endpoint can write. */
 export function writeFilter(kind: string, subresource: string, resetFields: FieldSet): Filter {
   const only = kind === "Pod" ? podPatterns.get(subresource) : undefined;
   return only === undefined ? (set) => recursiveDifference(set, resetFields) : (set) => keepAlong(set, only);
 }
 
-/** Two subresources of pods take nothing but these. */
+/** The only fields that these two Pod subresources accept. */
 const podPatterns: ReadonlyMap<string, readonly Pattern[]> = new Map<string, readonly Pattern[]>([
   ["ephemeralcontainers", [fieldPath("spec", "ephemeralContainers")]],
   [

@@ -1,8 +1,6 @@
 /**
- * The records of an object as its `/scale` endpoint shows them, and back after a write there.
- *
- * Invariant: a scale object has one field to own; who owns the parent's replicas owns it there. The parent's other fields never
- * change owner.
+ * Converts managedFields between an object and its `/scale` subresource.
+ * Invariant: a Scale has one ownable field, owned by the managers of the parent's replicas. The parent's other fields never change owner.
  * Counterpart in Go: managedfields `ScaleHandler`.
  */
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
@@ -17,7 +15,7 @@ const scaleVersion = "autoscaling/v1";
 const scaleReplicas = fieldPath("spec", "replicas");
 const scaleFields: FieldSet = setOf(scaleReplicas);
 
-/** The records that the scale object has. */
+/** The managedFields of the Scale object. */
 export function toScaleRecords(parent: readonly ManagedFieldsEntry[], paths: ReplicasPaths): readonly ManagedFieldsEntry[] {
   return parent.flatMap((entry) => {
     const path = paths.get(entry.apiVersion);
@@ -28,9 +26,8 @@ export function toScaleRecords(parent: readonly ManagedFieldsEntry[], paths: Rep
 }
 
 /**
- * The parent's records after the scale object, written at `parentVersion`'s endpoint, got the records `scale`. A manager is found
- * again only by its whole identity, so an updater's record, whose version differs on the two sides, is always replaced by one
- * without time.
+ * Merges the Scale's managedFields back into the parent's after a write at `parentVersion`. Managers are matched by full identity, so an
+ * Update entry, whose API version differs on the two sides, is always replaced by one without a timestamp.
  */
 export function fromScaleRecords(
   parent: readonly ManagedFieldsEntry[],
@@ -53,7 +50,7 @@ export function fromScaleRecords(
   const path = paths.get(parentVersion);
   for (const entry of left.values()) {
     if (path === undefined || path === null || !has(entry.fields, scaleReplicas)) continue;
-    // The server looks the time up among the parent's records, where a new writer has none.
+    // The server takes the timestamp from the parent's entries, so a new writer gets none.
     records.push({ ...entry, apiVersion: parentVersion, time: undefined, fields: setOf(path) });
   }
   return records;

@@ -1,12 +1,11 @@
 /**
- * What the API server itself writes into objects of some kinds at each update, beside defaults: fields that it makes of others, or that only it
- * may change.
+ * Fields other than defaults that the API server sets on each update of some kinds: derived fields, and those only it may change.
  * Counterpart in Go: the registries' `PrepareForUpdate` and the conversions of core/v1 and apps/v1.
  */
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { withServiceFields } from "./serviceFields.ts";
 
-/** The object of a built-in kind as it is stored, where `live` was. */
+/** Adds the server-set fields to a built-in object that replaces `live`. */
 export function withServerFields(object: Value, live: Value): Value {
   const fill = isMap(object) && isMap(live) ? kinds.get(`${stringAt(object, "apiVersion")} ${stringAt(object, "kind")}`) : undefined;
   return fill === undefined ? object : fill(object as ValueMap, live as ValueMap);
@@ -19,7 +18,7 @@ const kinds: ReadonlyMap<string, (object: ValueMap, live: ValueMap) => Value> = 
   ["apps/v1 DaemonSet", withGeneration],
 ]);
 
-/** Fields of the spec that come back from others. `copies`: what each is made of. */
+/** Restores spec fields that are derived from other fields. `copies` computes their values. */
 function withCopies(copies: (spec: ValueMap) => Readonly<Record<string, Value | undefined>>) {
   return (object: ValueMap, live: ValueMap): ValueMap => {
     const spec = object.get("spec");
@@ -31,19 +30,19 @@ function withCopies(copies: (spec: ValueMap) => Readonly<Record<string, Value | 
   };
 }
 
-/** The first network has a field of its own. */
+/** A Node's `podCIDR` mirrors the first of its `podCIDRs`. */
 function networks(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
   const [first, all] = [spec.get("podCIDR"), spec.get("podCIDRs")];
   return { podCIDR: isList(all) ? all[0] : undefined, podCIDRs: first === undefined ? undefined : [first] };
 }
 
-/** Two names for one thing, but where it is in another namespace. */
+/** `dataSource` and `dataSourceRef` mirror each other, unless the source is in another namespace. */
 function sources(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
   const isNear = (stringAt(spec, "dataSourceRef", "namespace") ?? "") === "";
   return { dataSource: isNear ? spec.get("dataSourceRef") : undefined, dataSourceRef: spec.get("dataSource") };
 }
 
-/** An annotation in which the server counts the templates. */
+/** Keeps the server's template generation annotation. */
 function withGeneration(object: ValueMap, live: ValueMap): ValueMap {
   const [metadata, count] = [object.get("metadata"), valueAt(live, "metadata", "annotations", generation)];
   if (!isMap(metadata) || count === undefined || valueAt(metadata, "annotations", generation) === count) return object;

@@ -1,6 +1,6 @@
 /**
- * What the API server itself changes in a Service that is written: what it chose for it before stays where the write leaves it out, and what the
- * new type has no use for goes, unless the write gives it another value.
+ * The API server's own changes to an updated Service: it keeps allocated values that the write omits, and drops fields that the new type
+ * does not use unless the write changes them.
  * Counterpart in Go: registry core/service, `patchAllocatedValues` and `dropTypeDependentFields`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
@@ -32,7 +32,7 @@ function keepChosen(spec: Map<string, Value>, old: ValueMap): void {
   if (isProbed(old) && isProbed(spec)) keep("healthCheckNodePort");
 }
 
-/** A port is known again by its name. */
+/** Keeps allocated node ports, matching ports by name. */
 function keepNodePorts(spec: Map<string, Value>, before: readonly ValueMap[]): void {
   const ports = portsOf(spec);
   const used = new Set(ports.map(nodePortOf));

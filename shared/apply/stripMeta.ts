@@ -1,11 +1,11 @@
 /**
- * Fields that nobody is recorded to own, because every write names them or the server alone sets them.
+ * Fields that are never listed in managedFields, because every write includes them or only the server sets them.
  * Counterpart in Go: managedfields/internal stripmeta.go.
  */
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { difference, type FieldSet, setOf } from "../fieldpath/set.ts";
 
-/** A writer's set without them; only exactly these paths go. */
+/** Removes exactly these paths from a field set, but not their descendants. */
 export function stripMeta(set: FieldSet): FieldSet {
   return difference(set, stripped);
 }

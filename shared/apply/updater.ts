@@ -1,9 +1,8 @@
 /**
- * The heart of server-side apply: an object and who owns what of it, before and after a write.
- *
- * Invariant: a manager owns what it applied, or what its updates changed. A write conflicts where it changes or adds a field that
- * exactly another manager owns; a forced one takes it over. Removing never conflicts. Fields outside the filter are neither owned
- * nor compared. All values fit `type`, and nothing given is changed.
+ * The core of server-side apply: computes an object and its field ownership after a write.
+ * Invariant: a manager owns what it applied or what its updates changed. A write conflicts if it changes or adds a field whose exact path
+ * another manager owns; a forced write takes the field over. Removals never conflict. Fields outside the filter are neither owned nor
+ * compared. All values match `type`, and inputs are never mutated.
  * Counterpart in Go: merge `Updater` (update.go).
  */
 import { compareNames, equalValues } from "../fieldpath/compare.ts";
@@ -27,10 +26,10 @@ export interface OwnedSet {
   readonly applied: boolean;
 }
 
-/** Owners by the text of their identity. */
+/** Owners by serialized identity. */
 export type Owners = ReadonlyMap<string, OwnedSet>;
 
-/** Leaves of a set what a write may touch. */
+/** Restricts a set to the fields that a write may touch. */
 export type Filter = (set: FieldSet) => FieldSet;
 
 export interface Write {
@@ -50,7 +49,7 @@ export interface Write {
 /** `touched`: every field that the write adds, changes or removes. */
 export type WriteOutcome =
   | Written
-  /** `forced`: what is written if the writer takes over what others hold. */
+  /** `forced`: the result if the writer forces the conflicts. */
   | {
       readonly kind: "conflict";
       readonly conflicts: ReadonlyMap<string, FieldSet>;
@@ -86,7 +85,7 @@ export function apply(write: Write, force: boolean): WriteOutcome {
   return force || conflicts.size === 0 ? forced() : { kind: "conflict", conflicts, touched, forced };
 }
 
-/** Takes a new object as it is: the writer owns what it changed or added, at the cost of everybody else. */
+/** Replaces the object. The writer takes the changed and added fields from all other managers. */
 export function update(write: Write): WriteOutcome {
   const { live, object, type, apiVersion, self, filter } = write;
   const reconciled = reconcileOwners(write);
@@ -105,11 +104,11 @@ export function update(write: Write): WriteOutcome {
 interface Settled {
   readonly conflicts: ReadonlyMap<string, FieldSet>;
   readonly touched: FieldSet;
-  /** After the others lost what was taken from them or removed. */
+  /** The owners after other managers have lost the taken and removed fields. */
   readonly ownersAfter: () => Owners;
 }
 
-/** What of a change others hold. */
+/** Computes a change's conflicts with other managers, and the resulting ownership. */
 function settle({ removed, modified, added }: Comparison, owners: Owners, self: string): Settled {
   const changed = union(modified, added);
   const conflicts = new Map<string, FieldSet>();
@@ -139,7 +138,7 @@ function incomparable(live: Value, object: Value, type: SchemaType): string {
   return `failed to compare objects: ${problems.length > 0 ? printProblems(problems) : "a list's items cannot be told apart"}`;
 }
 
-/** The owners' sets in line with today's schema of their version, or why that failed. */
+/** Reconciles each owner's set with the current schema of its version, or returns an error message. */
 function reconcileOwners({ owners, type, apiVersion, typeAt }: Write): Owners | string {
   let changed: Map<string, OwnedSet> | undefined;
   for (const [key, owned] of owners) {
@@ -155,9 +154,9 @@ function reconcileOwners({ owners, type, apiVersion, typeAt }: Write): Owners | 
 }
 
 /**
- * The merged object without what the applier dropped from its manifest and nobody else owns. `last`: what its last apply owned; `owners` hold
- * its new set already. A list item or a key of a free map goes with everything below it, a declared struct stays while anybody owns something
- * in it. Counterpart in Go: merge `Updater.prune`, addBackOwnedItems, addBackDanglingItems.
+ * Removes the fields that the applier dropped and no other manager owns. `last` is the set of its previous apply; `owners` already has the
+ * new one. A list item or free-form map key is removed with its descendants; a declared struct stays while any of its fields is owned.
+ * Counterpart in Go: merge `Updater.prune`, addBackOwnedItems, addBackDanglingItems.
  */
 function prune(merged: Value, last: OwnedSet, now: FieldSet, owners: Iterable<OwnedSet>, type: SchemaType): Value {
   const dropped = difference(last.set, now);
@@ -178,7 +177,7 @@ function prune(merged: Value, last: OwnedSet, now: FieldSet, owners: Iterable<Ow
   return removeItems(merged, difference(gone, differenceNamed(gone, last.set, type)), type);
 }
 
-/** What the managers own, version by version, that of the last apply first. */
+/** Groups the managers' sets by API version, starting with that of the previous apply. */
 function setsByVersion(owners: Iterable<OwnedSet>, first: string): readonly (readonly FieldSet[])[] {
   const byVersion = new Map<string, FieldSet[]>();
   for (const { apiVersion, set } of owners) {

@@ -1,13 +1,13 @@
 /**
- * Go's two ways of sorting, step for step. Which of two items comes first where neither should, or each should, depends on the steps: kubectl
- * sorts lists in which a merge key stands twice, the server lists of which only a part has an order.
+ * Exact reimplementations of Go's two sort algorithms. With an inconsistent comparator the result depends on the algorithm: kubectl sorts
+ * lists with duplicate merge keys, and the server sorts partially ordered lists.
  * Counterpart in Go: the package `sort`, whose `Sort` and `Stable` these are.
  */
 
-/** Whether one item belongs before another. Unlike elsewhere, it may say so of both. */
+/** A less-than comparator that may be inconsistent: it can be true in both directions. */
 type Before<T> = (a: T, b: T) => boolean;
 
-/** Sorts as `sort.Sort`. Only for a `before` that says yes to equal items, because then no part holds nothing but equal ones. */
+/** Sorts like `sort.Sort`. Requires `before` to be true for equal items, so that Go's all-equal partition case never occurs. */
 export function sortAsGo<T>(items: T[], before: Before<T>): void {
   quickSort(items, 0, items.length, 32 - Math.clz32(items.length), before);
 }
@@ -27,7 +27,7 @@ function insertionSort<T>(items: T[], from: number, to: number, before: Before<T
   for (let i = from + 1; i < to; i++) sink(items, i, from, before);
 }
 
-/** Moves an item towards the begin as long as it belongs before its neighbour. */
+/** Moves an item towards the start as long as it belongs before its neighbour. */
 function sink<T>(items: T[], at: number, from: number, before: Before<T>): void {
   for (let i = at; i > from && before(items[i] as T, items[i - 1] as T); i--) swap(items, i, i - 1);
 }
@@ -38,7 +38,7 @@ function swap<T>(items: T[], i: number, j: number): void {
   items[j] = item;
 }
 
-/** Pattern-defeating quicksort; `badChoices` is how many pivots may divide badly until it takes another way. */
+/** Pattern-defeating quicksort. Falls back to heapsort after `badChoices` unbalanced partitions. */
 function quickSort<T>(items: T[], start: number, end: number, badChoices: number, before: Before<T>): void {
   let [from, to, left] = [start, end, badChoices];
   let balanced = true;
@@ -97,7 +97,7 @@ function partition<T>(
   }
 }
 
-/** The middle one of three items, of longer lists of three times three; and how often two of them stood the wrong way round. */
+/** Picks the median of three, or of three medians for longer lists, and counts the out-of-order pairs. */
 function choosePivot<T>(items: T[], from: number, length: number, before: Before<T>): { pivot: number; swaps: number } {
   let swaps = 0;
   const order = (a: number, b: number): readonly [number, number] => {
@@ -117,7 +117,7 @@ function choosePivot<T>(items: T[], from: number, length: number, before: Before
   return { pivot, swaps };
 }
 
-/** Whether the items turn out to be in order, after a few that are not were moved. */
+/** Partial insertion sort: moves a few misplaced items and returns whether the range is then sorted. */
 function finishSorted<T>(items: T[], from: number, to: number, before: Before<T>): boolean {
   let i = from + 1;
   for (let moved = 0; moved < 5; moved++) {
@@ -131,7 +131,7 @@ function finishSorted<T>(items: T[], from: number, to: number, before: Before<T>
   return false;
 }
 
-/** Breaks a pattern that makes for bad pivots, by numbers that depend on nothing but the length. */
+/** Breaks patterns that cause bad pivots, using random numbers seeded with the length. */
 function shuffleMiddle<T>(items: T[], from: number, length: number): void {
   let random = BigInt(length);
   const mask = (1n << BigInt(32 - Math.clz32(length))) - 1n;
@@ -191,7 +191,7 @@ function mergeNeighbours<T>(items: T[], from: number, middle: number, to: number
   if (half < end && end < to) mergeNeighbours(items, half, end, to, before);
 }
 
-/** The first place of which something holds that then holds of all behind, found by halves. */
+/** Binary search for the first index at which a monotonic predicate holds. */
 function search(from: number, to: number, holds: (at: number) => boolean): number {
   let [low, high] = [from, to];
   while (low < high) {
@@ -202,7 +202,7 @@ function search(from: number, to: number, holds: (at: number) => boolean): numbe
   return low;
 }
 
-/** Lets two neighbouring parts change places. */
+/** Swaps two adjacent ranges. */
 function rotate<T>(items: T[], from: number, middle: number, to: number): void {
   const first = items.slice(from, middle);
   items.copyWithin(from, middle, to);

@@ -7,17 +7,17 @@ import { isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { sortStablyAsGo } from "./goSort.ts";
 import { atKey, directiveKey, mergeKeyOf, type Walk } from "./patching.ts";
 
-/** How the items of a list are told apart. */
+/** How the items of a list are identified. */
 export interface ItemKeys {
   /** Whether the items are maps. */
   readonly maps: boolean;
-  /** "" where there is none. */
+  /** "" if the list has no merge key. */
   readonly mergeKey: string;
 }
 
 /**
- * A merged list in its final order. Items that the patch names come in its order, the others in that of the live list, and both are woven:
- * one of the others comes first only where it stood first in the live list.
+ * Orders a merged list. Items in the patch follow the patch's order and the rest follow the live order. The two are interleaved: a
+ * live-only item comes first only if it did in the live list.
  */
 export function arrange(walk: Walk, merged: ValueList, order: ValueList, live: ValueList, keys: ItemKeys): ValueList {
   const { mergeKey } = keys;
@@ -46,7 +46,7 @@ export function sortBy(walk: Walk, items: ValueList, order: ValueList, keys: Ite
   const placeOf = placesIn(walk, order, keys);
   const placed = rest.map((item) => ({ item, place: placeOf(item) }));
   if (placed.every(({ place }) => place >= 0)) placed.sort((a, b) => a.place - b.place);
-  // To Go an item without a place belongs before any other, and any other before it.
+  // Go's comparator is true in both directions if either item has no index.
   else sortStablyAsGo(placed, (a, b) => a.place < 0 || b.place < 0 || a.place < b.place);
   const sorted = placed.map(({ item }) => item);
   return rest.length === items.length ? sorted : [...sorted, ...items.filter(isDeletion)];
@@ -54,7 +54,7 @@ export function sortBy(walk: Walk, items: ValueList, order: ValueList, keys: Ite
 
 type PlaceOf = (item: Value) => number;
 
-/** The first place of an item's key in a list; −1 where it is not there. */
+/** Builds a lookup for the first index of an item's key in a list; −1 if absent. */
 function placesIn(walk: Walk, list: ValueList, { maps, mergeKey }: ItemKeys): PlaceOf {
   const keyOf = (item: Value): Value => (maps ? ((isMap(item) ? item.get(mergeKey) : null) ?? null) : item);
   const places = new Map<Value, number>();
@@ -79,7 +79,7 @@ function weave(others: ValueList, patched: ValueList, placeOf: PlaceOf): ValueLi
   return woven;
 }
 
-/** Moves repeated scalars out of a list, the last item into the place of each, and returns how many are left at its begin. */
+/** Deduplicates scalars in place by moving the last item over each duplicate, and returns the new length. */
 export function dropRepeated(items: Value[]): number {
   const distinct = new Set(items).size;
   let length = items.length;
@@ -93,7 +93,7 @@ export function dropRepeated(items: Value[]): number {
   for (const place of items.keys()) note(place);
   for (let i = 0; length > distinct; i++) {
     const item = items[i] as Value;
-    // A place from where an item has moved on lies behind the end.
+    // The old index of a moved item is beyond the new length.
     for (const place of (placesOf.get(item) ?? []).sort((a, b) => a - b)) {
       if (place <= i || place >= length) continue;
       while (place < length && items[place] === item) items[place] = items[--length] as Value;

@@ -1,5 +1,5 @@
 /**
- * JSON merge patches: the one that `kubectl apply` sends for a custom resource, and what the server makes of any.
+ * Creates the JSON merge patch that `kubectl apply` sends for a custom resource, and applies merge patches as the server does.
  * Invariant: lists are replaced as a whole; a patch is computed in float64, as kubectl does.
  * Counterpart in Go: apimachinery's jsonmergepatch, json-patch merge.go.
  */
@@ -30,7 +30,7 @@ export function withoutNulls(value: Value): Value {
   return new Map([...value].filter(([, part]) => part !== null).map(([key, part]) => [key, withoutNulls(part)]));
 }
 
-/** The patch. */
+/** Creates a three-way JSON merge patch. */
 export function jsonMergeDiff({ original, modified, current }: Applied): Patched {
   const wanted = inFloats(modified);
   const patch = jsonMergeApply(partOf(diff(inFloats(original), wanted), "deletions"), partOf(diff(inFloats(current), wanted), "changes"));
@@ -39,7 +39,7 @@ export function jsonMergeDiff({ original, modified, current }: Applied): Patched
   return { problem: { path: fieldPath(...changed), message: `precondition failed for: ${printGo(patch)}` } };
 }
 
-/** What no apply changes. */
+/** Identity fields that an apply must not change. */
 const fixedFields = [["apiVersion"], ["kind"], ["metadata", "name"]];
 
 /** The patch from one map to another. */
@@ -56,7 +56,7 @@ function diff(from: ValueMap, to: ValueMap): ValueMap {
   return patch;
 }
 
-/** Only the nulls of a patch, or all but them. An empty map in it is a value that was set. */
+/** Extracts either the deletions (nulls) or the changes from a patch. An empty map counts as a change. */
 function partOf(patch: ValueMap, wanted: "deletions" | "changes"): ValueMap {
   const part = new Map<string, Value>();
   for (const [key, value] of patch) {
@@ -72,7 +72,7 @@ function inFloats(map: ValueMap): ValueMap {
   return new Map([...map].map(([key, value]) => [key, inFloat(value)]));
 }
 
-/** A value whose numbers were a float64 each and were printed again. */
+/** Round-trips all numbers through float64. */
 function inFloat(value: Value): Value {
   if (isMap(value)) return inFloats(value);
   if (isList(value)) return value.map(inFloat);

@@ -1,13 +1,13 @@
 /**
  * JSON patches (RFC 6902), as `kubectl patch --type=json` sends them: a list of operations, which all succeed, or nothing changes.
- * Invariant: what the server takes is taken, also beyond the RFC: `-1` is the last item, and replacing a missing key adds it.
+ * Invariant: accepts what the server accepts, even beyond the RFC: `-1` is the last item, and replacing a missing key adds it.
  * Counterpart in Go: json-patch patch.go, apiserver's patch handler.
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, utf8Length } from "../fieldpath/json.ts";
 import { isList, isMap, maxDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 
-/** The server's answer to a patch that it refuses. Why an operation fails it keeps to itself: that is the reason. */
+/** The server's error for a rejected patch. `reason`: why the operation failed, which the server's response omits. */
 export interface PatchRefusal {
   readonly code: number;
   readonly message: string;
@@ -47,13 +47,13 @@ type Draft = Exclude<Value, object> | null | Parent;
 type Parent = Draft[] | Map<string, Draft>;
 
 interface Work {
-  /** Holds the object below an empty key, so that the object has a place like all that is in it. */
+  /** Wraps the object under an empty key, so that the root has a parent like any other value. */
   readonly top: Map<string, Draft>;
-  /** What all copies together added. */
+  /** The total size added by copy operations. */
   copiedBytes: number;
 }
 
-/** Where a path leads. Nothing need be there. */
+/** The target of a JSON pointer, which need not exist. */
 interface Place {
   readonly parent: Parent;
   readonly step: string;
@@ -105,7 +105,7 @@ function cannotBe(path: string): string {
   return `nothing can be added at ${path === "" ? "an empty path" : path}`;
 }
 
-/** Undefined where the parent is missing. The object itself has no place here: it can be neither added, removed nor copied. */
+/** Resolves a pointer. Undefined if the parent is missing, and for the root, which cannot be added, removed or copied. */
 function placeOf({ top }: Work, path: string): Place | undefined {
   const [, ...steps] = path.split("/").map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
   const last = steps.pop();
@@ -118,14 +118,14 @@ function placeOrWhole(work: Work, path: string): Place | undefined {
   return path === "" ? { parent: work.top, step: "" } : placeOf(work, path);
 }
 
-/** What is at a place: null where a map lacks the key, undefined where a list lacks the item. */
+/** Reads a pointer's target: null for a missing map key, undefined for a missing list item. */
 function read(place: Place | undefined): Draft | undefined {
   if (place === undefined) return undefined;
   const { parent, step } = place;
   return isList(parent) ? parent[indexOf(step, parent.length)] : (parent.get(step) ?? null);
 }
 
-/** These three say whether they could. */
+/** Returns whether it succeeded, as do `remove` and `replace`. */
 function insert(place: Place | undefined, value: Draft): boolean {
   if (place === undefined) return false;
   const { parent, step } = place;
@@ -152,7 +152,7 @@ function replace(place: Place | undefined, value: Draft): boolean {
   return true;
 }
 
-/** The index that a step names among this many, counted from the end where it is negative; NaN where it names none. */
+/** Parses a list index, counting from the end if negative; NaN if it is invalid or out of range. */
 function indexOf(step: string, count: number): number {
   const number = /^[-+]?\d+$/.test(step) ? Number(step) : Number.NaN;
   const index = number < 0 ? number + count : number;
@@ -168,7 +168,7 @@ function copyOf(value: Value): Draft {
   return isMap(value) ? new Map([...value].map(([key, part]) => [key, copyOf(part)])) : value;
 }
 
-/** Moves can nest an object deeper than any that is read. */
+/** Move operations can nest an object beyond the parser's depth limit. */
 function isTooDeep(value: Value): boolean {
   let level: readonly Value[] = [value];
   for (let depth = 0; depth <= maxDepth; depth++) {
@@ -178,7 +178,7 @@ function isTooDeep(value: Value): boolean {
   return true;
 }
 
-/** What of a patch doesn't fit into the server's Go type of an operation, in Go's words. */
+/** Go's error message if the patch cannot be decoded as a list of operations. */
 function shapeProblem(patch: Value): string | undefined {
   const wrong = (value: Value, type: string): string => `${goKind(value)} into Go ${type}`;
   if (!isList(patch)) return patch === null ? undefined : wrong(patch, "value of type []handlers.jsonPatchOp");

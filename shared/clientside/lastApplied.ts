@@ -1,7 +1,6 @@
 /**
- * What kubectl's client-side apply leaves in an object: an annotation with all that was applied. The next apply reads there what it must
- * remove.
- * Invariant: kubectl believes the annotation, whoever wrote it and whatever object it tells of.
+ * The last-applied annotation, from which kubectl's next client-side apply determines the fields to remove.
+ * Invariant: kubectl trusts the annotation, regardless of who wrote it or which object it describes.
  * Counterpart in Go: kubectl's util/apply.go.
  */
 import {
@@ -16,24 +15,21 @@ import { invalidObject } from "../apply/refusals.ts";
 import { parseJson } from "../fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
 
-/** The manifest's object as kubectl compares it with the live one: with the annotation that tells it. */
+/** Adds the last-applied annotation, as kubectl does before diffing against the live object. */
 export function withLastApplied(manifest: Value): Value {
   const annotations = annotationsOf(manifest) ?? new Map<string, string>();
   const text = lastAppliedText(withAnnotations(manifest, annotations));
   return withAnnotations(manifest, annotations.set(lastAppliedAnnotation, text));
 }
 
-/** The server's answer to an object with too long annotations. A manifest of 256 KiB fails by the one that tells it. */
+/** The server's error for oversized annotations. A 256 KiB manifest exceeds the limit through its last-applied annotation. */
 export function refusalOfAnnotations(object: Value): string | undefined {
   const annotations = annotationsOf(object);
   if (annotations === undefined || !areTooLong(annotations)) return undefined;
   return invalidObject(object, `metadata.annotations: Too long: may not be more than ${maxAnnotationBytes} bytes`);
 }
 
-/**
- * The object that was applied last, undefined where there is no annotation. With a problem in it, no client-side apply works until somebody
- * removes the annotation.
- */
+/** Parses the last-applied annotation, if any. A malformed one breaks every client-side apply until it is removed. */
 export function lastAppliedOf(live: Value): { readonly value?: ValueMap; readonly problem?: string } {
   const text = stringAt(live, "metadata", "annotations", lastAppliedAnnotation) ?? "";
   if (text === "") return {};

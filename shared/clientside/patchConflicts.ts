@@ -1,5 +1,5 @@
 /**
- * Whether a patch undoes what others changed since the last apply: asked by `kubectl apply --overwrite=false` alone.
+ * Whether a patch undoes what others changed since the last apply: checked only by `kubectl apply --overwrite=false`.
  * Counterpart in Go: strategicpatch `MergingMapsHaveConflicts`.
  */
 import { compareNames, equalValues } from "../fieldpath/compare.ts";
@@ -22,7 +22,7 @@ import {
 } from "./patching.ts";
 
 /**
- * The patch, where it and the changes of others want the same of each field that both touch. Lists of scalars that both replace come out
+ * Returns the patch if it agrees with other writers' changes on every field that both touch. Lists of scalars that both replace come out
  * sorted, because kubectl sorts them for the comparison.
  */
 export function withoutConflicts(walk: Walk, patch: ValueMap, others: ValueMap, type: TypeRef): ValueMap {
@@ -63,7 +63,7 @@ function compareMergedItems(walk: Walk, items: ValueList, others: ValueList, typ
     if (key === undefined) return fail(walk, `cannot find merge key \`${mergeKey}\` in merging list element:${printGo(item)}`);
     return `${goType(key)} ${printGo(key)}`;
   };
-  // The last of several items with one key counts.
+  // If items share a key, the last one wins.
   const last = new Map(items.map((item) => [textOf(item), item]));
   const other = new Map(others.map((item) => [textOf(item), item]));
   return replaceItems(items, (item) => {
@@ -82,7 +82,7 @@ function compareScalars(walk: Walk, items: ValueList, others: ValueList): ValueL
   return sorted.items;
 }
 
-/** The items without the repeated ones in the order of their texts; behind them is left what Go leaves there. */
+/** Deduplicates and sorts scalars by printed value. Items beyond `length` mirror the remains of Go's backing array. */
 function sortScalars(list: ValueList): { readonly items: ValueList; readonly length: number } {
   const items = [...list];
   const length = dropRepeated(items);

@@ -1,6 +1,5 @@
 /**
- * What computing a strategic merge patch and applying one have in common: how a field is patched, the words for what goes wrong, and the
- * special keys of a patch.
+ * Helpers for creating and applying strategic merge patches: patch strategies, error messages and directive keys.
  * Invariant: nothing throws but `fail` and `giveUp`, which `answered` turns into a problem.
  * Counterpart in Go: strategicpatch meta.go, mergepatch errors.go.
  */
@@ -19,29 +18,29 @@ export type Answer<T> = { readonly value: T } | { readonly problem: PatchProblem
 export interface PatchProblem {
   /** The field or item in which it was found. */
   readonly path: FieldPath;
-  /** The words of kubectl and the server, who may quote values, and who name any one of several problems. */
+  /** The error text of kubectl or the server. It may quote values, and with several problems they may report any one. */
   readonly message: string;
-  /** Kubernetes' own code crashes here, or answers once so and once so: only the server can tell. */
+  /** Set if Kubernetes' code panics or is nondeterministic here, so the result cannot be predicted. */
   readonly undecided?: true;
 }
 
-/** Says what becomes of a whole map: `replace` or `delete`. */
+/** The directive for a whole map: `replace` or `delete`. */
 export const directiveKey = "$patch";
 /** Lists the only fields that the patched map keeps. */
 export const retainKeysKey = "$retainKeys";
-/** With `/` and a list's name: the scalars that leave the list. */
+/** The prefix of the directive that lists scalars to delete, followed by `/` and the list's name. */
 export const deletionPrefix = "$deleteFromPrimitiveList";
-/** With `/` and a list's name: the order of its items. */
+/** The prefix of the directive that orders items, followed by `/` and the list's name. */
 export const orderPrefix = "$setElementOrder";
 
-/** A computation on its way through an object. */
+/** The state of a traversal through an object. */
 export interface Walk {
   readonly schema: Schema;
-  /** From the root to where it is now: names of fields, and merge keys of items. */
+  /** The current path, as field names and merge keys. */
   readonly steps: (string | KeyField)[];
 }
 
-/** Runs a computation to its value or its problem. */
+/** Runs a computation and converts a thrown Failure into a problem. */
 export function answered<T>(compute: () => T): Answer<T> {
   try {
     return { value: compute() };
@@ -60,17 +59,17 @@ class Failure extends Error {
   }
 }
 
-/** Ends the computation as kubectl or the server would refuse. */
+/** Aborts with an error that kubectl or the server would report. */
 export function fail({ steps }: Walk, message: string): never {
   throw new Failure({ path: pathOf(steps), message });
 }
 
-/** Ends the computation where the answer can't be known. */
+/** Aborts because the result cannot be predicted. */
 export function giveUp({ steps }: Walk, message: string): never {
   throw new Failure({ path: pathOf(steps), message, undecided: true });
 }
 
-/** Ends the computation with the problem of a part of it. */
+/** Rethrows the problem of a nested computation. */
 export function failAgain(problem: PatchProblem): never {
   throw new Failure(problem);
 }
@@ -91,7 +90,7 @@ export function declaredField({ schema }: Walk, type: TypeRef, name: string): St
   return resolveRef(schema, type)?.map?.fields.get(name);
 }
 
-/** A declared field, without which nothing is known of its merging. */
+/** Looks up a declared field, and fails if there is none because its patch strategy is then unknown. */
 export function requiredField(walk: Walk, type: TypeRef, name: string): StructField {
   return declaredField(walk, type, name) ?? failUndeclared(walk, type, name);
 }
@@ -127,7 +126,7 @@ const strategies: ReadonlyMap<string, Strategy> = new Map([
   ["merge,retainKeys", { name: "merge", retainKeys: true }],
 ]);
 
-/** The type by which Go keeps a value. */
+/** The name of a value's Go type. */
 export function goType(value: Value): string {
   switch (typeof value) {
     case "string":
@@ -180,19 +179,19 @@ export function mergeKeyOf(walk: Walk, item: Value, mergeKey: string): Value {
   );
 }
 
-/** Whether two keys tell the same item. Go can't compare two maps or two lists. */
+/** Whether two keys identify the same item. Go can't compare two maps or two lists. */
 export function sameKey(walk: Walk, a: Value | undefined, b: Value | undefined): boolean {
   if ((isMap(a) && isMap(b)) || (isList(a) && isList(b))) giveUp(walk, incomparable);
   return a === b;
 }
 
-/** What stands under a key. Go compares it with one after the other. */
+/** Looks up a key, emulating Go's linear search, which panics on incomparable keys. */
 export function atKey<T>(walk: Walk, all: ReadonlyMap<Value, T>, key: Value): T | undefined {
   if (isMap(key) || isList(key)) for (const other of all.keys()) sameKey(walk, key, other);
   return all.get(key);
 }
 
-/** A key under which Go can keep an item. */
+/** Returns the key if Go can hash it, and aborts otherwise. */
 export function hashable(walk: Walk, key: Value): Value {
   return isMap(key) || isList(key) ? giveUp(walk, incomparable) : key;
 }

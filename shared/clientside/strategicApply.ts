@@ -1,6 +1,6 @@
 /**
- * A strategic merge patch applied to an object, as the API server does it; and two patches made one, as kubectl does it.
- * Invariant: neither the object nor the patch is changed; parts that the patch doesn't touch are the object's own.
+ * Applies a strategic merge patch as the API server does, and combines two patches as kubectl does.
+ * Invariant: inputs are never mutated, and untouched parts are shared with the original object.
  * Counterpart in Go: strategicpatch `mergeMap`, `mergeSlice`, `mergePatchIntoOriginal`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
@@ -49,11 +49,11 @@ export function mergePatches({ schema }: Walk, first: ValueMap, second: ValueMap
 }
 
 interface Merge extends Walk {
-  /** The instructions of a patch stay in place: the result is a patch. */
+  /** Whether two patches are being combined, in which case directives are kept. */
   readonly ofPatches: boolean;
-  /** How many of the lists around are being patched in both of the orders in which Go may do it. */
+  /** The number of enclosing lists that are being evaluated in both of Go's possible orders. */
   readonly bothWays: number;
-  /** Where the two orders give different lists. Something else may still be wrong, and then that is the answer. */
+  /** The paths at which the two orders give different results. A definite error elsewhere takes precedence. */
   readonly unsure: Walk[];
 }
 
@@ -70,7 +70,7 @@ function mergeMap(walk: Merge, current: ValueMap, patch: ValueMap, type: TypeRef
       if (walk.ofPatches && key.startsWith(deletionPrefix)) merged.set(key, value);
       continue;
     }
-    // Where the patch also lists items to delete, both are done below. An empty name names no list.
+    // If the patch also deletes items from this list, both are handled below. An empty key never names a list.
     const alone = walk.ofPatches || key === "" || !patch.has(`${deletionPrefix}/${key}`);
     if (alone) set(merged, key, mergeField(walk, merged.get(key), key, value, type));
   }
@@ -164,7 +164,7 @@ function checkOrder(walk: Merge, changes: ValueList, order: ValueList, mergeKey:
   for (const item of changes) {
     if (mergeKey !== "" && !isMap(item)) fail(walk, `expected a ${mapType}, but received a ${goType(item)}`);
     const directive = isMap(item) ? item.get(directiveKey) : undefined;
-    // Other instructions than to delete count as missing from the order, unless some of it is left.
+    // Directives other than delete count as missing from the order, unless order entries remain.
     if ((mergeKey !== "" && directive === "delete") || (directive !== undefined && at < order.length)) continue;
     while (at < order.length && !sameKey(walk, keyOf(walk, item, mergeKey), keyOf(walk, order[at] as Value, mergeKey))) at++;
     if (at++ >= order.length) {
@@ -181,7 +181,7 @@ function isInstruction(key: string): boolean {
   return key.startsWith("$") && (key === retainKeysKey || key.startsWith(deletionPrefix) || key.startsWith(orderPrefix));
 }
 
-/** The list that a parallel list is about. */
+/** The name of the list that a directive key refers to. */
 function listName(key: string, prefix: string): string | undefined {
   return key.startsWith(`${prefix}/`) ? key.slice(prefix.length + 1) : undefined;
 }
@@ -190,7 +190,7 @@ function asList(walk: Merge, value: Value): ValueList {
   return isList(value) ? value : fail(walk, `expected a ${listType}, but received a ${goType(value)}`);
 }
 
-/** A list without the scalars to delete. Where the patch also has changes of the list, Go does first the one or the other. */
+/** Deletes scalars from a list. If the patch also changes the list, Go may do the two in either order. */
 function deleteItems(
   walk: Merge,
   list: Value | undefined,
@@ -219,7 +219,7 @@ function deleteItems(
   return left ?? undefined;
 }
 
-/** Each such list inside another takes twice the time. */
+/** Nesting limit, because each list evaluated in both orders doubles the time. */
 const maxBothWays = 3;
 
 function set(map: Map<string, Value>, key: string, value: Value | undefined): void {
@@ -227,7 +227,7 @@ function set(map: Map<string, Value>, key: string, value: Value | undefined): vo
   else map.set(key, value);
 }
 
-/** The value of a field after the patch, undefined where it goes. `deletes`: the patch is a list of what to delete. */
+/** The value of a field after the patch, undefined if it is removed. `deletes`: the patch is a list of what to delete. */
 function mergeField(walk: Merge, old: Value | undefined, name: string, patch: Value, type: TypeRef, deletes = false): Value | undefined {
   if (patch === null) return walk.ofPatches ? null : undefined;
   const dropNulls = !walk.ofPatches;
@@ -249,7 +249,7 @@ function mergeField(walk: Merge, old: Value | undefined, name: string, patch: Va
   return merged;
 }
 
-/** A value that the object doesn't have yet: without what instructs the patch and, on the server, without nulls; undefined: nothing. */
+/** Strips directives and, on the server, nulls from a new value. Undefined if nothing remains. */
 function taken(value: Value, dropNulls: boolean): Value | undefined {
   if (isList(value)) {
     const items = value.map((item) => taken(item, dropNulls));
@@ -270,7 +270,7 @@ function taken(value: Value, dropNulls: boolean): Value | undefined {
 
 function withoutItems(walk: Merge, list: ValueList, deleted: ValueList, type: TypeRef, mergeKey: string): ValueList {
   if (list.length === 0 && deleted.length === 0) return list;
-  // Go merges maps that stand in a list of what to delete.
+  // Go merges maps in a deletion list instead of deleting them.
   if (typeOfItems(walk, list, deleted) === mapType) return mergeList(walk, list, deleted, type, mergeKey).merged;
   const gone = new Set(deleted);
   return list.filter((item) => !gone.has(item));
@@ -278,7 +278,7 @@ function withoutItems(walk: Merge, list: ValueList, deleted: ValueList, type: Ty
 
 interface MergedList {
   readonly merged: ValueList;
-  /** What Go then finds where the live list was, and takes for its order: items that came for others that went stand in their room. */
+  /** The live list as Go sees it when ordering: through slice aliasing, new items occupy the slots of deleted ones. */
   readonly live: ValueList;
 }
 
@@ -293,13 +293,13 @@ function mergeList(walk: Merge, old: ValueList, patch: ValueList, type: TypeRef,
 function mergeScalars(walk: Merge, old: ValueList, patch: ValueList, keys: ItemKeys): MergedList {
   const all = [...old, ...patch];
   const length = dropRepeated(all);
-  // Where Go has room for all behind the live list, that is changed itself.
+  // If the live slice has enough capacity, Go's append shares its array and modifies it in place.
   const room = rooms.find((size) => size >= old.length) ?? 0;
   const live = all.length <= room ? all.slice(0, old.length) : old;
   return { merged: arrange(walk, all.slice(0, length), patch, live, keys), live };
 }
 
-/** How many items a list has room for that has grown one by one. */
+/** The capacities of a Go slice that grows by single appends. */
 const rooms: readonly number[] = [1, 2, 4, 8, 16, 32, 71, 143, 303, 591, 1023];
 
 function mergeItems(walk: Merge, old: ValueList, patch: readonly ValueMap[], type: TypeRef, keys: ItemKeys): MergedList {
@@ -330,7 +330,7 @@ function mergeItems(walk: Merge, old: ValueList, patch: readonly ValueMap[], typ
   return { merged: arrange(walk, rest, changes, rest.slice(0, before), keys), live };
 }
 
-/** The items of a patch's list that change or add something, and what the others instruct. */
+/** Splits a patch's list into changed or added items and directives. */
 function instructions(
   walk: Merge,
   patch: readonly ValueMap[],
@@ -350,7 +350,7 @@ function instructions(
   return { deleted, replaces, changes };
 }
 
-/** What is left of a list, and what Go leaves in the room behind: each time the item that was the last one. */
+/** The remaining items, and the vacated slots of Go's backing array, each holding the item that was last at that deletion. */
 function withoutDeleted(
   walk: Merge,
   list: ValueList,

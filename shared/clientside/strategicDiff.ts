@@ -1,6 +1,6 @@
 /**
- * The strategic merge patch that `kubectl apply` sends for a built-in kind: what the manifest adds or changes beside the live object, and what
- * it lacks of what was applied last.
+ * Creates the strategic merge patch that `kubectl apply` sends for a built-in kind: additions and changes relative to the live object, and
+ * deletions relative to the last-applied configuration.
  * Counterpart in Go: strategicpatch `CreateThreeWayMergePatch`, `diffMaps`, `diffLists`.
  */
 import { compareNames, equalValues } from "../fieldpath/compare.ts";
@@ -30,9 +30,9 @@ import {
 } from "./patching.ts";
 import { mergePatches } from "./strategicApply.ts";
 
-/** What a patch is computed from. */
+/** The inputs of a three-way diff. */
 export interface Applied {
-  /** What was applied last, as the annotation of the live object tells; empty where it tells nothing. */
+  /** The last-applied configuration; empty if there is none. */
   readonly original: ValueMap;
   /** The manifest. */
   readonly modified: ValueMap;
@@ -40,7 +40,7 @@ export interface Applied {
   readonly current: ValueMap;
 }
 
-/** The patch. Without `overwrite` it is refused where the live object was changed in another way than the manifest. */
+/** Creates the patch. Without `overwrite`, it fails if live changes conflict with the manifest's. */
 export function strategicDiff({ original, modified, current }: Applied, { schema, type }: SchemaType, overwrite = true): Patched {
   return answered(() => {
     const walk = (options: Options): Diff => ({ schema, steps: [], ...options });
@@ -54,17 +54,17 @@ export function strategicDiff({ original, modified, current }: Applied, { schema
 }
 
 interface Options {
-  /** Whether the patch says what is new or changed. */
+  /** Whether to include additions and changes. */
   readonly changes: boolean;
-  /** Whether it says what is gone. */
+  /** Whether to include deletions. */
   readonly deletions: boolean;
-  /** Whether it gives the order of lists. */
+  /** Whether to include list order directives. */
   readonly order: boolean;
 }
 
 type Diff = Walk & Options;
 
-/** What leads from one map to another; empty where there is nothing to do. */
+/** The patch from one map to another; empty if they match. */
 function diffMaps(walk: Diff, old: ValueMap, next: ValueMap, type: TypeRef, retainKeys: boolean): Map<string, Value> {
   const patch = new Map<string, Value>();
   for (const [key, value] of next) {
@@ -85,7 +85,7 @@ function diffMaps(walk: Diff, old: ValueMap, next: ValueMap, type: TypeRef, reta
   return patch;
 }
 
-/** Adds the names of the fields that stay, where anything changes. */
+/** Adds the `$retainKeys` directive if anything changes. */
 function retainFields(patch: Map<string, Value>, old: ValueMap, next: ValueMap): void {
   const names = [...next].filter(([, value]) => value !== null).map(([key]) => key);
   const goes = [...old].some(([key, value]) => value !== null && !next.has(key));
@@ -117,7 +117,7 @@ function diffField(
   else if (walk.changes && !equalValues(old, next)) patch.set(key, next);
 }
 
-/** Adds what leads from one merged list to another: its changes, the scalars to delete, and the order of all. */
+/** Adds the diff of a merged list to the patch: changes, scalars to delete, and item order. */
 function diffList(
   walk: Diff,
   old: ValueList,
@@ -157,7 +157,7 @@ function diffScalars(walk: Diff, old: ValueList, next: ValueList): ListChanges {
     if (right === undefined && left !== undefined && walk.deletions) deleted.push(left.item);
   });
   deleted.length = dropRepeated(deleted);
-  // The old list is compared as it was sorted, so a list that is not in the order of its texts counts as changed.
+  // Go compares the old list after sorting it, so an unsorted list counts as changed.
   const differs = old.length !== next.length || before.some(({ item }, at) => item !== next[at]);
   const ordered = walk.order && ((walk.deletions && deleted.length > 0) || (walk.changes && differs));
   return { changes: sortBy(walk, added, next, { maps: false, mergeKey: "" }), deleted, order: ordered ? next : [] };
@@ -205,7 +205,7 @@ interface Printed<T> {
   readonly text: string;
 }
 
-/** Walks two sorted lists: each item with that of the same text, or alone. */
+/** Walks two sorted lists, pairing items with the same printed key. */
 function matchByText<T>(
   left: readonly Printed<T>[],
   right: readonly Printed<T>[],
@@ -223,7 +223,7 @@ function matchByText<T>(
   }
 }
 
-/** In the order of their texts. */
+/** Sorts items by their printed key. */
 function sortByText<T extends Value>(items: readonly T[], textOf: (item: T) => string): readonly Printed<T>[] {
   const printed = items.map((item) => ({ item, text: textOf(item) }));
   if (ascends(printed)) return printed;
@@ -233,7 +233,7 @@ function sortByText<T extends Value>(items: readonly T[], textOf: (item: T) => s
   return printed;
 }
 
-/** Whether each text comes behind that before it; two that are the same don't. */
+/** Whether the printed keys are strictly ascending. */
 function ascends(items: readonly Printed<Value>[]): boolean {
   return items.every(({ text }, at) => at === 0 || compareNames((items[at - 1] as Printed<Value>).text, text) < 0);
 }

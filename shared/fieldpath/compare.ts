@@ -26,7 +26,7 @@ export function compareValues(a: Value, b: Value): number {
   }
 }
 
-/** Whether two values are one to the merge: `1` equals `1.0`, null equals only null. */
+/** Whether two values are equal for merging: `1` equals `1.0`, null equals only null. */
 export function equalValues(a: Value, b: Value): boolean {
   if (a === b) return true;
   if (Array.isArray(a)) {

@@ -1,8 +1,7 @@
 /**
- * FieldsV1, the JSON form of a field set in `metadata.managedFields`, in and out.
- *
- * Invariant: reading never throws and is as lenient as the API server: order is free, unknown one-letter kinds of element are
- * skipped with everything below, `null` stands for `{}`. Writing is canonical: elements in order, `.` first, no white space.
+ * Parses and prints FieldsV1, the JSON form of a field set in `metadata.managedFields`.
+ * Invariant: reading never throws and is as lenient as the API server: order is free, unknown one-letter kinds of element are skipped with
+ * everything below, `null` stands for `{}`. Writing is canonical: elements in order, `.` first, no white space.
  * Counterpart in Go: fieldpath `Set.FromJSON`, `Set.ToJSON` (serialize.go).
  */
 import { printJsonString } from "./json.ts";
@@ -14,11 +13,11 @@ import { isMap, maxDepth, type Value } from "./value.ts";
 
 export interface FieldsV1Answer {
   readonly set: FieldSet;
-  /** Why the text is no FieldsV1; the set is empty then. */
+  /** The parse error, if any. The set is then empty. */
   readonly problem?: string;
 }
 
-/** Elements by their text: names and keys recur, so sets that are read together are smaller and faster when they share them. */
+/** Interns path elements by their text. Names and keys recur, so sharing them saves memory and time. */
 export type ElementTable = Map<string, PathElement>;
 
 /** Reads FieldsV1 text. */
@@ -46,13 +45,13 @@ interface Node {
   readonly member: boolean;
 }
 
-/** Below it stands nothing that we know. */
+/** A member without recognized children. */
 const mereMember: Node = { set: emptySet, member: true };
 
-/** What a text has said so far. */
+/** Caches for one parse. */
 interface Known {
   readonly elements: ElementTable;
-  /** What stood below an element when it came last. The items of a list mostly look alike, letter by letter. */
+  /** The last subtree parsed below each element. List items often have identical text, so it can be reused. */
   readonly below: Map<PathElement, { readonly text: string; readonly depth: number; readonly node: Node }>;
 }
 
@@ -71,7 +70,7 @@ function readText(reader: JsonReader, known: Known, depth: number): Node {
 function readBelow(reader: JsonReader, element: PathElement, known: Known, depth: number): Node {
   if (reader.nothing()) return mereMember;
   const last = known.below.get(element);
-  // Further down, the same text may nest too deep.
+  // At a greater depth, the same text could exceed the nesting limit.
   if (last !== undefined && depth <= last.depth && reader.repeats(last.text)) return last.node;
   const start = reader.place;
   const node = readText(reader, known, depth);
@@ -103,7 +102,7 @@ function nodeOf(set: FieldSet, member: boolean): Node {
   return set === emptySet ? mereMember : { set, member };
 }
 
-/** Undefined: the node itself, or a kind of element that this version doesn't know. */
+/** Returns undefined for "." (the node itself) and for unknown element kinds. */
 function readElement(text: string, elements: ElementTable): PathElement | undefined {
   if (text === ".") return undefined;
   const { element, problem } = elementFromText(text);

@@ -1,12 +1,12 @@
 /**
- * JSON text in and out, without loss: int64 keeps its digits, `__proto__` is a key, no input throws.
+ * Parses and prints JSON without loss: int64 keeps its digits, `__proto__` is a key, no input throws.
  * Counterpart in Go: structured-merge-diff `value` (FromJSON, ToJSON) with its JSON library's way of printing.
  */
 import { compareNames } from "./compare.ts";
 import { JsonError, JsonReader, type StringMode } from "./jsonReader.ts";
 import { isMap, type Value, type ValueMap } from "./value.ts";
 
-/** The value of a JSON text, or null and what is wrong with it. `copies` where the value, or a part of it, is kept longer than the text. */
+/** Parses JSON, returning null and a problem if it is invalid. Use `copies` if any part of the value outlives the text. */
 export function parseJson(
   text: string,
   strings: StringMode = "slices",
@@ -48,7 +48,6 @@ export function printJsonNumber(number: number | bigint): string {
   return String(number).replace(/e-(\d)$/, "e-0$1");
 }
 
-/** The bytes that a text takes when it is sent. */
 export function utf8Length(text: string): number {
   let bytes = 0;
   for (const character of text) {
@@ -69,7 +68,7 @@ function print(value: Value, html: boolean): string {
       return value ? "true" : "false";
   }
   if (value === null) return "null";
-  // Texts that grow at their end are faster than joined lists.
+  // String concatenation is faster than joining arrays.
   if (isMap(value)) {
     let text = "{";
     for (const [key, item] of inOrder(value)) text += `${text === "{" ? "" : ","}${printJsonString(key, html)}:${print(item, html)}`;
@@ -80,7 +79,7 @@ function print(value: Value, html: boolean): string {
   return `${text}]`;
 }
 
-/** The entries by name. What a server sent is in order already. */
+/** Sorts entries by key. Server responses are already sorted. */
 function inOrder(map: ValueMap): ValueMap {
   let last: string | undefined;
   for (const key of map.keys()) {

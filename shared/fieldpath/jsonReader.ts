@@ -1,18 +1,17 @@
 /**
- * A strict JSON reader that callers can steer entry by entry, so that FieldsV1, where a repeated key has a meaning,
- * is read straight from text.
- * Invariant: it fails only by JsonError, which every public function of this room turns into a problem.
+ * A strict JSON pull parser, so that FieldsV1, where a repeated key has a meaning, is read straight from text.
+ * Invariant: it fails only by JsonError, which every public function of this module turns into a problem.
  * Counterpart in Go: json-iterator, with which structured-merge-diff reads FieldsV1; encoding/json for everything else.
  */
 import { maxDepth, type Value, type ValueList, type ValueMap } from "./value.ts";
 
-/** Malformed text; caught at the room's edge. */
+/** Thrown for malformed JSON and caught by the module's public functions. */
 export class JsonError extends Error {}
 
-/** The problem of a text that holds more than the reader was told to take: a tiny value takes a hundred times its text in memory. */
+/** The error for exceeding the value limit, which exists because a tiny value takes a hundred times its text size in memory. */
 export const tooManyValues = "more values than are read";
 
-/** Foreign text as a message may quote it. */
+/** Truncates untrusted text for an error message. */
 export function excerpt(text: string): string {
   return text.length > 80 ? `${text.slice(0, 60)}…` : text;
 }
@@ -29,20 +28,20 @@ export class JsonReader {
   readonly #strings: StringMode;
   #at = 0;
   #depth = 0;
-  /** How many more values are read. */
+  /** The number of values that may still be read. */
   #left: number;
-  /** The next escape or control character, where it is not behind already. */
+  /** The cached offset of the next backslash or control character; stale once the reader has passed it. */
   #special = -1;
 
   constructor(text: string, numbers: NumberMode, strings: StringMode = "slices", maxValues: number = Number.POSITIVE_INFINITY) {
-    // A lone surrogate is no text: it becomes U+FFFD, as in Go.
+    // Lone surrogates become U+FFFD, as in Go.
     this.#text = text.toWellFormed();
     this.#numbers = numbers;
     this.#strings = strings;
     this.#left = maxValues;
   }
 
-  /** Any value. */
+  /** Reads the next value. */
   value(): Value {
     if (--this.#left < 0) throw new JsonError(tooManyValues);
     switch (this.#peek()) {
@@ -66,7 +65,7 @@ export class JsonReader {
     }
   }
 
-  /** Enters an object, up to the value of its first key. Undefined: it was empty, and is passed. */
+  /** Enters an object and reads its first key. If it is empty, consumes it and returns undefined. */
   firstKey(): string | undefined {
     this.#open(0x7b);
     if (this.#peek() !== 0x7d) return this.#key();
@@ -75,12 +74,12 @@ export class JsonReader {
     return undefined;
   }
 
-  /** The next key of an object, once the value before it is read. Undefined: that was the last, and the object is passed. */
+  /** Reads the next key after a value. At the end of the object, consumes the brace and returns undefined. */
   nextKey(): string | undefined {
     return this.#another(0x7d) ? this.#key() : undefined;
   }
 
-  /** Passes over `null` or `{}`, where one of them stands next. */
+  /** Consumes `null` or `{}` if it comes next. */
   nothing(): boolean {
     const next = this.#peek();
     if (next === 0x6e) this.#word("null");
@@ -89,17 +88,17 @@ export class JsonReader {
     return true;
   }
 
-  /** Where reading has come to. */
+  /** The current offset. */
   get place(): number {
     return this.#at;
   }
 
-  /** The text that was read since a place. */
+  /** The text that was read since an offset. */
   textSince(place: number): string {
     return this.#text.slice(place, this.#at);
   }
 
-  /** Passes over a value that was read before, where the same text stands next. */
+  /** Consumes `text`, a previously parsed value, if it comes next. */
   repeats(text: string): boolean {
     if (!this.#text.startsWith(text, this.#at)) return false;
     this.#at += text.length;
@@ -151,7 +150,7 @@ export class JsonReader {
     if (++this.#depth > maxDepth) throw new JsonError(`nested deeper than ${maxDepth} levels at offset ${this.#at}`);
   }
 
-  /** Past `,` or the closing bracket: whether another entry follows. */
+  /** Consumes `,` or the closing bracket, and returns whether another entry follows. */
   #another(close: number): boolean {
     const code = this.#peek();
     if (code !== 0x2c && code !== close) throw this.#unexpected();
@@ -171,7 +170,7 @@ export class JsonReader {
     this.#at += word.length;
   }
 
-  /** Engines find a quote much faster than code that looks at each character, and most strings are what stands between two. */
+  /** Reads a string. Most have no escapes, and `indexOf` finds the closing quote much faster than a loop. */
   #string(): string {
     const text = this.#text;
     const start = this.#at + 1;
@@ -238,10 +237,10 @@ export class JsonReader {
   }
 }
 
-/** V8 copies shorter ones. */
+/** The shortest substring that V8 slices instead of copying. */
 const leastSlice = 13;
 
-/** json-iterator takes a surrogate together with the escape after it, also where they are no pair. */
+/** json-iterator consumes a surrogate with the following escape, even if they are not a valid pair. */
 function withoutBrokenPairs(quoted: string): string {
   return quoted.replace(escapePattern, (all: string, first: string | undefined, second: string) => {
     if (first === undefined || (/^d[89ab]/i.test(first) && /^d[c-f]/i.test(second))) return all;
@@ -252,11 +251,11 @@ function withoutBrokenPairs(quoted: string): string {
 const escapePattern = /\\(?:u(d[89a-f][\da-f]{2})\\u([\da-f]{4})|.)/gis;
 const numberPattern = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.])/y;
 
-/** The first place from `start` on where a string can't be taken as it stands; the text's length where there is none. */
+/** The offset of the first backslash or control character from `start`, or the text's length. */
 function placeOfSpecial(text: string, start: number): number {
   specialPattern.lastIndex = start;
   return specialPattern.test(text) ? specialPattern.lastIndex - 1 : text.length;
 }
 
-/** All but what lies before and behind the backslash: it, and control characters. */
+/** Matches a backslash or a control character. */
 const specialPattern = /[^ -[\]-\uffff]/g;

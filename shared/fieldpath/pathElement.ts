@@ -18,7 +18,7 @@ export type PathElement =
   | { readonly kind: "key"; readonly keys: readonly KeyField[]; readonly decoded?: boolean }
   /** An item of a set, by its value. */
   | { readonly kind: "value"; readonly value: Value; readonly decoded?: boolean }
-  /** An item of another list, by its place; a bigint beyond 2^53. */
+  /** An item of any other list, by index; a bigint beyond 2^53. */
   | { readonly kind: "index"; readonly index: number | bigint };
 
 export interface KeyField {
@@ -78,7 +78,7 @@ export function elementText(element: PathElement): string {
   }
 }
 
-/** The element that a FieldsV1 key means. Problem: malformed. Neither: a kind of element that a later version may have added. */
+/** Parses a FieldsV1 key. Returns a problem if it is malformed, and nothing for an unknown kind that a later version may have added. */
 export function elementFromText(text: string): { readonly element?: PathElement; readonly problem?: string } {
   if (text.length < 2) return { problem: `path element ${JSON.stringify(excerpt(text))} is shorter than two characters` };
   if (text.charCodeAt(0) >= 0x80 || text.charCodeAt(1) !== 0x3a)
@@ -103,7 +103,7 @@ export function pathToData(path: FieldPath): string[] {
   return path.map(elementText);
 }
 
-/** The path of `pathToData`; undefined where the data is not such. */
+/** The inverse of `pathToData`; undefined for invalid data. */
 export function pathFromData(data: readonly string[]): FieldPath | undefined {
   const path: PathElement[] = [];
   for (const text of data) {
@@ -156,7 +156,7 @@ function readKeys(reader: JsonReader): readonly KeyField[] {
 }
 
 function indexFromText(text: string): { readonly element?: PathElement; readonly problem?: string } {
-  // To read a million digits takes a while.
+  // Limit the length, because parsing a huge BigInt is slow.
   const index = text.length < 100 && /^[+-]?\d+$/.test(text) ? BigInt(text.replace("+", "")) : undefined;
   if (index === undefined || BigInt.asIntN(64, index) !== index) return { problem: `index ${JSON.stringify(excerpt(text))} is no integer` };
   const number = Number(index);

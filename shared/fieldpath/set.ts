@@ -26,7 +26,7 @@ export function setOf(...paths: readonly FieldPath[]): FieldSet {
   return setOfAll(paths);
 }
 
-/** `setOf` for as many paths as one likes. */
+/** Like `setOf`, without the limit on argument count. */
 export function setOfAll(paths: readonly FieldPath[]): FieldSet {
   // Halving keeps the cost at n·log n.
   if (paths.length > 1) return union(setOfAll(paths.slice(0, paths.length >> 1)), setOfAll(paths.slice(paths.length >> 1)));
@@ -61,12 +61,12 @@ export function hasMember(set: FieldSet, element: PathElement): boolean {
   return find(set.members, self, element) !== undefined;
 }
 
-/** What the set holds below a step, undefined where nothing. */
+/** The subset below a path element, if any. */
 export function childAt(set: FieldSet, element: PathElement): FieldSet | undefined {
   return find(set.children, childElement, element)?.set;
 }
 
-/** What the set holds below a path, undefined where nothing. */
+/** The subset below a path, if any. */
 export function setBelow(set: FieldSet, path: FieldPath): FieldSet | undefined {
   let node: FieldSet | undefined = set;
   for (const element of path) node = node && childAt(node, element);
@@ -92,7 +92,7 @@ export function highest(set: FieldSet): readonly FieldPath[] {
   return [...pathsOf(set)].filter((path) => !path.some((_, length) => length > 0 && has(set, path.slice(0, length))));
 }
 
-/** Paths of either. Of equal members the right one stays: 0 and −0 are equal and print differently. */
+/** The union of two sets. For equal members the right one is kept, which matters because 0 and −0 print differently. */
 export function union(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b || isEmpty(b)) return a;
   if (isEmpty(a)) return b;
@@ -105,7 +105,6 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   };
 }
 
-/** Paths of both. */
 export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
   return {
@@ -114,7 +113,7 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   };
 }
 
-/** Paths of `a` that are not, exactly so, in `b`: `{a.b} − {a}` is `{a.b}`. The same set where nothing goes. */
+/** Removes exactly the paths of `b` from `a`: `{a.b} − {a}` is `{a.b}`. Returns `a` itself if nothing is removed. */
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
   if (isEmpty(b)) return a;
   const members = replaced(a.members, b.members, self, () => undefined);
@@ -122,7 +121,7 @@ export function difference(a: FieldSet, b: FieldSet): FieldSet {
   return members === a.members && children === a.children ? a : { members, children };
 }
 
-/** Paths of `a` that are neither in `b` nor below a path of `b`. The same set where nothing goes. */
+/** Paths of `a` that are neither in `b` nor below a path of `b`. Returns `a` itself if nothing is removed. */
 export function recursiveDifference(a: FieldSet, b: FieldSet): FieldSet {
   if (isEmpty(b)) return a;
   const members = replaced(a.members, b.members, self, () => undefined);
@@ -154,7 +153,7 @@ function single(path: FieldPath, from: number): FieldSet {
     : { members: [], children: [{ element, set: single(path, from + 1) }] };
 }
 
-/** Undefined where nothing is left below the step. */
+/** Replaces a child's subset; undefined if the new subset is empty. */
 function childWith(child: FieldSetChild, set: FieldSet): FieldSetChild | undefined {
   if (set === child.set) return child;
   return isEmpty(set) ? undefined : { element: child.element, set };

@@ -39,7 +39,7 @@ const self = (element: PathElement): PathElement => element;
 const childElement = (child: FieldSetChild): PathElement => child.element;
 const withLater = ({ element }: FieldSetChild, { set }: FieldSetChild): FieldSetChild => ({ element, set });
 
-/** `join` makes one of two items whose elements are equal. */
+/** Sorts items, combining those with equal elements through `join`. */
 function sortedUnique<T>(items: T[], elementOf: (item: T) => PathElement, join: (first: T, later: T) => T): readonly T[] {
   const compare = (a: T, b: T): number => comparePathElements(elementOf(a), elementOf(b));
   const unique: T[] = [];

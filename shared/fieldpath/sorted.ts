@@ -1,20 +1,20 @@
 /**
- * Walks over lists that are sorted by path element and hold none twice.
- * Invariant: a long list beside a short one costs little: where only common elements count, gaps are leapt over.
+ * Operations on duplicate-free lists sorted by path element.
+ * Invariant: intersecting a long list with a short one is cheap, because galloping search skips the gaps.
  * Counterpart in Go: the loops of fieldpath `PathElementSet` and `SetNodeMap`.
  */
 import { comparePathElements, type PathElement } from "./pathElement.ts";
 
-/** How an item tells its element. */
+/** Extracts an item's path element. */
 type ElementOf<T> = (item: T) => PathElement;
 
-/** The item of an element. */
+/** Finds the item with this path element by binary search. */
 export function find<T>(list: readonly T[], elementOf: ElementOf<T>, element: PathElement): T | undefined {
   const item = list[search(list, elementOf, element, 0, list.length)];
   return item !== undefined && comparePathElements(elementOf(item), element) === 0 ? item : undefined;
 }
 
-/** All items in order; `both` makes one of two that share their element. */
+/** Merges two sorted lists, combining items with equal elements through `both`. */
 export function merged<T>(a: readonly T[], b: readonly T[], elementOf: ElementOf<T>, both: (left: T, right: T) => T): readonly T[] {
   if (a.length === 0) return b;
   if (b.length === 0) return a;
@@ -34,7 +34,7 @@ export function merged<T>(a: readonly T[], b: readonly T[], elementOf: ElementOf
   return all;
 }
 
-/** What `both` makes of each pair of items that share their element; undefined: nothing. */
+/** Intersects two sorted lists, mapping each matching pair through `both` and dropping undefined results. */
 export function common<T>(
   a: readonly T[],
   b: readonly T[],
@@ -49,7 +49,7 @@ export function common<T>(
   return found;
 }
 
-/** `a` with what `both` makes of each item whose element `b` has too; undefined: it goes. `a` itself where nothing changes. */
+/** Maps the items of `a` that are also in `b` through `both`, dropping undefined results. Returns `a` itself if nothing changes. */
 export function replaced<T>(
   a: readonly T[],
   b: readonly T[],
@@ -71,7 +71,7 @@ export function replaced<T>(
   return rest;
 }
 
-/** Visits the places of each element that both lists hold. */
+/** Visits the indexes of each element that both lists hold. */
 function meet<T>(a: readonly T[], b: readonly T[], elementOf: ElementOf<T>, visit: (i: number, j: number) => void): void {
   let i = 0;
   let j = 0;
@@ -85,7 +85,7 @@ function meet<T>(a: readonly T[], b: readonly T[], elementOf: ElementOf<T>, visi
   }
 }
 
-/** The first place from `from` on whose element is not smaller, found in steps that double. */
+/** Galloping search for the first index from `from` whose element is not smaller. */
 function leap<T>(list: readonly T[], elementOf: ElementOf<T>, element: PathElement, from: number): number {
   let low = from;
   let step = 1;
@@ -96,7 +96,7 @@ function leap<T>(list: readonly T[], elementOf: ElementOf<T>, element: PathEleme
   return search(list, elementOf, element, low, Math.min(low + step - 1, list.length));
 }
 
-/** The first place in `low` … `high` whose element is not smaller; `high` where none is. */
+/** Binary search for the first index in `low` … `high` whose element is not smaller; `high` if there is none. */
 function search<T>(list: readonly T[], elementOf: ElementOf<T>, element: PathElement, low: number, high: number): number {
   let start = low;
   let end = high;

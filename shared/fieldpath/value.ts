@@ -28,7 +28,7 @@ export function valueAt(value: Value | undefined, ...keys: readonly string[]): V
   return at;
 }
 
-/** `valueAt`, and undefined too where the value found is no string. */
+/** Like `valueAt`, but returns only strings. */
 export function stringAt(value: Value | undefined, ...keys: readonly string[]): string | undefined {
   const found = valueAt(value, ...keys);
   return typeof found === "string" ? found : undefined;
@@ -40,18 +40,18 @@ export function listAt(value: Value | undefined, ...keys: readonly string[]): Va
   return isList(found) ? found : [];
 }
 
-/** Those items of it that are texts. */
+/** The string items of the list that `valueAt` finds. */
 export function textsAt(value: Value | undefined, ...keys: readonly string[]): readonly string[] {
   return listAt(value, ...keys).filter((item) => typeof item === "string");
 }
 
 /**
- * Nesting beyond this is answered with a problem instead of a walk. No person writes deeper, and every walk of the library down to
- * here fits a stack of 400 kB.
+ * The nesting limit; deeper input is reported as a problem. Real manifests are shallower, and every traversal to this depth fits in a 400
+ * kB stack.
  */
 export const maxDepth = 256;
 
-/** A value from what `JSON.parse` or an import of JSON gives: for tables of ours, whose keys and numbers are harmless. */
+/** Converts plain JSON data to a Value. Only for bundled tables, whose keys and numbers are known to be safe. */
 export function plainValue(plain: unknown): Value {
   if (Array.isArray(plain)) return plain.map(plainValue);
   if (typeof plain !== "object" || plain === null) return plain as Value;

@@ -1,6 +1,6 @@
 /**
- * Fields of built-in kinds that hold bytes: base64 text, in which the API server takes line breaks and stores none. Of custom kinds it
- * takes none. Counterpart in Go: fields of type `[]byte`, which the OpenAPI documents call `format: byte`.
+ * The base64 fields of built-in kinds. The API server accepts line breaks in them and strips them; custom kinds allow none.
+ * Counterpart in Go: fields of type `[]byte`, which the OpenAPI documents call `format: byte`.
  */
 
 /** Whether a field of a named type holds bytes, or is a map of such. */
@@ -20,5 +20,5 @@ const fields: ReadonlySet<string> = new Set([
   "kube-aggregator.pkg.apis.apiregistration.APIServiceSpec caBundle",
 ]);
 
-/** Most fields are told by their name alone. */
+/** Field names alone, to rule out most fields quickly. */
 const names: ReadonlySet<string> = new Set([...fields].map((field) => field.slice(field.indexOf(" ") + 1)));

@@ -1,5 +1,5 @@
 /**
- * The keywords of a definition that say which values a field may have, beside their type: `enum`, `minimum`, `maxLength`, …
+ * Checks a schema's value constraints: `enum`, `minimum`, `maxLength`, …
  * Invariant: a keyword that is not understood, or whose bound is malformed, forbids nothing.
  * Counterpart in Go: kube-openapi's validation, and what apiextensions makes of its errors.
  */
@@ -13,12 +13,12 @@ export const boundingKeywords: ReadonlySet<string> = new Set([
   ...["minLength", "maxLength", "minItems", "maxItems", "minProperties", "maxProperties", "pattern"],
 ]);
 
-/** What a value does not keep to. */
+/** A violated constraint. */
 export interface BrokenBound {
   readonly value: Value;
   readonly keyword: string;
   readonly bound: Value;
-  /** The server's words behind the field. */
+  /** The server's error text after the field path. */
   readonly answer: string;
 }
 

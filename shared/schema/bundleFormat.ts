@@ -1,5 +1,5 @@
 /**
- * The compact form in which the schemas of the built-in kinds travel with the product.
+ * The compact encoding of the bundled schemas of built-in kinds.
  * Invariant: `decodeAtom(encodeAtom(atom))` is the same atom. Types are numbers, and only a kind that is asked for is decoded.
  * No counterpart in Go: a format of our own.
  */
@@ -29,14 +29,14 @@ export type EncodedRef =
   | { readonly of: EncodedRef; readonly in: string };
 
 /**
- * The type; with it the default as JSON text ("" where there is none), 1 where required, and what strategic merge patches are told, where
- * that can't be seen from the type: strategy and merge key with a space between, or "" for nothing.
+ * A field's type, optionally with its default as JSON ("" for none), 1 if required, and its patch metadata if the type does not imply it:
+ * strategy and merge key separated by a space, or "" for none.
  */
 export type EncodedField = EncodedRef | readonly [EncodedRef, string, (0 | 1)?, string?];
 
 export interface EncodedAtom {
   readonly s?: string;
-  /** Element, and for a keyed list or set its keys. */
+  /** A list's element type, plus its keys for a keyed list or set. */
   readonly l?: readonly [EncodedRef] | readonly [EncodedRef, readonly string[]];
   readonly m?: Readonly<Record<string, EncodedField>>;
   readonly e?: EncodedRef;

@@ -1,5 +1,5 @@
 /**
- * The schemas of Kubernetes' built-in kinds, for when no cluster is asked.
+ * The schemas of Kubernetes' built-in kinds, for use without a cluster.
  * Invariant: loading costs nothing but the JSON; a kind and what it refers to is decoded when it is first asked for.
  * No counterpart in Go: the API server has its types compiled in.
  */
@@ -46,7 +46,7 @@ export function bundledKinds(): readonly { readonly apiVersion: string; readonly
   return Object.entries(bundle.kinds).flatMap(([apiVersion, kinds]) => Object.keys(kinds).map((kind) => ({ apiVersion, kind })));
 }
 
-/** What has been decoded of the bundle so far: a constant, computed in parts. */
+/** Caches of the lazily decoded bundle. */
 const decodedKinds = new Map<string, BundledKind>();
 const decodedTypes = new Map<string, Atom>(commonTypes);
 
@@ -82,7 +82,7 @@ function* namesOf(ref: TypeRef): Generator<string, void, undefined> {
   else if (ref.inlined !== undefined) yield* namesIn(ref.inlined);
 }
 
-/** JSON objects inherit; only their own entries count. */
+/** Looks up an own property, ignoring inherited ones. */
 function ownEntry<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }

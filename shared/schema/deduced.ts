@@ -8,7 +8,7 @@ import type { Atom, Schema, SchemaType, TypeRef } from "./model.ts";
 const untypedName = "__untyped_atomic_";
 const deducedName = "__untyped_deduced_";
 
-/** A reference to the type of content that is one leaf as a whole. */
+/** A reference to the type of untyped, atomic content. */
 export const untypedRef: TypeRef = { named: untypedName };
 
 /** A reference to the type deduced from the value. */

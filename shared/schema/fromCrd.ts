@@ -1,7 +1,7 @@
 /**
  * The kinds that a CustomResourceDefinition describes, as the API server sees them.
- * Invariant: metadata is always ObjectMeta; a version without schema, or with one that the server could not use, is deduced. Only the
- * keys of a schema count that a CustomResourceDefinition has; all others the server drops.
+ * Invariant: metadata is always ObjectMeta; a version without schema, or with one that the server could not use, is deduced. Schema
+ * keywords that CRDs do not support are dropped, as on the server.
  * Counterpart in Go: apiextensions-apiserver's OpenAPI builder and custom resource handler.
  */
 import { isList, isMap, maxDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
@@ -21,7 +21,7 @@ export interface CustomKind {
   readonly subresources: readonly string[];
 }
 
-/** One kind for each version that the definition lists; none where the object is no such definition. */
+/** One kind per version of the CRD; empty if the object is not a CRD. */
 export function kindsOfCrd(crd: Value): readonly CustomKind[] {
   const preserveUnknown = valueAt(crd, "spec", "preserveUnknownFields") === true;
   return kindNamesOf(crd).map(({ apiVersion, kind, version }) => ({
@@ -34,7 +34,7 @@ export function kindsOfCrd(crd: Value): readonly CustomKind[] {
   }));
 }
 
-/** The names of these kinds, which cost little. */
+/** The names of a CRD's kinds, without the cost of converting their schemas. */
 export function kindNamesOf(crd: Value): readonly { readonly apiVersion: string; readonly kind: string; readonly version: Value }[] {
   const group = stringAt(crd, "spec", "group");
   const kind = stringAt(crd, "spec", "names", "kind");
@@ -57,7 +57,7 @@ function typeOfVersion(schema: Value | undefined, preserveUnknown: boolean): Sch
   };
 }
 
-/** What the server keeps of a schema for the merge: a definition has no references and no patch strategies. */
+/** The schema keywords that the server keeps. CRDs have no references or patch strategies. */
 const kept: ReadonlySet<string> = new Set([
   ...boundingKeywords,
   "type",
@@ -78,9 +78,9 @@ const objectProperties: ValueMap = new Map<string, Value>([
   ["metadata", new Map([["$ref", `#/components/schemas/${objectMeta}`]])],
 ]);
 
-/** The schema as the server publishes it: the resource itself, and resources inside of it, have what every resource has. */
+/** The schema as the server publishes it, with apiVersion, kind and metadata added to the root and to embedded resources. */
 function asServed(schema: Value, depth: number): Value {
-  // The conversion finds what nests too deep.
+  // Excessive nesting is reported later, during conversion.
   if (!isMap(schema) || depth > maxDepth) return schema;
   const below = (value: Value): Value => asServed(value, depth + 1);
   const served = new Map<string, Value>();
@@ -90,7 +90,7 @@ function asServed(schema: Value, depth: number): Value {
     else if (key === "properties" && isMap(value)) served.set(key, new Map([...value].map(([name, property]) => [name, below(property)])));
   }
   if (depth > 0 && schema.get("x-kubernetes-embedded-resource") !== true) return served;
-  // Inside, unlike at the top, a resource must say what it is.
+  // Unlike the root, an embedded resource requires apiVersion and kind.
   const required = served.get("required");
   if (depth > 0) served.set("required", [...(isList(required) ? required : []), "apiVersion", "kind"]);
   const own = served.get("properties");

@@ -1,8 +1,7 @@
 /**
- * OpenAPI v3 to schema, as the API server converts the definitions it publishes.
- *
- * Invariant: every definition becomes a named type, plus the two common ones; what the server would refuse is a problem, with the
- * definition and the place in it, and the nearest harmless type.
+ * Converts OpenAPI v3 definitions to a merge schema, as the API server does.
+ * Invariant: every definition becomes a named type, alongside the two common types. Anything the server would reject is reported with its
+ * definition and path, and replaced by the closest harmless type.
  * Counterpart in Go: kube-openapi schemaconv `ToSchemaFromOpenAPI`.
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
@@ -18,7 +17,7 @@ export interface OpenApiSchema {
   readonly schema: Schema;
   /** The type of each kind that the document names by group, version and kind; keys as `kindKey` makes them. */
   readonly kinds: ReadonlyMap<string, SchemaType>;
-  /** With any of these the server has no schema at all for the kinds concerned and deduces their types. */
+  /** Conversion errors. Any of them makes the server discard the schema of the affected kinds and deduce their types. */
   readonly problems: readonly string[];
 }
 
@@ -59,14 +58,14 @@ const wellKnown: ReadonlyMap<string, Atom> = new Map([
 /** Converts a definition whose keywords are well formed. */
 class Converter {
   readonly #reportAt: ReportAt;
-  /** The way from the definition to the schema that is being converted. */
+  /** The path from the definition to the schema that is being converted. */
   readonly #steps: string[] = [];
 
   constructor(reportAt: ReportAt) {
     this.#reportAt = reportAt;
   }
 
-  /** `preserve` reaches everything written inline below, but not what is referred to. */
+  /** `preserve` is inherited by inline schemas, but not through references. */
   atom(definition: Value, preserve: boolean): Atom {
     const keep = preserve || valueAt(definition, "x-kubernetes-preserve-unknown-fields") === true;
     const type = typeName(definition);
@@ -156,7 +155,7 @@ class Converter {
   };
 }
 
-/** Long ways are shown by their ends. */
+/** Prints a schema path, eliding the middle of a long one. */
 function placeText(steps: readonly string[]): string {
   return (steps.length > 9 ? [...steps.slice(0, 5), "…", ...steps.slice(-2)] : steps).join(".");
 }
@@ -171,7 +170,7 @@ function isReference(definition: Value): boolean {
   return (stringAt(definition, "$ref") ?? "") !== "";
 }
 
-/** The name in a `$ref`, which may also stand in an `allOf` of its own. */
+/** The name in a `$ref`, which may be wrapped in an `allOf`. */
 function referredType(definition: Value): string | undefined {
   const own = stringAt(definition, "$ref") ?? "";
   const allOf = valueAt(definition, "allOf");

@@ -1,5 +1,5 @@
 /**
- * Structured-merge-diff's own schema notation (`{"types":[{"name":"t","map":{"fields":[…]}}]}`), in and out.
+ * Reads and writes structured-merge-diff's own schema notation (`{"types":[{"name":"t","map":{"fields":[…]}}]}`).
  * Invariant: what is printed and read again is the same schema; unknown or malformed parts are read as absent.
  * Counterpart in Go: schema `Schema` with its YAML tags.
  */
@@ -72,7 +72,7 @@ function readRef(value: Value): TypeRef {
   };
 }
 
-/** A word that Go doesn't know is neither of the two that it looks for. */
+/** Like Go, treats an unknown relationship as neither atomic nor associative. */
 function relationshipAt(value: Value): TypeRef["relationship"] {
   const relationship = stringAt(value, "elementRelationship");
   return relationship === undefined || relationship === "associative" || relationship === "atomic" ? relationship : "separable";

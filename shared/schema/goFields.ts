@@ -8,13 +8,13 @@ import data from "./goFields.json" with { type: "json" };
 import type { SchemaType, TypeRef } from "./model.ts";
 
 export interface GoFields {
-  /** Fields that are always written, with what stands there when they are empty. */
+  /** Fields that are always serialized, with their zero values. */
   readonly written: ReadonlyMap<string, Value>;
   /** Scalars that are left out where they hold 0, "" or false. */
   readonly omitted: ReadonlySet<string>;
 }
 
-/** What is special about the fields of a named type. */
+/** The serialization rules for the fields of a named type. */
 export function goFieldsOf({ named }: TypeRef): GoFields {
   if (named === undefined) return nothing;
   const known = decoded.get(named);
@@ -35,7 +35,7 @@ const nothing: GoFields = { written: new Map(), omitted: new Set() };
 const decoded = new Map<string, GoFields>();
 
 /**
- * The object in which nothing is set: of a built-in kind it holds what its Go type writes all the same, of a custom one nothing.
+ * The empty object: the fields that a built-in Go type always serializes, or nothing for a custom kind.
  * Counterpart in Go: the empty object of managedfields/internal skipnonapplied.go.
  */
 export function zeroValue({ type }: SchemaType): Value {

@@ -1,19 +1,19 @@
 /**
- * The validation rules of a custom kind's definition that say no more than "this never changes": `self == oldSelf`, also of fields below
- * (`self.a == oldSelf.a`), several with `&&`, each possibly only once it is set (`!has(oldSelf.a) || self.a == oldSelf.a`).
- * Invariant: nothing is made of any other rule, nor of one that sees an absent old value (`optionalOldSelf`).
+ * Recognizes CEL rules in a CRD that only declare immutability: `self == oldSelf`, also on nested fields (`self.a == oldSelf.a`), several
+ * with `&&`, each possibly only once it is set (`!has(oldSelf.a) || self.a == oldSelf.a`).
+ * Invariant: all other rules, and rules with `optionalOldSelf`, are ignored.
  */
 import { isList, isMap, maxDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import type { ImmutableRule, TypeRef } from "./model.ts";
 
-/** As part of a type; nothing where there are none. */
+/** A schema's immutability rules as TypeRef properties; empty if it has none. */
 export function immutableRules(definition: Value): Pick<TypeRef, "frozen"> {
   const rules = valueAt(definition, "x-kubernetes-validations");
   const frozen = (isList(rules) ? rules : []).flatMap(readRule);
   return frozen.length === 0 ? {} : { frozen };
 }
 
-/** Whether any rule stands in a definition. */
+/** Whether a schema contains any CEL validation rule. */
 export function ruled(definition: Value, depth = 0): Pick<TypeRef, "ruled"> {
   const below = isMap(definition) ? [...definition.values()] : isList(definition) ? definition : [];
   const found = valueAt(definition, "x-kubernetes-validations") !== undefined;
@@ -34,6 +34,6 @@ function fieldOf(text: string): readonly string[] | undefined {
   const [, set, left, at, right, same] = comparison.exec(text.trim()) ?? [];
   if (at === undefined || at !== same || left === right || (set !== undefined && set !== at)) return undefined;
   const names = at.split(".").slice(1);
-  // Names that no expression can hold are escaped.
+  // Skip escaped CEL property names.
   return names.some((name) => name.includes("__")) ? undefined : names;
 }

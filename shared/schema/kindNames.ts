@@ -1,5 +1,5 @@
 /**
- * What people call a kind on a command line: `deployments`, `Deployment`, `deploy`, `widgets.shop.example.org`.
+ * Resolves the names of a kind on a command line: `deployments`, `Deployment`, `deploy`, `widgets.shop.example.org`.
  * Counterpart in Go: client-go restmapper's `expandResourceShortcut`, apimachinery's `ParseResourceArg`.
  */
 import { bundledKind, bundledKinds } from "./bundled.ts";
@@ -13,7 +13,7 @@ export interface NamedKind {
   readonly shortNames?: readonly string[];
 }
 
-/** Whether a kind is called so, in any letter case, with or without its group or its version and group. */
+/** Whether a name refers to this kind, in any letter case, with or without its group or its version and group. */
 export function isCalled(name: string, { apiVersion, kind, resource = `${kind}s`, shortNames = [] }: NamedKind): boolean {
   const [version = "", group = ""] = apiVersion.split("/").reverse();
   const [, plain = "", place = ""] = /^([^.]*)\.?(.*)$/s.exec(name.toLowerCase()) ?? [];

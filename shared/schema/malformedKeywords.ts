@@ -1,16 +1,16 @@
 /**
- * What of an OpenAPI definition cannot be read, because a keyword holds JSON of the wrong kind.
- * Invariant: every keyword that Go's type has is looked at, also where no conversion goes: one malformed keyword and the server reads
- * nothing of the document. Null is always as if absent.
+ * Finds OpenAPI keywords whose value has the wrong JSON type.
+ * Invariant: every keyword of Go's type is checked, even if conversion ignores it, because one malformed keyword makes the server discard
+ * the whole document. Null counts as absent.
  * Counterpart in Go: kube-openapi spec `Schema.UnmarshalJSONFrom` and the types it holds.
  */
 import { isList, isMap, maxDepth, type Value } from "../fieldpath/value.ts";
 import { isMalformedReference } from "./reference.ts";
 
-/** Gets each problem with the way to its place. */
+/** Receives each problem with its path. */
 export type ReportAt = (steps: readonly string[], message: string) => void;
 
-/** Reports all malformed keywords of a definition, whether there were any. */
+/** Reports all malformed keywords of a definition, and returns whether there were any. */
 export function reportMalformed(definition: Value, report: ReportAt): boolean {
   let found = false;
   const walk: Walk = {
@@ -29,7 +29,7 @@ interface Walk {
   readonly report: (message: string) => void;
 }
 
-/** Looks at a value that is not null. */
+/** Validates a non-null value. */
 type Check = (value: Value, walk: Walk) => void;
 
 function checkSchema(value: Value, walk: Walk): void {
@@ -94,7 +94,7 @@ function mapOf(check: Check): Check {
   };
 }
 
-/** The check for a value that is an object and that for a list; a value of another kind is left to the last. */
+/** Chooses a check by the value's type: object, list or other. */
 function either(object: Check, list: Check, other: Check): Check {
   return (value, walk) => (isMap(value) ? object : isList(value) ? list : other)(value, walk);
 }

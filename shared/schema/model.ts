@@ -1,7 +1,7 @@
 /**
- * The schema model: a type is an atom, which may allow any of scalar, list and map. A reference names a type of the same schema or
- * holds an atom inline, and may override the relationship of the list or map that it refers to.
- * Invariant: atoms and references are never changed, so that answers may be kept beside them; names need not resolve.
+ * The schema model: a type is an atom, which may allow any of scalar, list and map. A reference names a type of the same schema or holds an
+ * atom inline, and may override the relationship of the list or map that it refers to.
+ * Invariant: atoms and references are never changed, so that results can be cached by identity; names need not resolve.
  * Counterpart in Go: structured-merge-diff `schema`.
  */
 import type { Value, ValueMap } from "../fieldpath/value.ts";
@@ -19,8 +19,8 @@ export interface Atom {
 export interface ListType {
   readonly element: TypeRef;
   /**
-   * `associative` with keys: keyed list; without: set. `atomic`: one leaf. `separable`, which only a hand-written schema says: a
-   * list whose items nobody can tell apart, so that it can be neither compared nor merged unless it is empty.
+   * `associative`: a keyed list, or a set if it has no keys. `atomic`: a single leaf. `separable` (hand-written schemas only): items have
+   * no identity, so a non-empty list can be neither compared nor merged.
    */
   readonly relationship: "associative" | "atomic" | "separable";
   readonly keys: readonly string[];
@@ -28,7 +28,7 @@ export interface ListType {
 
 export interface MapType {
   readonly fields: ReadonlyMap<string, StructField>;
-  /** A list of fields is given, but empty: such a map is no deduced one, whatever its other keys hold. */
+  /** Set for an explicitly empty field list. Such a map never counts as deduced, whatever its element type. */
   readonly emptyStruct?: true;
   /** The type of keys that no field declares; absent: no other keys. */
   readonly element?: TypeRef;
@@ -39,17 +39,17 @@ export interface StructField {
   readonly name: string;
   readonly type: TypeRef;
   readonly default?: Value;
-  /** The object must have it, so that a server's Go type writes it even where it is empty. */
+  /** Whether the field is required, so that the Go type serializes it even when empty. */
   readonly required?: boolean;
-  /** How a strategic merge patch treats it, where its definition says that. The merge of server-side apply doesn't care. */
+  /** The field's strategic merge patch metadata, if declared. Server-side apply ignores it. */
   readonly patch?: PatchMeta;
 }
 
-/** What a definition tells strategic merge patches; its merge key may be another than the keys of server-side apply. */
+/** Strategic merge patch metadata. Its merge key may differ from the keys of server-side apply. */
 export interface PatchMeta {
   /** `merge`, `replace`, `retainKeys`, or two of them with a comma between. */
   readonly strategy: string;
-  /** The field by which the items of a list are told apart; "" where the items themselves are compared. */
+  /** The field that identifies list items; "" if items are compared by value. */
   readonly mergeKey: string;
 }
 
@@ -57,21 +57,21 @@ export interface TypeRef {
   readonly named?: string;
   readonly inlined?: Atom;
   readonly relationship?: "associative" | "separable" | "atomic";
-  /** The server's validation accepts null here. The merge doesn't care. */
+  /** Whether validation accepts null. Not used for merging. */
   readonly nullable?: boolean;
-  /** The keywords by which the server's validation bounds the value: `enum`, `minimum`, … The merge doesn't care. */
+  /** Validation constraints: `enum`, `minimum`, … Not used for merging. */
   readonly bounds?: ValueMap;
-  /** Of a whole object: its definition has validation rules, which the server runs beside its bounds. The merge doesn't care. */
+  /** Set on a root type whose CRD has CEL validation rules. Not used for merging. */
   readonly ruled?: true;
-  /** What the definition of a custom kind says never changes here. The merge doesn't care. */
+  /** The CRD's immutability rules at this type. Not used for merging. */
   readonly frozen?: readonly ImmutableRule[];
 }
 
-/** A validation rule by which a value never changes as long as it is there. */
+/** A validation rule that makes a value immutable while it is set. */
 export interface ImmutableRule {
-  /** The keys that lead from where the rule stands to what it is about; none: the value itself. */
+  /** The path from the rule's schema to the immutable field; empty for the value itself. */
   readonly at: readonly string[];
-  /** What the server says when it refuses; undefined where only the server can tell. */
+  /** The server's error message; undefined if it cannot be predicted. */
   readonly message: string | undefined;
 }
 

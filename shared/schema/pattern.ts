@@ -1,11 +1,11 @@
 /**
- * Whether a text matches a `pattern` of a definition, in time that grows with both and never explodes: whoever wrote the definition may mean
- * harm, and JavaScript's own expressions try every way through.
- * Invariant: what is not understood, and what would take long, is not answered.
- * Counterpart in Go: package regexp, which has the same syntax and the same promise.
+ * Matches a schema's `pattern` in time proportional to pattern size times text length. CRDs are untrusted, and JavaScript's regular
+ * expressions can backtrack exponentially.
+ * Invariant: unsupported syntax and expensive matches give no result.
+ * Counterpart in Go: package regexp, which has the same syntax and time guarantee.
  */
 
-/** Undefined where nobody can tell. */
+/** Returns undefined if the pattern is unsupported or too expensive. */
 export function matches(pattern: string, text: string): boolean | undefined {
   const program = programs.get(pattern) ?? compile(pattern);
   if (programs.size >= maxPrograms) programs.clear();
@@ -20,7 +20,7 @@ const maxDepth = 50;
 const maxWork = 2_000_000;
 const programs = new Map<string, Program | "unknown">();
 
-/** A character that a test takes, a fork, the start or the end of the text; `next` is where it goes on. */
+/** An NFA instruction: a character test, a fork or an anchor. `next` is the index of its successor. */
 type Step =
   | { readonly kind: "character"; readonly takes: RegExp; readonly next: number }
   | { readonly kind: "fork"; readonly next: readonly number[] }
@@ -49,7 +49,7 @@ function compile(pattern: string): Program | "unknown" {
   }
 }
 
-/** Writes the steps of a part that goes on at `next`; answers where it begins. */
+/** Compiles a pattern node that continues at `next`, and returns the index of its first instruction. */
 function append(steps: Step[], part: Part, next: number): number {
   if (steps.length > maxSteps) throw new NotUnderstood();
   switch (part.kind) {
@@ -79,7 +79,7 @@ function append(steps: Step[], part: Part, next: number): number {
   }
 }
 
-/** All ways at once, character by character; a match may begin anywhere. */
+/** Simulates the NFA on all states at once. A match may start anywhere. */
 function search(program: Program, text: string): boolean {
   const characters = [...text];
   let now = new Set<number>();
@@ -119,7 +119,7 @@ class Reader {
     return part;
   }
 
-  /** `expression` is sticky: it is not searched for. */
+  /** Consumes a match of the sticky `expression` at the current offset. */
   #take(expression: RegExp): RegExpExecArray | undefined {
     expression.lastIndex = this.#at;
     const found = expression.exec(this.#pattern) ?? undefined;
@@ -168,7 +168,7 @@ class Reader {
   }
 }
 
-/** A test for a single character; blanks are fewer in Go than in JavaScript. */
+/** Compiles a single-character test. Go's whitespace class is narrower than JavaScript's. */
 function one(source: string): RegExp {
   if (source.includes("[:") || /^\[\^?\]/.test(source) || /\\S/.test(source)) throw new NotUnderstood();
   const text = source.replaceAll("\\s", source.startsWith("[") ? "\\t\\n\\f\\r " : "[\\t\\n\\f\\r ]");
@@ -176,7 +176,7 @@ function one(source: string): RegExp {
   try {
     return new RegExp(`^${text}$`, "u");
   } catch {
-    // Go takes a backslash before any sign.
+    // Go allows escaping any punctuation.
     return new RegExp(`^${text}$`);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * The name in a `$ref`.
- * Invariant: a fragment's escapes are undone and made again, so the name `a b` is looked for as `a%20b`, as the server does.
+ * Invariant: a fragment is percent-decoded and re-encoded, so the name `a b` is looked for as `a%20b`, as the server does.
  * Counterpart in Go: jsonreference `Ref.String`, as schemaconv takes its last part.
  */
 
@@ -15,7 +15,7 @@ export function referredName(reference: string): string | undefined {
   return text.slice(text.lastIndexOf("/") + 1) || undefined;
 }
 
-/** Whether a `%` begins no escape. */
+/** Whether the reference has an invalid percent escape. */
 export function isMalformedReference(reference: string): boolean {
   return /%(?![\da-f]{2})/i.test(reference);
 }

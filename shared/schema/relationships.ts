@@ -1,7 +1,7 @@
 /**
- * How lists and maps are merged, as the `x-kubernetes-*` keys of an OpenAPI schema say it.
- * Invariant: `x-kubernetes-list-type` decides over the older patch strategy; without either a list is atomic. What the server would
- * refuse is reported and read as atomic.
+ * Reads the merge strategy of lists and maps from the `x-kubernetes-*` keys of an OpenAPI schema.
+ * Invariant: `x-kubernetes-list-type` decides over the older patch strategy; without either a list is atomic. What the server would refuse
+ * is reported and read as atomic.
  * Counterpart in Go: kube-openapi schemaconv smd.go.
  */
 import { isList, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
@@ -12,7 +12,7 @@ type ListRelationship = Pick<ListType, "relationship" | "keys">;
 
 const atomic: ListRelationship = { relationship: "atomic", keys: [] };
 
-/** Keyed list, set or one leaf. */
+/** Whether a list is keyed, a set or atomic. */
 export function listRelationship(definition: Value, report: Report): ListRelationship {
   const type = valueAt(definition, "x-kubernetes-list-type");
   if (type === undefined) return patchRelationship(definition, report);
@@ -22,7 +22,7 @@ export function listRelationship(definition: Value, report: Report): ListRelatio
   return atomic;
 }
 
-/** Granular or one leaf; undefined where nothing is said. */
+/** Whether a map is granular or atomic; undefined if unspecified. */
 export function mapRelationship(definition: Value, report: Report): MapType["relationship"] | undefined {
   const type = valueAt(definition, "x-kubernetes-map-type");
   if (type === "atomic") return "atomic";
@@ -31,7 +31,7 @@ export function mapRelationship(definition: Value, report: Report): MapType["rel
   return undefined;
 }
 
-/** What is said to strategic merge patches; undefined where nothing is. */
+/** The strategic merge patch metadata, if any. */
 export function patchMeta(definition: Value): PatchMeta | undefined {
   const strategy = stringAt(definition, "x-kubernetes-patch-strategy");
   const mergeKey = stringAt(definition, "x-kubernetes-patch-merge-key");

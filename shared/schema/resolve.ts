@@ -1,6 +1,7 @@
 /**
- * From a reference to the atom it means, and from an atom to the alternative that a value takes.
- * Invariant: unknown names and overrides that fit nothing resolve to undefined, never to an exception; answers are memoised on the reference.
+ * Resolves type references to atoms, and selects the atom's alternative (scalar, list or map) for a value.
+ * Invariant: unknown names and overrides that fit nothing resolve to undefined, never to an exception; answers are memoised on the
+ * reference.
  * Counterpart in Go: schema `Resolve`, typed `deduceAtom`.
  */
 import type { Value } from "../fieldpath/value.ts";
@@ -47,8 +48,8 @@ export type Shape =
   | { readonly kind: "list"; readonly list: ListType };
 
 /**
- * A value's own kind decides where the atom allows it. Null and a kind that is not allowed leave all alternatives, of which map comes
- * before scalar before list. Undefined: the atom allows nothing.
+ * Selects the alternative that matches the value. For null or a mismatch, prefers map, then scalar, then list. Undefined if the atom allows
+ * nothing.
  */
 export function shapeOf(atom: Atom, value: Value | undefined): Shape | undefined {
   const { map, scalar, list } = atom;
@@ -67,7 +68,7 @@ export function shapeOf(atom: Atom, value: Value | undefined): Shape | undefined
 const noAtom: Atom = {};
 const overridden = new WeakMap<Schema, WeakMap<TypeRef, { readonly atom: Atom | undefined }>>();
 
-/** A relationship written at the reference replaces that of the map, else of the list, referred to; it fits no scalar. */
+/** Applies a reference's relationship override to the referenced map, or else list. It is invalid for scalars. */
 function override(schema: Schema, ref: TypeRef): Atom | undefined {
   const atom = ref.named === undefined ? ref.inlined : schema.types.get(ref.named);
   const relationship = ref.relationship;

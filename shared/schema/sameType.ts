@@ -1,7 +1,6 @@
 /**
- * Whether two types say the same of every value, whatever their names are: so that what a server publishes anew, or in other words of the
- * same meaning, is not taken for a change.
- * Invariant: named types are compared once per pair, so recursive ones end.
+ * Compares types structurally, ignoring names, so that an equivalent republished schema does not count as a change.
+ * Invariant: each pair of named types is compared once, so recursive types terminate.
  * Counterpart in Go: schema `Schema.Equals`, which compares names too.
  */
 import { equalValues } from "../fieldpath/compare.ts";

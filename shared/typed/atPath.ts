@@ -1,6 +1,6 @@
 /**
- * The way through a value along field paths: what stands at a path, with which type, and what the parts of a value are.
- * Invariant: where the schema does not reach, or the value lacks the path, the answer is undefined.
+ * Looks up values, types and children by field path.
+ * Invariant: returns undefined if the schema does not cover the path or the value lacks it.
  * No counterpart in Go: the server never asks for one path.
  */
 import { elementText, type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
@@ -16,7 +16,7 @@ export function typeAtPath(root: SchemaType, path: FieldPath): SchemaType | unde
   return type;
 }
 
-/** The type of one step down. */
+/** The type of a direct child. */
 export function typeBelow(type: SchemaType, element: PathElement): SchemaType | undefined {
   return element.kind === "field" ? fieldType(type, element.name) : elementType(type);
 }
@@ -33,7 +33,7 @@ export function valueAtPath(root: Value | undefined, path: FieldPath, rootType: 
   return value;
 }
 
-/** The part of a path, from its start, that the value holds. */
+/** The longest prefix of a path that exists in the value. */
 export function existingPart(root: Value, path: FieldPath, type: SchemaType): FieldPath {
   let part = path;
   while (part.length > 0 && valueAtPath(root, part, type) === undefined) part = part.slice(0, -1);
@@ -47,7 +47,7 @@ export interface Part {
   readonly type: SchemaType | undefined;
 }
 
-/** What a map or list consists of; nothing for scalars. Items that the schema cannot tell apart have an index as their element. */
+/** The children of a map or list; none for scalars. Items without a key are addressed by index. */
 export function partsOf(value: Value | undefined, type: SchemaType | undefined): readonly Part[] {
   if (isMap(value)) return [...value].map(([name, child]) => ({ element: field(name), value: child, type: type && fieldType(type, name) }));
   if (!isList(value)) return [];
@@ -56,7 +56,7 @@ export function partsOf(value: Value | undefined, type: SchemaType | undefined):
   return value.map((item, index) => ({ element: elements[index] as PathElement, value: item, type: below }));
 }
 
-/** The value of one step down. */
+/** The value of a direct child. */
 export function valueBelow(value: Value, element: PathElement, type: SchemaType | undefined): Value | undefined {
   if (element.kind === "field") return isMap(value) ? value.get(element.name) : undefined;
   if (!isList(value)) return undefined;
@@ -65,7 +65,7 @@ export function valueBelow(value: Value, element: PathElement, type: SchemaType 
   return type === undefined || list === undefined ? undefined : itemsOf(value, list, type).get(elementText(element))?.items[0];
 }
 
-/** The items of a list by their element's text; kept with the list, since many paths are asked of one. */
+/** Indexes a list's items by path element. Cached, because many paths are looked up in the same list. */
 function itemsOf(value: ValueList, list: ListType, { schema }: SchemaType): ReturnType<typeof indexItems> {
   const known = indexes.get(value);
   if (known?.list === list) return known.items;

@@ -19,7 +19,7 @@ export interface Comparison {
   readonly removed: FieldSet;
   readonly modified: FieldSet;
   readonly added: FieldSet;
-  /** False where a list holds items that cannot be told apart, as pruning may leave behind: the API server fails then. */
+  /** False if a list has unidentifiable items, which pruning can leave behind. The API server then fails. */
   readonly valid: boolean;
 }
 
@@ -53,7 +53,7 @@ class Differences {
 
 type Side = Value | undefined;
 
-/** Compares what stands at `element` of a container whose differences are `out`. */
+/** Compares a container's child at `element`, adding the differences to `out`. */
 function compareAt(element: PathElement, lhs: Side, rhs: Side, ref: TypeRef, context: Context, out: Differences): void {
   if (lhs === rhs) return;
   const below = new Differences();
@@ -61,7 +61,7 @@ function compareAt(element: PathElement, lhs: Side, rhs: Side, ref: TypeRef, con
   out.attach(element, below);
 }
 
-/** A kind that changes on a type with alternatives is looked at in both shapes. */
+/** If a value changes between scalar, list and map, it is compared in both shapes. */
 function compareContent(
   lhs: Side,
   rhs: Side,
@@ -95,7 +95,7 @@ function markLeaf(element: PathElement | undefined, lhs: Side, rhs: Side, out: D
   else if (!equalValues(lhs, rhs)) out.modified.member(element);
 }
 
-/** Compares content in one shape. True: it is a leaf and has no content of its own. */
+/** Compares content in one shape. Returns true if the value is a leaf. */
 function compareShape(shape: Shape, lhs: Side, rhs: Side, context: Context, below: Differences): boolean {
   if (shape.kind === "map") {
     const left = lhs instanceof Map ? (lhs as ValueMap) : noMap;
@@ -135,7 +135,7 @@ function compareLists(left: ValueList, right: ValueList, list: ListType, context
   for (const [id, { element, items }] of rightItems) if (!leftItems.has(id)) compareItems(element, noList, items, list, context, out);
 }
 
-/** Items that share their element have no content to compare: they differ as a whole, and a lone counterpart counts as gone or new. */
+/** Items with duplicate keys are compared as a whole, and a single counterpart counts as removed or added. */
 function compareItems(element: PathElement, left: ValueList, right: ValueList, list: ListType, context: Context, out: Differences): void {
   if (left.length > 1 && right.length > 1) {
     if (!equalValues(left, right)) out.modified.member(element);

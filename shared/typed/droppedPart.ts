@@ -1,8 +1,7 @@
 /**
- * The part of a value that decides what an applier loses by dropping fields from its manifest.
- *
- * Invariant: what is still applied stays, and so does what it stands in. So of such a container only the entries on the way to dropped
- * fields matter, beside one field that surely stays; an entry at which nothing is applied any more matters as a whole.
+ * Reduces a value to the part needed for pruning the fields that an applier dropped.
+ * Invariant: applied fields and their ancestors always survive. Such a container therefore needs only the entries that lead to dropped
+ * fields, plus one field that is sure to survive. An entry with no applied fields left is kept whole.
  * No counterpart in Go: it only makes pruning cheap for the editor.
  */
 import { field, type PathElement } from "../fieldpath/pathElement.ts";
@@ -12,18 +11,18 @@ import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/m
 import { keyType, resolveRef, shapeOf } from "../schema/resolve.ts";
 import { isProblem, itemElements } from "./listItem.ts";
 
-/** `applied`: the set of the manifest as it is now, all of which `value` holds. */
+/** `applied`: the field set of the current manifest, all of which is present in `value`. */
 export function droppedPart(value: Value, dropped: FieldSet, applied: FieldSet, { schema, type }: SchemaType): Value {
   return new Parts(schema).of(value, { dropped, applied }, type, []).value;
 }
 
 interface Part {
   readonly value: Value;
-  /** It holds a field that is still applied and has nothing to lose. */
+  /** Whether the part has an applied field that is sure to survive pruning. */
   readonly lasting: boolean;
 }
 
-/** What both sets hold below a node. */
+/** The dropped and applied subsets below a node. */
 interface Below {
   readonly dropped: FieldSet;
   readonly applied: FieldSet;
@@ -49,7 +48,7 @@ class Parts {
     return part.lasting ? part : { value, lasting: false };
   }
 
-  /** Items keep their merge keys, and with them their element. */
+  /** List items keep their merge keys, so that their paths stay the same. */
   #map(value: ValueMap, sets: Below, map: MapType, mergeKeys: readonly string[]): Part {
     const kept = new Map<string, Value>();
     let lasting = false;
@@ -74,7 +73,7 @@ class Parts {
     return { value: kept, lasting };
   }
 
-  /** Undefined: the entry doesn't matter. `lasting`: another entry of its container surely stays. */
+  /** Returns undefined if the entry is irrelevant to pruning. `lasting`: a sibling is sure to survive. */
   #at(element: PathElement, child: Value, sets: Below, ref: TypeRef, mergeKeys: readonly string[], lasting: boolean): Part | undefined {
     const dropped = childAt(sets.dropped, element) ?? emptySet;
     const applied = childAt(sets.applied, element) ?? emptySet;

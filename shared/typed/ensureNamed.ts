@@ -1,5 +1,5 @@
 /**
- * A field set completed with the struct fields that lie on the way to its paths.
+ * Adds the ancestor struct fields of each path to a field set.
  * Invariant: only steps to fields that a struct declares are added; list items and keys of free maps are not.
  * Counterpart in Go: fieldpath `Set.EnsureNamedFieldsAreMembers`.
  */
@@ -9,12 +9,11 @@ import { SetBuilder } from "../fieldpath/setBuilder.ts";
 import type { Atom, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { keyType, resolveRef } from "../schema/resolve.ts";
 
-/** The completed set. */
 export function ensureNamed(set: FieldSet, { schema, type }: SchemaType): FieldSet {
   return complete(set, type, schema);
 }
 
-/** `difference(a, ensureNamed(b))`, at no more cost than what the two share. */
+/** `difference(a, ensureNamed(b))`, in time proportional to the sets' overlap. */
 export function differenceNamed(a: FieldSet, b: FieldSet, { schema, type }: SchemaType): FieldSet {
   return subtract(a, b, type, schema);
 }

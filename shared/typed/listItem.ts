@@ -12,7 +12,7 @@ import { resolve, resolveRef } from "../schema/resolve.ts";
 
 export interface ItemElement {
   readonly element: PathElement;
-  /** Equal for equal elements and different for different ones: for indexing long lists. */
+  /** A unique string for the path element, used to index long lists. */
   readonly id: string;
 }
 
@@ -32,7 +32,7 @@ export function isProblem(answer: ItemElement | NoElement): answer is NoElement 
   return "problem" in answer;
 }
 
-/** `itemElement` of each item; remembered with the list, since every walk of an apply asks for the same ones. */
+/** `itemElement` for each item. Cached per list, because every pass of an apply needs them. */
 export function itemElements(items: ValueList, list: ListType, schema: Schema): readonly (ItemElement | NoElement)[] {
   const known = remembered.get(items);
   if (known?.list === list && known.schema === schema) return known.elements;
@@ -50,7 +50,7 @@ const remembered = new WeakMap<ValueList, Remembered>();
 
 interface IndexedItems {
   readonly element: PathElement;
-  /** More than one where several items share their element. */
+  /** Has several entries if items have duplicate keys. */
   readonly items: Value[];
 }
 
@@ -74,7 +74,7 @@ export function indexItems(list: ValueList, type: ListType, schema: Schema, onIn
   return index;
 }
 
-/** The path elements of a list's items: by merge keys or value in an associative list, else by index. Remembered with the list. */
+/** The path elements of a list's items: by merge keys or value in an associative list, else by index. Cached per list. */
 export function elementsOf(items: ValueList, type: SchemaType | undefined): readonly PathElement[] {
   const list = type && resolve(type)?.list;
   const known = pathElements.get(items);

@@ -1,9 +1,8 @@
 /**
- * A configuration laid over a live value. Nothing is ever removed.
- *
- * Invariant: both values fit the type. Configuration wins at leaves, null included; its order wins among items that both lists
- * hold, while items that only live holds keep their place among those that did not move. Parts without change are shared with
- * live by reference, which is what makes the comparison that follows cheap.
+ * Merges an applied configuration into a live value, without removing anything.
+ * Invariant: both values fit the type. Configuration wins at leaves, null included; its order wins among items that both lists hold, while
+ * items that only live holds keep their place among those that did not move. Parts without change are shared with live by reference, which
+ * is what makes the comparison that follows cheap.
  * Counterpart in Go: typed `mergingWalker`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
@@ -16,8 +15,8 @@ import { mayHoldUnmergeable } from "./unmergeable.ts";
 import { validate } from "./validate.ts";
 
 /**
- * Merges, after checking that both fit leniently. Items twice in a list of the configuration are a problem where the lists are
- * merged; within an item of a list Go loses that error, and with it the list.
+ * Validates both values leniently, then merges them. Duplicate items in a merged list of the configuration are an error, except inside a
+ * list item, where Go swallows the error and drops the list.
  */
 export function merge(live: Value, config: Value, type: SchemaType): { readonly value: Value; readonly problems: readonly Problem[] } {
   const problems = [live, config].flatMap((value) => validate(value, type, { allowDuplicates: true }));
@@ -28,7 +27,7 @@ export function merge(live: Value, config: Value, type: SchemaType): { readonly 
   return walk.duplicated ? { value: live, problems: validate(config, type, { allowDuplicates: false }) } : { value, problems: [] };
 }
 
-/** `merge` of values that are known to fit their type. What cannot be merged stands in the result, where the comparison finds it. */
+/** Like `merge`, for validated values. Unmergeable content stays in the result for the comparison to detect. */
 export function mergeValid(live: Value, config: Value, type: SchemaType): Value {
   return new Merge(type).at(live, config, type.type) ?? null;
 }
@@ -39,14 +38,14 @@ const noMap: ValueMap = new Map();
 const noList: ValueList = [];
 
 class Merge {
-  /** An item was twice in a list of the configuration. */
+  /** Whether a list in the configuration had a duplicate item. */
   duplicated = false;
-  /** A list that holds anything cannot be merged. */
+  /** Whether a non-empty, unmergeable list was found. */
   unmergeable = false;
-  /** Within an item of a list errors are lost, with what they are about. */
+  /** The list item nesting depth. Inside an item, Go swallows errors and drops the failing value. */
   #items = 0;
   readonly #schema: Schema;
-  /** Content that only live has may then be impossible to merge, so it is walked. */
+  /** Whether to traverse live-only content, which is needed if the schema has unmergeable lists. */
   readonly #walksLive: boolean;
 
   constructor(type: SchemaType) {
@@ -54,12 +53,12 @@ class Merge {
     this.#walksLive = mayHoldUnmergeable(type);
   }
 
-  /** Undefined where neither side has a value, or the schema none of its kind. */
+  /** Returns undefined if neither side has a value or the schema has no matching type. */
   at(live: Side, config: Side, ref: TypeRef): Side {
     if ((config === undefined || config === live) && !(this.#walksLive && live !== undefined)) return live;
     const atom = resolveRef(this.#schema, ref);
     const shape = atom && shapeOf(atom, config === undefined ? live : config);
-    // What live holds in another shape is lost, but Go comes by and may fail there.
+    // Live content of a different shape is discarded, but Go still visits it and may fail.
     const lost = this.#walksLive && atom && live !== undefined && config !== undefined ? shapeOf(atom, live) : undefined;
     if (lost !== undefined && lost.kind !== shape?.kind) this.#shape(lost, live, undefined);
     return shape && this.#shape(shape, live, config);
@@ -107,7 +106,7 @@ class Merge {
     const left = identify(live, list, this.#schema);
     const right = identify(config, list, this.#schema);
     const leftById = new Map<string, Side>();
-    // Several live items of one element cannot be merged with: the configuration's item stands alone.
+    // Live items with duplicate keys are not merged; the configuration's item replaces them.
     for (const { id, value } of left) leftById.set(id, leftById.has(id) ? undefined : value);
     const rightIds = new Set(right.map((item) => item.id));
     if (rightIds.size < right.length) {
@@ -136,7 +135,7 @@ class Merge {
           j++;
           continue;
         }
-        // Shared, but not the next in the configuration's order: it will come from there.
+        // Skip a shared item that is out of order; it is emitted later from the configuration.
         if (rightIds.has(mine.id) && next < shared.length && shared[next] !== mine.id) {
           i++;
           continue;

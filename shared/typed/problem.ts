@@ -1,4 +1,4 @@
-/** What is wrong with a value, where. Counterpart in Go: typed `ValidationErrors`. */
+/** A validation problem and its path. Counterpart in Go: typed `ValidationErrors`. */
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 

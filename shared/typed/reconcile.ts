@@ -1,7 +1,7 @@
 /**
- * A recorded field set brought in line with the schema of today.
- * Invariant: where a container has become atomic, its owner owns it as a whole; a container that has become granular leaves
- * its owner the bare container. What the schema doesn't know, and content of deduced type, stays as it was recorded.
+ * Reconciles a recorded field set with the current schema.
+ * Invariant: where a container has become atomic, its owner owns it as a whole; a container that has become granular leaves its owner the
+ * bare container. What the schema doesn't know, and content of deduced type, stays as it was recorded.
  * Counterpart in Go: typed `ReconcileFieldSetWithSchema`.
  */
 import type { PathElement } from "../fieldpath/pathElement.ts";
@@ -11,13 +11,13 @@ import { deducedRef, deducedType } from "../schema/deduced.ts";
 import type { Atom, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { keyType, resolveRef } from "../schema/resolve.ts";
 
-/** The set to use; the same object where nothing changed. Problem: the schema refers to a type that it doesn't define. */
+/** Returns the reconciled set (the same object if unchanged), or a problem if the schema refers to an undefined type. */
 export function reconcile(set: FieldSet, { schema, type }: SchemaType): { readonly set: FieldSet; readonly problem?: string } {
   if (schema === deducedType.schema) return { set };
   const walk = new Reconciliation(schema);
   const content = walk.content(set, type);
   if (walk.problem !== undefined) return { set, problem: walk.problem };
-  // The root belongs to no set, so it cannot be owned as a whole: what Go puts in its place is the same set once more.
+  // The root cannot be a set member, so it cannot be owned atomically. Go substitutes a copy of the same set.
   return { set: content === "whole" ? { ...set } : content };
 }
 
@@ -29,7 +29,7 @@ class Reconciliation {
     this.#schema = schema;
   }
 
-  /** What the set should hold below a node that it enters, or that the node must be owned as a whole. */
+  /** The reconciled subset below a node, or "whole" if the node is now atomic. */
   content(set: FieldSet, ref: TypeRef): FieldSet | "whole" {
     const atom = this.#resolve(ref);
     if (atom?.map !== undefined) {
@@ -69,7 +69,7 @@ class Reconciliation {
   }
 }
 
-/** Maps whose content nobody describes are left alone, atomic ones too. */
+/** Whether the map is schemaless. Such maps are not reconciled, even if atomic. */
 function isDeduced(map: MapType): boolean {
   const { element } = map;
   return (

@@ -1,8 +1,7 @@
 /**
- * A value without the fields of a set, and a value of nothing but these.
- *
- * Invariant: only granular containers are entered. A container that loses its last entry becomes null, and so does an atomic or
- * empty one that the set reaches into. Values that lose nothing are returned as they are.
+ * Removes the fields of a set from a value, or extracts only those fields.
+ * Invariant: only granular containers are entered. A container that loses its last entry becomes null, and so does an atomic or empty one
+ * that the set reaches into. Values that lose nothing are returned as they are.
  * Counterpart in Go: typed `removingWalker` (remove.go) of structured-merge-diff v6.4.2.
  */
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
@@ -24,7 +23,7 @@ export function extractItems(value: Value, set: FieldSet, type: SchemaType, with
   return walk(value, wanted, type.type, type.schema, extraction);
 }
 
-/** What the two walks do differently. Undefined: the entry goes. */
+/** The operations in which removal and extraction differ. Returning undefined drops the entry. */
 interface Way {
   /** An atomic or empty container that the set reaches into. */
   whole(value: Value): Value;
@@ -41,7 +40,7 @@ const removal: Way = {
 const extraction: Way = {
   whole: (value) => value,
   item: (item, isMember, below, enter) => (below !== undefined ? enter(below) : isMember ? item : undefined),
-  // A key that is itself a member is entered with the set around it: so does Go, whose callers pass leaves only.
+  // Like Go, whose callers pass only leaves, descend into a member key with the parent's set.
   entry: (_value, isMember, below, around, enter) => (isMember ? enter(around) : below === undefined ? undefined : enter(below)),
 };
 
@@ -92,7 +91,7 @@ function walkList(value: ValueList, set: FieldSet, list: ListType, schema: Schem
   return same ? value : kept.length > 0 ? kept : null;
 }
 
-/** The key fields of every keyed item on the way to those paths of the set that exist. */
+/** The merge key fields of every list item along the set's existing paths. */
 function keysOf(set: FieldSet, existing: FieldSet): FieldSet {
   const keys: FieldPath[] = [];
   for (const path of pathsOf(set)) {

@@ -15,7 +15,7 @@ import { isProblem, itemElements } from "./listItem.ts";
 import type { Problem } from "./problem.ts";
 import { validate } from "./validate.ts";
 
-/** The set of a value, or the problems that keep it from having one. Items with equal keys are accepted, as in a live object. */
+/** A value's field set, or its validation problems. Duplicate list keys are allowed, as in a live object. */
 export function toFieldSet(value: Value, type: SchemaType): { readonly set: FieldSet; readonly problems: readonly Problem[] } {
   const problems = validate(value, type, { allowDuplicates: true });
   return { set: problems.length > 0 ? emptySet : fieldSetOf(value, type), problems };
@@ -26,7 +26,7 @@ export function fieldSetOf(value: Value, { schema, type }: SchemaType): FieldSet
   return below(value, type, schema) ?? emptySet;
 }
 
-/** What a value holds below itself; undefined where it is a leaf. */
+/** The field set of a value's descendants; undefined for a leaf. */
 function below(value: Value, ref: TypeRef, schema: Schema): FieldSet | undefined {
   const atom = resolveRef(schema, ref);
   const shape = atom && shapeOf(atom, value);
@@ -50,10 +50,10 @@ function belowMap(value: ValueMap, map: MapType, schema: Schema): FieldSet {
   return builder.build();
 }
 
-/** What stands for items without an element, which are left over where pruning empties an item: the list still holds something. */
+/** A sentinel for unidentifiable items, which pruning can leave behind, so that the list does not count as empty. */
 const nameless: PathElement = { kind: "value", value: null };
 
-/** Items that share their element are members, in the form of the second, but what they hold belongs to nobody. */
+/** Items with duplicate keys are members, under the second item's element, but their contents are unowned. */
 function belowList(value: ValueList, list: ListType, schema: Schema): FieldSet {
   const builder = new SetBuilder();
   const first = new Map<string, { readonly element: PathElement; readonly item: Value; readonly repeated: boolean }>();

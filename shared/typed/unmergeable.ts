@@ -1,7 +1,7 @@
 /**
- * Lists that are neither atomic nor associative, so that nobody can tell their items apart: Go can neither compare nor merge one that
- * holds anything. Only a hand-written schema says such a thing, so everything here is skipped for all others.
- * Invariant: whether a schema may refer to such a list is found out once per schema.
+ * Detects lists that are neither atomic nor associative. Their items have no identity, so Go cannot compare or merge them unless they are
+ * empty. Only hand-written schemas have such lists; for all others these checks are skipped.
+ * Invariant: each schema is scanned for such lists only once.
  * Counterpart in Go: the relationship that typed `merge.go` and `compare.go` do not know.
  */
 import type { Value } from "../fieldpath/value.ts";
@@ -9,7 +9,7 @@ import type { Atom, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { keyType, resolveRef, shapeOf } from "../schema/resolve.ts";
 import { indexItems } from "./listItem.ts";
 
-/** Whether values of the type may hold such lists. */
+/** Whether values of the type may hold unmergeable lists. */
 export function mayHoldUnmergeable({ schema, type }: SchemaType): boolean {
   let known = bySchema.get(schema);
   if (known === undefined) {
@@ -19,7 +19,7 @@ export function mayHoldUnmergeable({ schema, type }: SchemaType): boolean {
   return known || refMentions(type);
 }
 
-/** Whether the comparison of a value would come to such a list that holds anything. */
+/** Whether comparing the value would reach a non-empty, unmergeable list. */
 export function holdsUnmergeable(value: Value, { schema, type }: SchemaType): boolean {
   return holds(value, type, schema);
 }
@@ -32,7 +32,7 @@ function mentions({ list, map }: Atom): boolean {
   return (map.element !== undefined && refMentions(map.element)) || [...map.fields.values()].some((field) => refMentions(field.type));
 }
 
-/** A separable reference may as well mean a map; that only costs time. */
+/** A separable reference may also be a map; such a false positive only costs time. */
 function refMentions({ relationship, inlined }: TypeRef): boolean {
   return relationship === "separable" || (inlined !== undefined && mentions(inlined));
 }
@@ -47,7 +47,7 @@ function holds(value: Value, ref: TypeRef, schema: Schema): boolean {
   if (shape?.kind !== "list" || !Array.isArray(value)) return false;
   const { list } = shape;
   if (list.relationship !== "associative") return list.relationship === "separable" && value.length > 0;
-  // Items that share their element are compared as a whole.
+  // Items with duplicate keys are compared as a whole.
   return [...indexItems(value, list, schema).values()].some(
     ({ items }) => items.length === 1 && holds(items[0] ?? null, list.element, schema),
   );

@@ -1,6 +1,6 @@
 /**
  * Whether a value fits its type, as the API server checks an applied object before the merge.
- * Invariant: a value without problems can be given to every other function of this room; null fits every type.
+ * Invariant: a value without problems can be given to every other function of this module; null fits every type.
  * Counterpart in Go: typed `validatingObjectWalker` (validate.go).
  */
 import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
@@ -12,14 +12,14 @@ import { isProblem, itemElements } from "./listItem.ts";
 import type { Problem } from "./problem.ts";
 
 export interface ValidateOptions {
-  /** Accept items of one set value or of equal merge keys: live objects may hold such, applied ones may not. */
+  /** Allows duplicate set values and merge keys, which are valid in live objects but not in applied ones. */
   readonly allowDuplicates: boolean;
 }
 
-/** One place where a value does not fit. */
+/** A schema violation at one path. */
 export interface ValidationError extends Problem {
   readonly kind: "undeclared" | "wrongType" | "duplicate" | "noElement" | "tooDeep" | "schema";
-  /** Of a list that is itself at `path`: the item, and how many equal ones stand before it. */
+  /** If `path` is a list: the offending item, and the number of equal items before it. */
   readonly item?: { readonly element: PathElement; readonly equalBefore: number };
 }
 
@@ -31,7 +31,7 @@ export function validate(value: Value, type: SchemaType, { allowDuplicates }: Va
   return problems;
 }
 
-/** Every place where an applied value does not fit, also those that the server does not get to. */
+/** All schema violations of an applied value, including those after the one at which the server stops. */
 export function validationErrors(value: Value, type: SchemaType): readonly ValidationError[] {
   const found: ValidationError[] = [];
   new Validation(type.schema, false, true, (validationError) => void found.push(validationError)).value(value, type.type, []);

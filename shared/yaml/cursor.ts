@@ -1,5 +1,5 @@
 /**
- * A place in the text that knows its column, and the classes of characters that YAML 1.1 tells apart.
+ * A text cursor that tracks its column, and the character classes of YAML 1.1.
  * Counterpart in Go: go-yaml v2 yamlprivateh.go. The end of the text reads as character 0, which no valid text holds.
  */
 export class Cursor {
@@ -23,7 +23,7 @@ export class Cursor {
     return at < this.text.length ? this.text.charCodeAt(at) : 0;
   }
 
-  /** Passes a line break and gives it as it counts in a scalar: LS and PS as they are, all others as LF. */
+  /** Consumes a line break and returns its normalized form: LS and PS unchanged, all others as LF. */
   takeBreak(): string {
     const code = this.peek();
     this.pos += code === carriageReturn ? this.lengthOfReturn() : 1;

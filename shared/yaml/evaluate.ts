@@ -1,7 +1,7 @@
 /**
- * Tree → the value that kubectl sends: what scalars mean, keys as JSON strings, aliases and merge keys in place.
- * Invariant: every alias costs what its target costs and is as deep, so an alias bomb ends early; duplicate keys are reported, the
- * last one wins.
+ * Evaluates a YAML tree to the value that kubectl sends: resolves scalars, converts keys to strings, and expands aliases and merge keys.
+ * Invariant: every alias costs what its target costs and is as deep, so an alias bomb ends early; duplicate keys are reported, the last one
+ * wins.
  * Counterpart in Go: go-yaml v2 decode.go, then sigs.k8s.io/yaml's conversion to JSON.
  */
 import { maxDepth, type Value } from "../fieldpath/value.ts";
@@ -17,7 +17,7 @@ import {
 } from "./node.ts";
 import { type Resolved, resolvePlain, resolveTagged } from "./resolveScalar.ts";
 
-/** A key that is written again later in the same map, and so lost. */
+/** A key that a later duplicate in the same map overrides. */
 export interface LostKey {
   readonly entry: Entry;
   readonly name: string;
@@ -33,13 +33,13 @@ export function evaluate(root: YamlNode): { readonly value: Value; readonly lost
 
 class Evaluator {
   readonly lostKeys: LostKey[] = [];
-  /** Collections whose evaluation has begun; once it is done, the number of nodes that it took and of levels that they nest. */
+  /** The node count and height of each evaluated collection; undefined while its evaluation is in progress. */
   private readonly sizes: Map<CollectionNode, { readonly steps: number; readonly height: number } | undefined> = new Map();
   private steps = 0;
-  /** How many levels the tallest part of the current collection nests, so far. */
+  /** The greatest nesting height so far in the current collection. */
   private height = 0;
   private aliasSteps = 0;
-  /** Maps with a key that JSON cannot hold. An error only if the final value holds them: they may stand below a lost duplicate key. */
+  /** Maps with a key that JSON cannot hold. An error only if the final value holds them: they may be below an overridden duplicate key. */
   private readonly unsendable: Map<Value, YamlError> = new Map();
   /** The last infinite number or NaN. */
   private nonFinite: ScalarNode | undefined;
@@ -124,7 +124,7 @@ class Evaluator {
     return map;
   }
 
-  /** `<<` writes where it stands: over earlier keys, under later ones; of several maps the first wins. */
+  /** A `<<` merge overrides earlier keys and is overridden by later ones. Among several merged maps, the first wins. */
   private merge(source: YamlNode, into: Map<string, Value>): void {
     const target = targetOf(source);
     const sources = source.kind === "list" ? source.entries.map((entry) => entry.value).reverse() : [source];

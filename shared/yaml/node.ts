@@ -1,5 +1,5 @@
 /**
- * The tree of a YAML or JSON text, with the place of every part.
+ * The syntax tree of a YAML or JSON text, with the range of every node.
  * Invariant: offsets are UTF-16 units in the text that was parsed; a node's range lies within its parent's; every alias has a target.
  * Counterpart in Go: go-yaml v2 `node` (decode.go), which keeps no ends.
  */
@@ -8,14 +8,14 @@ import type { Value } from "../fieldpath/value.ts";
 export type YamlNode = ScalarNode | MapNode | ListNode | AliasNode;
 
 interface NodeBase {
-  /** Where the node's anchor, tag or content starts, whichever stands first. */
+  /** Where the node's anchor, tag or content starts, whichever comes first. */
   readonly start: number;
-  /** The end of its content, without the line break and comment behind it. */
+  /** The end of its content, without the line break and comment after it. */
   readonly end: number;
   readonly anchor: string | undefined;
   /** Resolved: `!!str` is `tag:yaml.org,2002:str`. */
   readonly tag: string | undefined;
-  /** The aliases that stand for this node. */
+  /** The aliases that refer to this node. */
   readonly uses: AliasNode[];
 }
 
@@ -60,7 +60,7 @@ export interface Entry {
   readonly start: number;
   readonly key: YamlNode | undefined;
   readonly value: YamlNode;
-  /** The comma behind the entry, in a flow collection. */
+  /** The offset of the comma after the entry, in a flow collection. */
   comma: number | undefined;
   /** The key as it reads in JSON; filled in when the map is evaluated. Undefined for list items and for `<<`. */
   name?: string;
@@ -68,14 +68,14 @@ export interface Entry {
   merge?: boolean;
 }
 
-/** The node that an alias stands for, else the node itself. */
+/** The node that an alias refers to, else the node itself. */
 export function targetOf(node: YamlNode): ScalarNode | CollectionNode {
   let at = node;
   while (at.kind === "alias") at = at.target;
   return at;
 }
 
-/** Trouble at a place of the text; thrown and caught within this folder and by those that parse. */
+/** A parse error at a text range. Callers of the parser must catch it. */
 export class YamlError extends Error {
   readonly code: "syntax" | "bad-value" | "too-deep" | "excessive-aliasing";
   readonly start: number;

@@ -1,5 +1,6 @@
 /**
- * JSON text → the same tree as YAML, for texts that kubectl reads as JSON: there `\/`, surrogate escapes and tabs are fine, `1e400` is not a string.
+ * Parses JSON into the same tree as YAML, for texts that kubectl reads as JSON: there `\/`, surrogate escapes and tabs are fine, `1e400` is
+ * not a string.
  * Invariant: accepts exactly JSON's grammar; nesting is bounded; throws nothing but YamlError.
  * Counterpart in Go: encoding/json's Decoder.
  */

@@ -1,5 +1,5 @@
 /**
- * Tokens → tree: the grammar of YAML 1.1.
+ * Parses tokens into a tree, following the YAML 1.1 grammar.
  * Invariant: only the first document of the text is read; nesting is bounded; throws nothing but YamlError.
  * Counterpart in Go: go-yaml v2 parserc.go and the node tree of decode.go.
  */
@@ -14,7 +14,7 @@ export interface ParsedYaml {
   readonly error: YamlError | undefined;
   /** Where the document ends; what follows `...` or a closed root is lost. */
   readonly end: number;
-  /** A `{{` stands where a template engine would replace it, as far as the text was read. */
+  /** Whether a template expression (`{{`) occurred in the text parsed so far. */
   readonly sawTemplate: boolean;
 }
 
@@ -65,7 +65,7 @@ class Parser {
     return kinds.includes(this.scanner.peek().kind);
   }
 
-  /** `inBlock`: a block may start here. `dashes`: so may a list whose dashes stand below the key. */
+  /** `inBlock`: a block collection may start here. `dashes`: so may a list that is not indented below its key. */
   private node(inBlock: boolean, dashes: boolean): YamlNode {
     const first = this.scanner.peek();
     if (first.kind === "alias") return this.alias(this.scanner.next());
@@ -114,7 +114,7 @@ class Parser {
     return node;
   }
 
-  /** Later aliases find the node by its anchor. */
+  /** Registers the node's anchor for later aliases. */
   private withAnchor<N extends YamlNode>(node: N): N {
     if (node.anchor !== undefined) this.anchors.set(node.anchor, node);
     return node;

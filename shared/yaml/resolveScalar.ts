@@ -3,7 +3,7 @@
  * Counterpart in Go: go-yaml v2 resolve.go.
  */
 
-/** A number keeps how Go holds it, since that decides how it reads as a key and in JSON. */
+/** A number with its Go type, which determines how it prints as a key and in JSON. */
 export interface ScalarNumber {
   readonly go: "int64" | "uint64" | "float64";
   readonly number: number;
@@ -64,7 +64,7 @@ const numberPattern = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 const integerPattern = /^([-+]?)(?:0[xX]([\da-fA-F]+)|0[oO]?([0-7]+)|0[bB]([01]+)|(0|[1-9]\d*))$/;
 const maxInt64 = 2n ** 63n - 1n;
 const maxUint64 = 2n ** 64n - 1n;
-/** Of the largest. To read a million takes a while. */
+/** The digit count of the largest uint64. The limit avoids slow parsing of huge numbers. */
 const maxDigits = 20;
 
 function number(text: string): ScalarNumber | undefined {
@@ -108,7 +108,7 @@ const timestampPattern =
 
 const base64Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-/** The bytes of base64 with its padding, undefined for what is none; line breaks do not count. */
+/** Decodes padded base64, ignoring line breaks; undefined if it is invalid. */
 export function bytesOfBase64(text: string): readonly number[] | undefined {
   const packed = text.replace(/[\r\n]/g, "");
   if (packed.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(packed)) return undefined;
@@ -127,7 +127,7 @@ export function bytesOfBase64(text: string): readonly number[] | undefined {
   return bytes;
 }
 
-/** What is no UTF-8 becomes U+FFFD, byte by byte, as Go prints it in JSON. */
+/** Decodes UTF-8. Each invalid byte becomes U+FFFD, as in Go's JSON output. */
 function decodeUtf8(bytes: readonly number[]): string {
   let text = "";
   for (let at = 0; at < bytes.length; ) {

@@ -13,7 +13,7 @@ export interface ScannedScalar {
   readonly onNewLine: boolean;
 }
 
-/** A plain scalar; outside of brackets its further lines stand at `minColumn` or right of it. */
+/** Scans a plain scalar. In block context, continuation lines must be indented to at least `minColumn`. */
 export function scanPlain(at: Cursor, minColumn: number, inFlow: boolean): ScannedScalar {
   const start = at.pos;
   let text = "";
@@ -72,14 +72,14 @@ export function scanQuoted(at: Cursor): ScannedScalar {
 }
 
 interface Gap {
-  /** What the blanks and line breaks between two words count as. */
+  /** The folded form of the whitespace between two words. */
   readonly text: string;
   readonly broken: boolean;
 }
 
 const noGap: Gap = { text: "", broken: false };
 
-/** Passes blanks and line breaks: one line break is a space, further ones stay. `broken`: an escaped line break came before. */
+/** Skips blanks and line breaks: one line break is a space, further ones stay. `broken`: an escaped line break came before. */
 function skipGap(at: Cursor, broken: boolean, minColumn: number): Gap {
   const from = at.pos;
   let first = broken ? "" : undefined;
@@ -149,7 +149,10 @@ function takeEscape(at: Cursor): string {
   throw new YamlError("syntax", "this is no escape that kubectl knows", start, start + written.length);
 }
 
-/** A block scalar (`|`, `>`) within a block whose keys or dashes stand at `parentColumn`. It ends with its last line of content, which with `+` may be blank. */
+/**
+ * A block scalar (`|`, `>`) within a block whose keys or dashes are at `parentColumn`. It ends with its last line of content, which with
+ * `+` may be blank.
+ */
 export function scanBlock(at: Cursor, parentColumn: number): ScannedScalar {
   const literal = at.peek() === 0x7c;
   const { chomp, indentation } = scanBlockHeader(at);
@@ -206,7 +209,7 @@ function scanBlockHeader(at: Cursor): { readonly chomp: "clip" | "strip" | "keep
   return { chomp, indentation };
 }
 
-/** Passes lines without content up to the column, or to the first character where the column (0) is not known yet. */
+/** Skips blank lines and indentation up to `column`, or up to the first content if `column` is 0 (not yet known). */
 function skipBlankLines(at: Cursor, column: number): { readonly breaks: string; readonly column: number; readonly end: number } {
   let breaks = "";
   let widest = 0;

@@ -1,6 +1,6 @@
 /**
- * YAML text → tokens, on demand: nothing behind what the parser asks for is looked at, since go-yaml does not look there either.
- * Indentation and simple keys (keys without `?`) become tokens here, so that the grammar needs no look-ahead.
+ * Tokenizes YAML lazily: like go-yaml, it reads no further than the parser requests. Indentation and simple keys (keys without `?`) become
+ * tokens here, so that the grammar needs no look-ahead.
  * Invariant: tokens come in text order; every `blockMapStart` and `blockListStart` has its `blockEnd`.
  * Counterpart in Go: go-yaml v2 scannerc.go (YAML 1.1; where it differs from the specification, go-yaml is followed).
  */
@@ -28,7 +28,6 @@ export type TokenKind =
   | "tag"
   | "scalar";
 
-/** What the scanner makes of the text and the grammar reads. */
 export interface Token {
   readonly kind: TokenKind;
   readonly start: number;
@@ -39,7 +38,7 @@ export interface Token {
 }
 
 export class Scanner {
-  /** A `{{` stands where a template engine would replace it before anybody reads this as YAML. */
+  /** Whether the scanner has seen a template expression (`{{`). */
   sawTemplate = false;
   private readonly at: Cursor;
   private readonly tokens: Token[] = [];
@@ -91,7 +90,7 @@ export class Scanner {
     else if (!this.fetchIndicator(code)) this.fetchPlain(code);
   }
 
-  /** Whether an indicator stands here and was taken. */
+  /** Consumes an indicator character, and returns whether there was one. */
   private fetchIndicator(code: number): boolean {
     const { inFlow } = this.keys;
     const isAlone = isBlankOrEnd(this.at.peek(1));
@@ -149,7 +148,7 @@ export class Scanner {
     return code !== tab && !notPlain.has(code);
   }
 
-  /** Passes blanks, comments and line breaks. A tab may not indent what could be a key. */
+  /** Skips blanks, comments and line breaks. A tab may not indent what could be a key. */
   private skipToToken(): void {
     const at = this.at;
     for (;;) {
@@ -320,7 +319,7 @@ interface SimpleKey {
   readonly token: number;
   readonly start: number;
   readonly lineStart: number;
-  /** The block continues only with a key here. */
+  /** Whether the enclosing block requires a key here. */
   readonly required: boolean;
 }
 
@@ -366,13 +365,13 @@ class SimpleKeys {
     this.byToken.set(key.token, key);
   }
 
-  /** What was saved at this level is no key. */
+  /** Discards this level's candidate key, and fails if a key was required. */
   drop(): void {
     if (this.current?.required === true) throw missingColon(this.text, this.current.start);
     this.forget();
   }
 
-  /** What was saved at this level became a key. */
+  /** Clears this level's candidate once it has become a key. */
   forget(): void {
     if (this.current === undefined) return;
     this.byToken.delete(this.current.token);
@@ -387,7 +386,7 @@ class SimpleKeys {
   }
 }
 
-/** Passes a tag and gives it in full: `!!str` as `tag:yaml.org,2002:str`. */
+/** Scans a tag and expands it: `!!str` as `tag:yaml.org,2002:str`. */
 function scanTag(at: Cursor): string {
   const start = at.pos;
   tagPattern.lastIndex = start;
@@ -408,7 +407,7 @@ function hasControlLine(scalar: string): boolean {
   return scalar.includes("{{") && /^[ \t]*\{\{-?[ \t]*(?:if|else|end|range|with|define|block|include|template|toYaml|tpl)\b/m.test(scalar);
 }
 
-/** Nothing in YAML starts with the character at this place. */
+/** The error for a character that cannot start any YAML token. */
 function misplacedCharacter({ text, pos, column }: Cursor): YamlError {
   const code = text.charCodeAt(pos);
   if (code === 0x25 && column === 0) return new YamlError("syntax", "kubectl takes no directives", pos, pos + 1);
@@ -416,7 +415,7 @@ function misplacedCharacter({ text, pos, column }: Cursor): YamlError {
   return new YamlError("syntax", `nothing can start with ${shown} here`, pos, pos + 1);
 }
 
-/** A `:` behind a scalar of several lines: its first line lacks a colon, or its last line is no continuation but a key. */
+/** The error for a `:` after a multi-line scalar: either its first line lacks a colon, or its last line was meant as a key. */
 function misplacedColon({ text, pos, lineStart }: Cursor, before: Token | undefined): YamlError {
   if (before === undefined || before.kind !== "scalar" || before.start >= lineStart)
     return new YamlError("syntax", "a value cannot start here", pos, pos + 1);
