@@ -10,7 +10,7 @@ import type { Files } from "../files/files.ts";
 import type { RenderedObject } from "../render/model.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
 import type { UnitCatalog } from "./model.ts";
-import { type PartOf, type RenderedUnit, type Renderings, reasonOf } from "./renderings.ts";
+import type { PartOf, RenderedUnit, Renderings } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
 import { createKustomizationUnit } from "./units.ts";
 
@@ -61,7 +61,7 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
     if (first === undefined && parts.length > 0)
       return { problem: `${parts.map(({ name }) => name).join(", ")} does not apply this file`, folders };
     if (first !== undefined && second === undefined)
-      return first.rendering.refusal ? { problem: reasonOf(first.rendering.refusal), folders } : first;
+      return first.rendering.refusal ? { problem: first.rendering.refusal.message, folders } : first;
     const candidates = taking.filter(({ rendering }) => rendering.refusal === undefined);
     const problem =
       folders.length > 1

@@ -60,11 +60,6 @@ export interface RenderedUnit {
   readonly chosen?: string;
 }
 
-/** The cause alone, for readers that state the verdict themselves. */
-export function reasonOf({ message }: Refusal): string {
-  return message.replace(/^Not checked: /, "");
-}
-
 /** All files that a kustomization reaches, itself included; or why it can't be read. */
 export async function filesOfKustomization(
   folder: string,
@@ -72,11 +67,9 @@ export async function filesOfKustomization(
 ): Promise<{ readonly files: readonly string[] } | { readonly problem: string; readonly code: Refusal["code"] }> {
   try {
     const { root, files, leftOut } = await readLayers(folder, { top });
-    return leftOut === undefined || standsAlone(root)
-      ? { files: [...files.keys()] }
-      : { problem: reasonOf(leftOut.refusal), code: "remote" };
+    return leftOut === undefined || standsAlone(root) ? { files: [...files.keys()] } : { problem: leftOut.refusal.message, code: "remote" };
   } catch (error) {
-    if (error instanceof Refused) return { problem: reasonOf(error.refusal), code: error.refusal.code };
+    if (error instanceof Refused) return { problem: error.refusal.message, code: error.refusal.code };
     throw error;
   }
 }

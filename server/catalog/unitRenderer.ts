@@ -174,6 +174,5 @@ export function createUnitRenderer(
 }
 
 function refuseUnavailable({ source, declaredAt }: ApplyUnit): void {
-  if (source.kind === "unavailable")
-    throw new Refused("remote", `Not checked: ${source.reason}`, declaredAt.file, declaredAt.range, source.nextStep);
+  if (source.kind === "unavailable") throw new Refused("remote", source.reason, declaredAt.file, declaredAt.range, source.nextStep);
 }

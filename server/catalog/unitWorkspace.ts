@@ -47,9 +47,9 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
       text = isWithin(file, top) ? (open.get(file) ?? (await readTextWithin(file, top, maxBytes - bytes))) : undefined;
     } catch (error) {
       if (["ENOENT", "ENOTDIR", "ENOTFILE"].includes(codeOf(error))) return undefined;
-      throw new Refused("broken", `Not checked: ${name} ${unreadWords(error)}`, inputs.file);
+      throw new Refused("broken", `${name} ${unreadWords(error)}`, inputs.file);
     }
-    if (text === undefined) throw new Refused("outside", `Not checked: ${name} lies outside of the repository`, inputs.file);
+    if (text === undefined) throw new Refused("outside", `${name} lies outside of the repository`, inputs.file);
     bytes += text.length;
     texts.set(file, text);
     return text;

@@ -49,5 +49,5 @@ export function locateUnwritten(declaration: Declaration, text: string): Located
 }
 
 function refuseMissing({ name, file }: Declaration): never {
-  throw new Refused("broken", `Not checked: ${name} was renamed or removed`, file, undefined, "Save the file");
+  throw new Refused("broken", `${name} was renamed or removed`, file, undefined, "Save the file");
 }

@@ -1,6 +1,5 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { reasonOf } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
 import { type Refusal, sourceAt } from "../render/model.ts";
@@ -43,7 +42,7 @@ function noteReusedValues({ unit, release }: Build, { objects = [] }: PlanFragme
 export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] {
   if (unit.source.kind === "unavailable") return [describeUnrendered(unit)];
   return [rendering.refusal ?? [], rendering.leftOut ?? []].flat().map((refusal) => ({
-    reason: reasonOf(refusal),
+    reason: refusal.message,
     nextStep: refusal.nextStep ?? nextSteps[refusal.code],
     ...(/\.\w+$|Kustomization$/.test(refusal.file) ? { file: refusal.file, range: refusal.range } : unit.declaredAt),
   }));

@@ -74,7 +74,7 @@ export function documentsIn(text: string, place: TextPlace): readonly LocatedVal
   return splitDocuments(text).flatMap((document) => {
     const shifted = shift(place, document.start);
     const fail = ({ message, start, end }: YamlError): never => {
-      throw new Refused("broken", `Not checked: ${message}`, place.file, shifted.rangeOf({ start, end }));
+      throw new Refused("broken", message, place.file, shifted.rangeOf({ start, end }));
     };
     const { roots, error } = readTrees(document.text);
     if (error !== undefined) fail(error);

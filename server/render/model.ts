@@ -104,7 +104,7 @@ export function pointer(above: string, name: string): string {
  */
 export interface Refusal {
   readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "kubectl" | "failed";
-  /** A sentence with its verdict first. */
+  /** The cause alone. Each output adds its own verdict. */
   readonly message: string;
   /** The kustomization, or the file that it names. */
   readonly file: string;

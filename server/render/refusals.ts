@@ -4,7 +4,7 @@ import { type Refusal, Refused, type Rendering } from "./model.ts";
 
 export function refusalAt(at: LocatedValue, reason: string, nextStep: string, code: Refusal["code"] = "broken"): Refusal {
   const { file, key, value } = placeOf(at);
-  return { code, message: `Not checked: ${reason}`, nextStep, file, range: key ?? value };
+  return { code, message: reason, nextStep, file, range: key ?? value };
 }
 
 export function refuseAt(at: LocatedValue, reason: string, nextStep: string, code?: Refusal["code"]): never {

@@ -10,7 +10,6 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { findingsIn, moved } from "../analysis/locations.ts";
-import { reasonOf } from "../catalog/renderings.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import { type OpenFile, partAt, type YamlDocument } from "../documents/openFile.ts";
@@ -143,7 +142,7 @@ export function locateIn<T extends { readonly range: Range }>(build: Build, file
 /** Lists the file's content that the build omits, with reasons. */
 export function leftOutIn({ rendering }: Build, file: OpenFile): readonly SkippedDocument[] {
   const here = (rendering.leftOut ?? []).filter((one) => one.file === file.path);
-  return here.map((one) => ({ range: one.range, reason: reasonOf(one), broken: false, isApplied: true }));
+  return here.map((one) => ({ range: one.range, reason: one.message, broken: false, isApplied: true }));
 }
 
 /** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */

@@ -63,11 +63,11 @@ test("what is here is the same without the rest, and what may not be is left out
   expect(objects.map(({ value }) => nameOf(value))).toEqual(["ConfigMap near", "Deployment near"]);
   for (const { value } of objects) expect(printJson(value)).toBe(whole.get(nameOf(value)));
   expect(leftOut.map(({ message, file }) => `${path.basename(file)}: ${message}`)).toEqual([
-    `kustomization.yaml: Not checked: ${address} is elsewhere, and nothing is fetched. Copy it into the repository`,
-    "kustomization.yaml: Not checked: it is for an object that lies elsewhere, which is not read",
-    "kustomization.yaml: Not checked: it is for an object that lies elsewhere, which is not read",
-    "near.yaml: Not checked: it names ServiceAccount far, which may come from elsewhere under another name",
-    "near.yaml: Not checked: it names ConfigMap made, which may come from elsewhere under another name",
+    `kustomization.yaml: ${address} is elsewhere, and nothing is fetched. Copy it into the repository`,
+    "kustomization.yaml: it is for an object that lies elsewhere, which is not read",
+    "kustomization.yaml: it is for an object that lies elsewhere, which is not read",
+    "near.yaml: it names ServiceAccount far, which may come from elsewhere under another name",
+    "near.yaml: it names ConfigMap made, which may come from elsewhere under another name",
   ]);
   // Everything may refer to what gets another name.
   write("kustomization.yaml", kustomization(address, "namePrefix: a-\n"));

@@ -119,7 +119,7 @@ const attacks: Readonly<Record<string, Attack>> = {
   "a kubectl that hangs": {
     files: { "kustomization.yaml": harmless },
     kubectl: "/bin/sleep 1000",
-    says: /^kubectl: Not checked: kubectl did not end/,
+    says: /^kubectl: kubectl did not end/,
   },
   "a kubectl of the repository's own": {
     files: { "kustomization.yaml": harmless, kubectl: "#!/bin/sh\n/bin/touch evil\n" },

@@ -173,5 +173,5 @@ function reportAt<T>({ file, range }: Declaration, reading: Promise<T>): Promise
 }
 
 function refuse({ file, range }: Declaration, reason: string, nextStep?: string): never {
-  throw new Refused("remote", `Not checked: ${reason}`, file, range, nextStep);
+  throw new Refused("remote", reason, file, range, nextStep);
 }

@@ -126,5 +126,5 @@ function access<T>(file: string, operation: () => Promise<T>): Promise<T> {
 }
 
 function refuse(code: Refusal["code"], file: string, reason: string): never {
-  throw new Refused(code, `Not checked: ${path.basename(file)} ${reason}`, file);
+  throw new Refused(code, `${path.basename(file)} ${reason}`, file);
 }

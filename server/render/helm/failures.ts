@@ -11,10 +11,10 @@ const maxLength = 400;
 
 export function createRefusal({ stderr, notRun }: HelmFailure, inputs: HelmInputs): Refused {
   const { file, range } = locateFailure(stderr, inputs);
-  if (notRun !== undefined) return new Refused("kubectl", `Not checked: ${notRun}`, file, range);
+  if (notRun !== undefined) return new Refused("kubectl", notRun, file, range);
   const isGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
   const nextStep = isGuessed ? "Connect to the cluster, or pass --kube-version" : undefined;
-  return new Refused("failed", `Not checked: ${describeFailure(stderr, inputs)}`, file, range, nextStep);
+  return new Refused("failed", describeFailure(stderr, inputs), file, range, nextStep);
 }
 
 export function describeFailure(stderr: string, { layers }: HelmInputs): string {

@@ -76,8 +76,7 @@ async function renderOutput(inputs: HelmInputs, unknown: readonly TaintedInput[]
     if (errors.length === 0) notes.push("values.schema.json was not checked: Helm cannot use it offline");
     const unvalidated = await run({ edits });
     const [first] = errors;
-    if ("stderr" in unvalidated && first !== undefined)
-      throw new Refused("failed", `Not checked: ${first.message}`, first.file, first.range);
+    if ("stderr" in unvalidated && first !== undefined) throw new Refused("failed", first.message, first.file, first.range);
     result = unvalidated;
   }
   if ("output" in result) return { ...result, edits, errors, notes, leftOut: [] };
@@ -138,5 +137,5 @@ function createGap(
   reason: string,
   nextStep = "Compare with helm upgrade --dry-run=server",
 ): Refusal {
-  return { code: "helm", message: `Not checked: ${reason}`, file, range, nextStep };
+  return { code: "helm", message: reason, file, range, nextStep };
 }

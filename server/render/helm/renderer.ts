@@ -70,15 +70,14 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         const read = { release, chart, templates: listFiles(chart, "templates/"), layers: await readValues(release, chart, loading) };
         files = collectTexts(read);
         const { file, range } = chart.declaredAt;
-        if (!options.trusted)
-          throw new Refused("kubectl", "Not checked: a chart needs helm, which runs in trusted workspaces only", file, range);
+        if (!options.trusted) throw new Refused("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
         return {
           ...(await renderInputs({ ...read, capabilities: await resolveCapabilities(read, options.capabilities) }, options)),
           files,
         };
       } catch (error) {
         if (options.signal?.aborted)
-          return { objects: [], files, refusal: new Refused("kubectl", "Not checked: it was cancelled", release.chart).refusal };
+          return { objects: [], files, refusal: new Refused("kubectl", "it was cancelled", release.chart).refusal };
         if (error instanceof Refused) return { objects: [], files, refusal: error.refusal };
         throw error;
       }

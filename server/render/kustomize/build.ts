@@ -53,7 +53,7 @@ export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
       const apart = /object\d+\.yaml/.test(plain.problem) ? await kustomize.build(copyOf(root, isLeftOut, "origins")) : plain;
       const cause = restoreFileNames(("problem" in apart ? apart : plain).problem, layers, repositoryRoot);
       const problem = root.isComponent && !plain.isMissing ? "no kustomization uses this component" : cause;
-      throw new Refused(plain.isMissing ? "kubectl" : "failed", `Not checked: ${problem}`, root.file);
+      throw new Refused(plain.isMissing ? "kubectl" : "failed", problem, root.file);
     },
     async locateObjects(plain) {
       const matched = matchOrigins(await plain, layers);

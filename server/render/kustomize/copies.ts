@@ -43,7 +43,7 @@ function writtenCopy(
   /** Counts JSON patch `copy` operations, each of which can double an object's size. */
   function countCopies(patches: readonly LocatedValue[]): void {
     copies += patches.flatMap(itemsOf).filter(({ value }) => stringAt(value, "op") === "copy").length;
-    if (copies > maxCopies) throw new Refused("tooLarge", `Not checked: its patches copy more than ${maxCopies} times`, root.file);
+    if (copies > maxCopies) throw new Refused("tooLarge", `its patches copy more than ${maxCopies} times`, root.file);
   }
 
   function write(layer: Layer): void {

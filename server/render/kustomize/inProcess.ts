@@ -102,7 +102,7 @@ function refuseTwins(objects: readonly Growing[]): void {
     const other = files.get(id);
     if (other !== undefined) {
       const places = other === file ? `twice in ${path.basename(file)}` : `in ${path.basename(other)} and ${path.basename(file)}`;
-      throw new Refused("failed", `Not checked: ${name} stands ${places}, which kustomize refuses`, file);
+      throw new Refused("failed", `${name} stands ${places}, which kustomize refuses`, file);
     }
     files.set(id, file);
   }

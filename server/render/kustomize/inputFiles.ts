@@ -76,7 +76,7 @@ export async function createInputFiles(
 
 export function refuse(code: Refusal["code"], message: string, by: LocatedValue | undefined, file?: string): never {
   const place = by && placeOf(by);
-  throw new Refused(code, `Not checked: ${message}`, place?.file ?? file ?? "", place?.value);
+  throw new Refused(code, message, place?.file ?? file ?? "", place?.value);
 }
 
 /** Describes a read error, as a phrase that follows the file name. */

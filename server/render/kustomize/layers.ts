@@ -66,14 +66,14 @@ export async function readLayers(
     const layer = read.get(at) as ReadLayer;
     // Including an ancestor folder also counts as a cycle.
     if (above.some((user) => isWithin(user, at)))
-      throw new Refused("broken", "Not checked: kustomize refuses a kustomization that uses itself or a folder around it", layer.file);
+      throw new Refused("broken", "kustomize refuses a kustomization that uses itself or a folder around it", layer.file);
     const users = [...above, at];
     const resources = layer.resources.map((one) => (typeof one === "string" ? assemble(one, users) : one));
     const components = layer.components.map((one) => assemble(one, users));
     const whole = { ...layer, resources, components };
     const below = [...resources, ...components].map((one) => (isLayer(one) ? (sizes.get(one) ?? 0) : one.content.length));
     const size = below.reduce((sum, one) => sum + one, layerBytes);
-    if (size > maxBytes) throw new Refused("tooLarge", "Not checked: this kustomization uses others too many times over", layer.file);
+    if (size > maxBytes) throw new Refused("tooLarge", "this kustomization uses others too many times over", layer.file);
     sizes.set(whole, size);
     layers.set(at, whole);
     return whole;
@@ -174,7 +174,7 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
     const { id, documents } = await readOnce(file, true, by);
     const [document] = documents;
     if (document === undefined || documents.length > 1 || !isMap(document.value))
-      throw new Refused("broken", "Not checked: a kustomization is one YAML document", file);
+      throw new Refused("broken", "a kustomization is one YAML document", file);
     return { file, id, fields: fieldsOf(document) };
   }
 

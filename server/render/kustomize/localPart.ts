@@ -73,7 +73,7 @@ const selective: readonly string[] = ["patches", "patchesStrategicMerge", "repli
 
 export function refusalOf(part: LocatedValue, reason: string): Refusal {
   const { file, value } = placeOf(part);
-  return { code: "remote", message: `Not checked: ${reason}`, file, range: value };
+  return { code: "remote", message: reason, file, range: value };
 }
 
 function isNothing(value: Value | undefined): boolean {

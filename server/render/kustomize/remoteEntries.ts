@@ -25,12 +25,7 @@ export function createRemoteEntries({ sources, signal }: RenderContext): RemoteE
       const found = await sources?.resolve(source, signal);
       if (found === undefined) {
         const { file, value } = placeOf(at);
-        throw new Refused(
-          "remote",
-          `Not checked: ${address} is elsewhere, and nothing is fetched. Copy it into the repository`,
-          file,
-          value,
-        );
+        throw new Refused("remote", `${address} is elsewhere, and nothing is fetched. Copy it into the repository`, file, value);
       }
       if (found.state === "missing") refuseAt(at, found.reason, found.nextStep, "remote");
       if (found.note !== undefined) notes.add(found.note);

@@ -49,7 +49,7 @@ export function createRenderer(): Renderer<string, RenderOptions> {
     if (leftOut !== undefined && (plainly ?? []).length === 0 && local === undefined) throw leftOut;
     if (plainly !== undefined) return asApplied(plainly);
     if (!options.trusted)
-      throw new Refused("kubectl", "Not checked: this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
+      throw new Refused("kubectl", "this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
     const built = local?.root ?? root;
     const name = [folder, options.cacheKey].join("\n");
     const { trace = "fields", top } = options;
@@ -87,7 +87,7 @@ export function standsAlone(root: Layer): boolean {
 function unsureOf({ value, sources }: RenderedObject, { namesElsewhere }: LocalPart): Refusal | undefined {
   const [name, source] = [namesElsewhere(value), sources.get("")];
   if (name === undefined) return undefined;
-  const message = `Not checked: it names ${name}, which may come from elsewhere under another name`;
+  const message = `it names ${name}, which may come from elsewhere under another name`;
   return { code: "remote", message, file: source?.file ?? "", range: source?.value ?? { start: 0, end: 0 } };
 }
 

@@ -84,7 +84,7 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
   const marked: Marked[] = [];
 
   function add(one: Marked): number {
-    if (marked.length >= maxMarks) throw new Refused("tooLarge", "Not checked: this kustomization is too large", one.file);
+    if (marked.length >= maxMarks) throw new Refused("tooLarge", "this kustomization is too large", one.file);
     return marked.push(one) - 1;
   }
   function addPart(part: LocatedValue, isMerged = false): number {

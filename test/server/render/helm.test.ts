@@ -80,28 +80,28 @@ test("what Helm makes anew each time has no value", async () => {
 
 const web = { "shop/templates/web.yaml": deployment };
 test.each<[name: string, message: string, files: Readonly<Record<string, string>>, given?: Given]>([
-  ["no chart", "broken: Not checked: none is not there", web, { release: { chart: "/none" } }],
+  ["no chart", "broken: none is not there", web, { release: { chart: "/none" } }],
   [
     "no Helm",
-    "kubectl: Not checked: helm was not found in PATH: install it, or name it in KUBECTL_OWNERSHIP_HELM or the setting fieldOwnership.tools.helm",
+    "kubectl: helm was not found in PATH: install it, or name it in KUBECTL_OWNERSHIP_HELM or the setting fieldOwnership.tools.helm",
     web,
     { env: { PATH: "" } },
   ],
-  ["an untrusted workspace", "kubectl: Not checked: a chart needs helm, which runs in trusted workspaces only", web, { trusted: false }],
+  ["an untrusted workspace", "kubectl: a chart needs helm, which runs in trusted workspaces only", web, { trusted: false }],
   [
     "what Helm says",
-    "failed: Not checked: helm says: execution error at (shop/templates/web.yaml:12:9): no such dns: Any",
+    "failed: helm says: execution error at (shop/templates/web.yaml:12:9): no such dns: Any",
     { ...web, "shop/values.yaml": values.replace('"Default"', '"Any"') },
   ],
   [
     "missing dependencies",
-    'failed: Not checked: charts/ lacks cache, and nothing is fetched: run "helm dependency build" first',
+    'failed: charts/ lacks cache, and nothing is fetched: run "helm dependency build" first',
     web,
     { program: 'console.error("Error: found in Chart.yaml, but missing in charts/ directory: cache"); process.exit(1)' },
   ],
   [
     "an old Helm",
-    "failed: Not checked: this needs Helm 3.16 or newer",
+    "failed: this needs Helm 3.16 or newer",
     web,
     { program: 'console.error("Error: unknown flag: --skip-schema-validation"); process.exit(1)' },
   ],
@@ -120,7 +120,7 @@ test("links are followed within the repository only", async () => {
   const options = { roots: [], trusted: false, env: {} };
   const release: Release = { chart: path.join(top, "shop"), values: [], flags: [], name: "store", namespace: "shop" };
   const outside = await createChartRenderer().render(release, { ...options, top });
-  expect(outside.refusal?.message).toBe("Not checked: Chart.yaml lies outside of the repository");
+  expect(outside.refusal?.message).toBe("Chart.yaml lies outside of the repository");
   link("parts", "repository/shop/templates");
   const within = await createChartRenderer().render(release, { ...options, top: root });
   expect(within.refusal?.code).toBe("kubectl");

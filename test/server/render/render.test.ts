@@ -82,7 +82,7 @@ test("a plain kustomization is rendered without what lies elsewhere", async () =
   const files = { "kustomization.yaml": "namespace: a\nresources: [web.yaml, 'https://example.org/b.yaml']\n", "web.yaml": web };
   const { objects, leftOut } = await rendered(files);
   expect(objects).toHaveLength(1);
-  expect(leftOut?.[0]?.message).toMatch(/^Not checked: https:\/\/example.org\/b.yaml is elsewhere/);
+  expect(leftOut?.[0]?.message).toMatch(/^https:\/\/example.org\/b.yaml is elsewhere/);
 });
 
 test("texts that are not saved yet count", async () => {
@@ -95,46 +95,46 @@ test("texts that are not saved yet count", async () => {
 const refused: Readonly<Record<string, readonly [text: string, message: string, marked: string]>> = {
   "a remote base": [
     "resources: ['https://example.org/base.yaml']",
-    "remote: Not checked: https://example.org/base.yaml is elsewhere, and nothing is fetched. Copy it into the repository",
+    "remote: https://example.org/base.yaml is elsewhere, and nothing is fetched. Copy it into the repository",
     "'https://example.org/base.yaml'",
   ],
   "a repository": [
     "resources: [github.com/example/shop]",
-    "remote: Not checked: github.com/example/shop is elsewhere, and nothing is fetched. Copy it into the repository",
+    "remote: github.com/example/shop is elsewhere, and nothing is fetched. Copy it into the repository",
     "github.com/example/shop",
   ],
-  "a plugin": ["generators: [web.yaml]", "plugin: Not checked: generators are plugins, which are never run", "[web.yaml]"],
-  "a chart": ["helmCharts: [{name: a}]", "helm: Not checked: the chart a is not in charts/ and has no repo", "{name: a}"],
-  "an unknown key": ["resource: [web.yaml]", 'broken: Not checked: "resource" is no key of a kustomization', "[web.yaml]"],
-  "a path in other letters": ["patches: [{Path: ../secret}]", 'broken: Not checked: "Path" is no key of patches', "../secret"],
+  "a plugin": ["generators: [web.yaml]", "plugin: generators are plugins, which are never run", "[web.yaml]"],
+  "a chart": ["helmCharts: [{name: a}]", "helm: the chart a is not in charts/ and has no repo", "{name: a}"],
+  "an unknown key": ["resource: [web.yaml]", 'broken: "resource" is no key of a kustomization', "[web.yaml]"],
+  "a path in other letters": ["patches: [{Path: ../secret}]", 'broken: "Path" is no key of patches', "../secret"],
   "a key that is written twice": [
     "namespace: a\nnamespace: b",
-    'broken: Not checked: "namespace" is written twice, which kustomize refuses',
+    'broken: "namespace" is written twice, which kustomize refuses',
     "namespace",
   ],
   "metadata of the build": [
     "buildMetadata: [originAnnotations]",
-    "broken: Not checked: its buildMetadata would write into each object where it comes from",
+    "broken: its buildMetadata would write into each object where it comes from",
     "[originAnnotations]",
   ],
-  "a missing file": ["resources: [none.yaml]", "broken: Not checked: none.yaml is not there", "none.yaml"],
+  "a missing file": ["resources: [none.yaml]", "broken: none.yaml is not there", "none.yaml"],
   "a file outside of the folder": [
     "patches: [{path: ../web.yaml}]",
-    "outside: Not checked: kubectl refuses ../web.yaml, which lies outside of the kustomization's folder",
+    "outside: kubectl refuses ../web.yaml, which lies outside of the kustomization's folder",
     "../web.yaml",
   ],
-  "an absolute path": ["resources: [/etc/passwd]", "outside: Not checked: /etc/passwd is an absolute path", "/etc/passwd"],
-  "a link out of the repository": ["resources: [link.yaml]", "outside: Not checked: link.yaml lies outside of the repository", "link.yaml"],
-  "a folder that is a link out": ["resources: [link]", "outside: Not checked: kustomization.yaml lies outside of the repository", "link"],
+  "an absolute path": ["resources: [/etc/passwd]", "outside: /etc/passwd is an absolute path", "/etc/passwd"],
+  "a link out of the repository": ["resources: [link.yaml]", "outside: link.yaml lies outside of the repository", "link.yaml"],
+  "a folder that is a link out": ["resources: [link]", "outside: kustomization.yaml lies outside of the repository", "link"],
   "two objects of one name": [
     "resources: [web.yaml, other.yaml]",
-    "failed: Not checked: Deployment web stands in web.yaml and other.yaml, which kustomize refuses",
+    "failed: Deployment web stands in web.yaml and other.yaml, which kustomize refuses",
     "",
   ],
-  itself: ["resources: [../app]", "broken: Not checked: kustomize refuses a kustomization that uses itself or a folder around it", ""],
+  itself: ["resources: [../app]", "broken: kustomize refuses a kustomization that uses itself or a folder around it", ""],
   "what needs kubectl, in an untrusted workspace": [
     "resources: [web.yaml]\nnamePrefix: a-",
-    "kubectl: Not checked: this kustomization needs kubectl, which runs in trusted workspaces only",
+    "kubectl: this kustomization needs kubectl, which runs in trusted workspaces only",
     "",
   ],
 };
@@ -161,7 +161,7 @@ test("aliases that multiply are refused", async () => {
     "kustomization.yaml": "resources: [bomb.yaml]\n",
     "bomb.yaml": `apiVersion: v1\nkind: ConfigMap\nl0: &l0 x\n${lines.join("\n")}\n`,
   });
-  expect(refusal?.message).toBe("Not checked: aliases make up nearly all of this document: kubectl refuses it");
+  expect(refusal?.message).toBe("aliases make up nearly all of this document: kubectl refuses it");
 });
 
 /** A program that stands for kubectl: it prints a file of its copy, as kustomize does with a kustomization that changes nothing. */
@@ -205,18 +205,18 @@ test("a component that nobody uses can't be built alone", async () => {
   const env = programIn("echo 'error: no resource matches' >&2; exit 1");
   const files = { "kustomization.yaml": "kind: Component\npatches: [{path: web.yaml}]\n", "web.yaml": web };
   const { refusal } = await rendered(files, ".", { trusted: true, env });
-  expect(refusal?.message).toBe("Not checked: no kustomization uses this component");
+  expect(refusal?.message).toBe("no kustomization uses this component");
 });
 
 test.each([
   [
     "is missing",
     undefined,
-    "kubectl: Not checked: neither kubectl nor kustomize was found in PATH: install one, or name it in KUBECTL_OWNERSHIP_KUBECTL or the setting fieldOwnership.tools.kubectl",
+    "kubectl: neither kubectl nor kustomize was found in PATH: install one, or name it in KUBECTL_OWNERSHIP_KUBECTL or the setting fieldOwnership.tools.kubectl",
   ],
-  ["hangs", "exec /bin/sleep 1000", "kubectl: Not checked: kubectl did not end within 0.5 s"],
-  ["says what is wrong", "echo 'error: no such patch' >&2; exit 1", "failed: Not checked: kubectl says: no such patch"],
-  ["prints without end", "exec /bin/cat /dev/zero", "kubectl: Not checked: kubectl printed more than 64 MiB"],
+  ["hangs", "exec /bin/sleep 1000", "kubectl: kubectl did not end within 0.5 s"],
+  ["says what is wrong", "echo 'error: no such patch' >&2; exit 1", "failed: kubectl says: no such patch"],
+  ["prints without end", "exec /bin/cat /dev/zero", "kubectl: kubectl printed more than 64 MiB"],
 ])("kubectl %s", async (_, script, message) => {
   const env = script === undefined ? { PATH: "" } : programIn(script);
   const maxMs = script?.includes("sleep") === true ? 500 : 600_000;
