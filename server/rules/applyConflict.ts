@@ -19,7 +19,7 @@ import { getForceOption } from "./advice/tool.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
- * Somebody else sets this field to another value. Without force, the API server answers 409 and applies nothing of the object.
+ * Another field manager owns this field with a different value. Without force, the API server rejects the whole object with a 409.
  *
  * Reported only where the manifest is applied server-side and without force: plain `kubectl apply` and Flux don't fail on this. An atomic
  * list or map counts as one field: a change of one item replaces all of it.

@@ -6,8 +6,7 @@ import { age, listed } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The live object is being deleted. What is applied now disappears with it once its last finalizer is gone, and a finalizer that the
- * manifest adds is refused.
+ * The live object is being deleted. Anything you apply is lost when its last finalizer is removed, and new finalizers are rejected.
  *
  * What to do: wait until the object is gone, then apply.
  */

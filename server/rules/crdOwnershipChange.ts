@@ -10,18 +10,18 @@ import { quoteCommand } from "./advice/tool.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
- * This change of a CustomResourceDefinition changes what the `managedFields` of its objects mean: a list or map merges in another way than
- * in the live definition, or a version is removed or no longer served.
+ * This change to a CustomResourceDefinition affects the `managedFields` of existing objects: a list or map gets a different merge strategy,
+ * or a version is removed or no longer served.
  *
- * When a list becomes atomic, everyone who set an item counts as having set the whole list: their next applies conflict, and a forced one
- * deletes the others' items. When a list stops being atomic, only what the next apply sends stays recorded. Other items stay forever, and
- * until then others can take items without a conflict. With new keys, the records match no item any more. When a version is removed that a
- * record names, every server-side apply of that object fails.
+ * When a list becomes atomic, every manager that owned an item owns the whole list: their next applies conflict, and a forced one deletes
+ * the others' items. When a list stops being atomic, only the items in the next apply stay owned. The rest are never removed, and until
+ * that apply other managers can take items without a conflict. With new merge keys, existing entries match no item. If a `managedFields`
+ * entry refers to a removed version, every server-side apply of that object fails.
  *
  * Removing a version that `status.storedVersions` still lists is an error: the API server rejects the definition.
  *
- * What to do: keep the definition as it is, or change it while nobody has applied such objects yet. Keep an old version with `served:
- * false` until no record names it.
+ * What to do: keep the CRD as it is, or change it before any of its objects are applied. Keep an old version with `served: false` until no
+ * `managedFields` entry refers to it.
  */
 export const crdOwnershipChange: Rule = {
   code: "crd-ownership-change",

@@ -21,7 +21,7 @@ import type { Rule } from "./rule.ts";
  * and Helm 3 accept such a list when they create the object, so this often shows first when a chart moves to server-side apply. Later they fail
  * on some changes of the list ("doesn't match $setElementOrder list"), and on others they change the wrong one. The second item is marked.
  *
- * What to do: remove one of them. Of two environment variables remove the first, since containers see the last one.
+ * What to do: remove one of them. For duplicate environment variables, remove the first, since containers see the last one.
  */
 export const duplicateItem: Rule = {
   code: "duplicate-item",

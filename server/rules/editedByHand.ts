@@ -16,9 +16,9 @@ import type { Found, Rule } from "./rule.ts";
  * This field was changed in the cluster with `kubectl edit`, `patch`, `set` or `label`, a dashboard, a script or the like, and the file has
  * another value or lacks the field.
  *
- * The next apply puts back what the file says. A field that the file lacks stays in the live object, and nobody who reads the file knows of
- * it. Flux removes such a field too where kubectl set it, unless `kustomize.toolkit.fluxcd.io/ssa: Merge` tells it not to. Restarts are not
- * reported. Scaling is reported only where the file sets the number.
+ * The next apply restores the file's value. A field that the file lacks stays in the live object, invisible to readers of the file. Flux
+ * removes such a field too where kubectl set it, unless `kustomize.toolkit.fluxcd.io/ssa: Merge` tells it not to. Restarts are not
+ * reported. Scaling is reported only where the file sets `replicas`.
  *
  * What to do: write the live value into the file to keep it, or apply to undo the edit.
  */

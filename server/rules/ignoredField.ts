@@ -4,11 +4,11 @@ import { shortPath, shortValue } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * Flux is told to ignore this field, by `ignore` in its Kustomization, and the file lacks it. Flux keeps the live value by writing it over the
- * file's, and its whole apply fails where there is nothing to write over.
+ * The Flux Kustomization lists this field under `ignore`, but the file lacks it. Flux keeps the live value by writing it over the file's,
+ * so the whole apply fails if the field is missing.
  *
- * This happens when `replicas` is removed from the file before the autoscaler has written it, and with parts of a map that counts as one field,
- * such as one key of a Service's `selector`. As long as nothing else of the object changes, Flux applies nothing: then this is a warning.
+ * This happens when `replicas` is removed from the file before the autoscaler has written it, and with parts of an atomic map, such as one
+ * key of a Service's `selector`. As long as nothing else of the object changes, Flux applies nothing: then this is a warning.
  *
  * What to do: write the field into the file, or have Flux ignore the map as a whole.
  *

@@ -15,9 +15,9 @@ import type { Found, Rule } from "./rule.ts";
  * The manifest changes or removes a field that cannot change once the object exists. The API server refuses the whole apply, with and
  * without force.
  *
- * For built-in kinds this was tried on a real server: selectors, `volumeClaimTemplates`, a Job's template, `roleRef`, a Pod's containers, a
- * StorageClass, a Secret's type, and the data of what is marked immutable. For custom kinds it comes from validation rules of their
- * definition, such as `self == oldSelf`. Defaults, and the same amount written in another way, don't count as a change.
+ * For built-in kinds this was verified on a real server: selectors, `volumeClaimTemplates`, a Job's template, `roleRef`, a Pod's
+ * containers, a StorageClass, a Secret's type, and the data of objects marked immutable. For custom kinds it comes from validation rules of
+ * their CRD, such as `self == oldSelf`. Defaults and equivalent quantities don't count as a change.
  *
  * The severity is only information where an annotation tells the deployer to delete the object and create it again:
  * `kustomize.toolkit.fluxcd.io/force: enabled` for Flux, `argocd.argoproj.io/sync-options: Force=true,Replace=true` for Argo CD, which also

@@ -13,14 +13,14 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The API server's validation refuses the object that this apply makes: a required field is missing, a value is not allowed, or two items
- * have the same name.
+ * The API server's validation rejects the resulting object: a required field is missing, a value is not allowed, or two items have the same
+ * name.
  *
- * Custom kinds are checked against their definition (`required`, `enum`, `minimum`, …), built-in kinds against what a real server refused.
- * That includes object and port names, port ranges, negative counts and fields that exclude each other. Only what the apply would change is
+ * Custom kinds are checked against their CRD (`required`, `enum`, `minimum`, …), built-in kinds against what a real server refused. That
+ * includes object and port names, port ranges, negative counts and fields that exclude each other. Only what the apply would change is
  * checked, and only a dry run finds everything: CEL rules, admission webhooks, quotas and the rest of the validation.
  *
- * What to do: write the field, or another value. Where the live object has the other item, remove it there.
+ * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there.
  */
 export const invalidField: Rule = {
   code: "invalid-field",

@@ -18,8 +18,8 @@ import { sets } from "./applyConflict.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
- * An earlier apply set this field and the file lacks it now, but it stays in the live object, since somebody else sets it too. After the
- * next apply only that manager sets it.
+ * You removed this field from the file, but it stays in the live object because another field manager also owns it. After the next apply,
+ * only that manager owns it.
  *
  * Items of a list that was atomic when it was applied stay too: the list is recorded as a whole, so no apply removes single items. A field
  * can also stay because of its old name: the server copies `serviceAccountName` back from `serviceAccount`. That is a warning, since the

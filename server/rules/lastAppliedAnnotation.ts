@@ -12,7 +12,7 @@ import type { Rule } from "./rule.ts";
  * together may have 262,144 bytes, so it fails for larger files: "metadata.annotations: Too long". Most often this happens with
  * CustomResourceDefinitions. Argo CD without server-side apply does the same.
  *
- * Of an object that is not there yet nobody knows how you will apply it. Then this is a warning.
+ * For a new object this is a warning, because the apply method is not known yet.
  *
  * What to do: apply it with `--server-side`, which needs no annotation.
  */
@@ -40,7 +40,7 @@ export const annotationTooLarge: Rule = {
  * Plain `kubectl apply` stores the whole file in an annotation of the object, and a Secret's values with it. Tools that show annotations, and
  * logs, then show the values too.
  *
- * Said before the first such apply, and not again once the annotation is there.
+ * Reported only before the first such apply, while the annotation does not exist yet.
  *
  * What to do: apply Secrets with `--server-side`.
  */
@@ -62,8 +62,8 @@ export const secretInAnnotation: Rule = {
 };
 
 /**
- * The live object's last-applied annotation is no JSON, so plain `kubectl apply` fails before it sends anything: it reads there what it sent last.
- * Somebody has edited or cut the annotation.
+ * The live object's last-applied annotation is not valid JSON, because it was edited or truncated. Plain `kubectl apply` needs it to
+ * compute its patch, so it fails before sending anything.
  *
  * What to do: remove the annotation. The next apply writes it again.
  */

@@ -7,13 +7,13 @@ import { plural } from "../../shared/ownership/words.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
- * This field was applied before under another name or operation, and the file lacks it now, but it stays in the live object forever. An
- * apply removes only what the same manager applied before.
+ * This field was applied before under another manager name or operation, and the file lacks it now, but it stays in the live object
+ * forever. An apply removes only what the same manager applied before.
  *
- * Reported where nobody else sets the field and the server did not fill it in by itself. After a move from client-side apply, kubectl takes
- * the old record over and then removes the field, and so do Flux and Argo CD. Other tools leave it.
+ * Reported if no other manager owns the field and it is not a server default. After a migration from client-side apply, kubectl, Flux and
+ * Argo CD take over the old `managedFields` entry and then remove the field. Other tools leave it.
  *
- * A client-side apply removes only what it sent before. What somebody set with `kubectl create` stays for ever.
+ * A client-side apply removes only what it sent before. Fields set with `kubectl create` are never removed.
  *
  * What to do: write the field into the file if it is wanted, or remove it from the live object.
  */

@@ -14,7 +14,7 @@ import type { ValidationError } from "../../shared/typed/validate.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * This list item has none of the keys by which the API server tells the items apart. Server-side apply refuses the whole object.
+ * This list item has none of the merge keys that identify it. Server-side apply refuses the whole object.
  *
  * What to do: give the item its key.
  */

@@ -7,11 +7,11 @@ import { adviseOnInvalid, invalidText, isTypo } from "./invalidField.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The key of a list item was changed. For the API server that is another item: the apply removes the old one and adds a new one.
+ * The merge key of a list item was changed. For the API server that is a different item: the apply removes the old one and adds a new one.
  *
- * Where somebody else sets the old item too, it stays, and the list then has both. That is a warning, or an error where the server refuses
- * the result, as with two ports of the same name. Where only this file set the old item, the new one takes its place. That is a hint, or a
- * warning if fields of others disappear with the old item.
+ * If another manager owns the old item too, it stays, and the list then has both. That is a warning, or an error where the server refuses
+ * the result, as with two ports of the same name. If only this file set the old item, the new one takes its place. That is a hint, or a
+ * warning if other managers' fields disappear with the old item.
  *
  * What to do: keep the old key, or remove the old item from the other manager's files first.
  */

@@ -5,8 +5,8 @@ import { namespaceOrigin } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The manifest names another namespace than the flag `-n`, so kubectl refuses to apply it. A namespace from `.field-ownership.yaml`, a
- * setting or the context is only for objects that name none, and kinds without namespaces are not checked.
+ * The manifest's namespace differs from the `-n` flag, so kubectl refuses to apply it. A namespace from `.field-ownership.yaml`, a setting
+ * or the context applies only to objects without one. Cluster-scoped kinds are not checked.
  *
  * What to do: leave out the flag, give it the manifest's namespace, or take the namespace out of the manifest.
  */
@@ -29,8 +29,8 @@ export const namespaceMismatch: Rule = {
  * The cluster has no namespace of this name, so the API server answers 404 and creates nothing in it. Not reported offline, where you may
  * not read namespaces, or where the Namespace is in the same file, workspace or check.
  *
- * What to do: create the namespace first, or correct the name. Some deployers create it themselves when they are told to (Helm's
- * `--create-namespace`, Argo CD's `CreateNamespace=true`): then put a Namespace beside the manifest, or ignore this.
+ * What to do: create the namespace first, or correct the name. Some deployers can create it themselves (Helm's `--create-namespace`, Argo
+ * CD's `CreateNamespace=true`): then put a Namespace beside the manifest, or ignore this.
  */
 export const namespaceMissing: Rule = {
   code: "namespace-missing",

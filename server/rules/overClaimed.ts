@@ -10,12 +10,12 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * This field has the value that the server fills in anyway, and an export from a cluster has put it here. Probably nobody meant to set it.
- * But once another manager changes it, your next apply fails.
+ * This field has the server's default value and came from a cluster export, so you probably did not mean to own it. If another manager
+ * changes it, your next apply fails.
  *
  * Reported where the manifest has two or more other leftovers of an export.
  *
- * What to do: remove the field, unless the value is to stay when Kubernetes chooses another default.
+ * What to do: remove the field, unless you want to keep this value when the Kubernetes default changes.
  */
 export const overClaimed: Rule = {
   code: "over-claimed",

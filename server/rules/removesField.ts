@@ -10,9 +10,9 @@ import type { Found, Rule } from "./rule.ts";
 
 /**
  * An earlier apply set this field and the file lacks it now, so the next apply deletes it from the live object or resets it to the server's
- * default. Nobody else sets it.
+ * default. No other manager owns it.
  *
- * Usually that is meant. It is a warning where the default differs from the live value, where fields of other managers disappear with a
+ * Usually that is intended. It is a warning where the default differs from the live value, where fields of other managers disappear with a
  * list item, and for finalizers and owner references. Fields that Flux or Argo CD take over and then drop count too.
  *
  * A file that kubectl applies is the complete object. Another field manager may send more than the file, for example from a generator. Then
@@ -22,7 +22,7 @@ import type { Found, Rule } from "./rule.ts";
  * for an autoscaler, and the next apply scales to 1. kubectl and Argo CD read what they sent in an annotation. Take the field out of it with
  * `kubectl apply edit-last-applied` first, and the live value stays. With Helm 3 the reset happens once and can't be avoided.
  *
- * With the sync option `Replace=true` Argo CD writes the file over the whole object, so all that others added goes.
+ * With the sync option `Replace=true` Argo CD writes the file over the whole object, which removes everything that other managers added.
  *
  * What to do: write the field into the file again to keep it.
  */

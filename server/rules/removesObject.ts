@@ -8,20 +8,20 @@ import { keyName, listed, plural } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with `prune`. Another name
- * or namespace makes another object too: the old one is deleted, and the new one starts empty. Where the old one stays, this is information.
- * The message starts with "Data loss" for claims, volumes, Namespaces and CRDs.
+ * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with `prune`. Changing
+ * the name or namespace has the same effect: the old one is deleted, and the new one starts empty. Where the old one stays, this is
+ * information. The message starts with "Data loss" for claims, volumes, Namespaces and CRDs.
  *
- * The finding stands at the chart value that turns the object off, or at the name of the object that takes its place. Otherwise it stands in
- * Chart.yaml, at the kustomization's `resources` or at the folder's first object, and in the file from which you have just removed it.
+ * The finding appears at the chart value that turns the object off, or at the name of the object that takes its place. Otherwise it appears
+ * in Chart.yaml, at the kustomization's `resources` or at the folder's first object, and in the file from which you have just removed it.
  *
  * What was applied is read from the `Kustomization` or `Application` in the cluster, or from Helm's last release. Without that release, it is
  * the live objects with its annotations. If none of these is available, the plan says that deletions were not checked. A generated ConfigMap
  * or Secret that only gets another hash is not reported.
  *
- * What to do: usually that is meant. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`. Otherwise put
- * it back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it once that has
- * been applied.
+ * What to do: usually that is intended. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
+ * Otherwise put it back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it
+ * once that has been applied.
  */
 export const removesObject: Rule = {
   code: "removes-object",

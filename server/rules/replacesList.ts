@@ -8,11 +8,10 @@ import { differingPlaces, isEdit, isStandingWriter } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * This forced apply replaces a list or map that counts as one value (an atomic one), and so removes what somebody else has put there and
- * this file lacks.
+ * This forced apply replaces an atomic list or map, which removes the entries that another manager added and this file lacks.
  *
- * Items that differ only by what the server filled in do not count as lost. Flux's `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help:
- * it keeps fields, not parts of one.
+ * Items that differ only by server defaults do not count as lost. Flux's `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help: it keeps
+ * fields, not parts of one.
  *
  * What to do: write the lost items into the file, or remove the list from the file and leave it to the manager that fills it.
  */

@@ -8,9 +8,9 @@ import { plural } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The same object stands more than once in what is applied together: in one file, in the files of one kustomization, or in those of one
- * command. The documents are applied one after the other. The later one deletes what only the earlier one sets, and at the next run the
- * earlier one brings it back for a moment.
+ * The same object is declared more than once in one apply: in one file, in the files of one kustomization, or in those of one command. The
+ * documents are applied one after the other. The later one deletes what only the earlier one sets, and at the next run the earlier one
+ * brings it back for a moment.
  *
  * Reported at each document but the first.
  *

@@ -8,15 +8,15 @@ import { differingPlaces } from "./applyConflict.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
- * An older record of this file's own applies still covers the field, under another manager name or operation. For the API server that is
- * somebody else: without force it answers 409 and applies nothing of the object.
+ * A `managedFields` entry from this file's earlier applies still owns the field, under a different manager name or operation. The API
+ * server treats it as another manager, and without force rejects the whole object with a 409.
  *
- * This happens after a move from client-side to server-side apply, when a tool wrote by Update before it applied (Helm), or when a manager
+ * This happens after a migration from client-side to server-side apply, when a tool switched from Update to Apply (Helm), or when a manager
  * was renamed. Fields that kubectl's unchanged last-applied annotation covers don't conflict and are not reported. `kubectl scale` counts
- * as somebody's edit, not as this file's.
+ * as a manual edit, not as an apply of this file.
  *
- * What to do: merge the old record into the one that today's applies write. An apply with force takes only the fields that it changes, so
- * the others conflict later. List other names of yours under `us` in `.field-ownership.yaml`.
+ * What to do: merge the old entry into the current manager's. An apply with force takes only the fields that it changes, so the others
+ * conflict later. List your other manager names under `us` in `.field-ownership.yaml`.
  */
 export const selfConflict: Rule = {
   code: "self-conflict",

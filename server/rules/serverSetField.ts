@@ -13,11 +13,11 @@ import type { Rule } from "./rule.ts";
 /**
  * Only the server sets this field. An export from a cluster has left it here.
  *
- * `managedFields` makes server-side apply refuse the object, and so does the `uid` of another object: errors. `creationTimestamp: null` in
- * a pod template, as generators write it, counts as set, so that the same text applied by another manager conflicts: a warning. The server
- * ignores the others: hints.
+ * `managedFields` and the `uid` of a different object are errors, because server-side apply rejects them. `creationTimestamp: null` in a
+ * pod template, as generators write it, is a warning: it counts as set, so another manager that applies the same text conflicts. The other
+ * fields are hints, because the server ignores them.
  *
- * What to do: one fix removes all that the export left.
+ * What to do: use the quick fix, which removes all server-set fields at once.
  */
 export const serverSetField: Rule = {
   code: "server-set-field",

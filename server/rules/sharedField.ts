@@ -12,7 +12,7 @@ import { sets } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * Somebody else sets this field too, to the same value. Nothing conflicts, and this is how it is meant to work.
+ * Another field manager sets this field to the same value, so both own it. This is normal and causes no conflict.
  *
  * The first apply that changes the value fails or, with force, overwrites it. If one manager removes the field from its file, the other
  * still sets it.

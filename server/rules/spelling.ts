@@ -6,12 +6,12 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The live value means the same but is written in another way. Examples are amounts (`1Gi` and `1073741824`), durations (`1m` and `60s`),
- * and a number and the same number as text. Each apply writes the value again and changes nothing else.
+ * The live value is equivalent but written differently. Examples are quantities (`1Gi` and `1073741824`), durations (`1m` and `60s`), and a
+ * number and the same number as a string. Each apply writes the value again and changes nothing else.
  *
- * Reported for fields that only this file sets. Where others set them too, the conflict names the spelling as its cause. Not reported where the
- * server itself makes the live value of this text (`1000m` is stored as `1`, and defaults are filled in), since such an apply changes
- * nothing at all.
+ * Reported for fields that only this file sets. Where others set them too, the conflict names the spelling as its cause. Not reported where
+ * the server normalizes the file's value to the live one (`1000m` is stored as `1`, and defaults are filled in), since such an apply
+ * changes nothing at all.
  *
  * What to do: write the value as the live object has it.
  */

@@ -8,8 +8,8 @@ import { describeForgetting } from "./advice/lastApplied.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The manifest has the `resourceVersion` of another state of the live object, so the API server refuses it with "the object has been
- * modified". Force does not help, although kubectl advises it.
+ * The manifest has an outdated `resourceVersion`, so the API server refuses it with "the object has been modified". Force does not help,
+ * although kubectl advises it.
  *
  * After a client-side apply of an export, the last-applied annotation has a `resourceVersion` too. Without it in the file, the next patch clears
  * it, and custom resources and some built-in kinds fail with "must be specified for an update".

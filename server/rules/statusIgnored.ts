@@ -7,7 +7,7 @@ import type { Rule } from "./rule.ts";
 
 /**
  * An apply ignores the status of this object: controllers write it separately. Nothing conflicts and nothing changes. Exports contain a
- * status. One that says nothing, as generators write it, is not reported.
+ * status. An empty one, as generators write it, is not reported.
  *
  * What to do: remove it.
  */

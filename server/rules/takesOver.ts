@@ -9,12 +9,13 @@ import { differingPlaces, isEdit } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * This apply overwrites a value that somebody else has set, and they are not told. A server-side apply does so by force, a client-side one always.
+ * This apply silently overwrites a value that another field manager set. A server-side apply does this when forced; a client-side apply
+ * always does.
  *
  * Deployers that force (Flux, or Argo CD with server-side apply) undo changes made in the cluster this way, which may be what you want. An
  * autoscaler or another controller writes its value again, and both change the field back and forth.
  *
- * What to do: remove the field and leave it to the other, or write the live value.
+ * What to do: remove the field and leave it to the other manager, or write the live value.
  */
 export const takesOver: Rule = {
   code: "takes-over",

@@ -7,7 +7,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Found, Rule } from "./rule.ts";
 
 /**
- * The object's `metadata` is not what every object has, so kubectl cannot decode it and refuses the object, whatever its kind.
+ * The object's `metadata` is malformed, so kubectl cannot decode it and refuses the object, whatever its kind.
  *
  * Usually it is a label or an annotation that YAML reads as a number or a boolean. Where the kind's schema is known, `wrong-type` reports
  * it, with a fix.

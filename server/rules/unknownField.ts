@@ -8,8 +8,7 @@ import type { Rule } from "./rule.ts";
 
 /**
  * The kind has no field of this name, so the API server refuses the whole object. With Helm 3, and with Argo CD unless it applies
- * server-side, the server drops the field and the apply succeeds.
- * Usually the name is misspelled, or the field stands at the wrong indentation.
+ * server-side, the server drops the field and the apply succeeds. Usually the name is misspelled, or the field is indented wrongly.
  *
  * An error if the cluster's own schema lacks the field. A warning if only the built-in schema or a CustomResourceDefinition in the
  * workspace does, since the cluster may be newer.

@@ -7,14 +7,14 @@ import { quoteCommand } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The `managedFields` of the live object hold a record that the API server cannot read, so every server-side apply of the object fails,
+ * The `managedFields` of the live object contain an entry that the API server cannot read, so every server-side apply of the object fails,
  * forced ones too.
  *
- * A record at a version that the definition of a custom kind has dropped does the same. Where the definition still lists the version and
- * only no longer serves it, the apply succeeds. Only the server knows which of the two it is, so that is a warning.
+ * An entry at a version that the CRD has dropped has the same effect. If the CRD still lists the version but no longer serves it, the apply
+ * succeeds. Only the server can tell these cases apart, so this is a warning.
  *
- * What to do: have the record repaired, or all records removed (a JSON patch that replaces `/metadata/managedFields` by `[{}]`). After that
- * nothing is recorded of who set what.
+ * What to do: repair the entry, or remove all entries with a JSON patch that replaces `/metadata/managedFields` with `[{}]`. That erases
+ * all ownership information.
  */
 export const unreadableOwners: Rule = {
   code: "unreadable-owners",

@@ -3,8 +3,8 @@ import { likelyApplier, listed } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * It is not known which tool applies this file, so conflicts are not checked. The live object exists, but no manager has set enough of what
- * the file says.
+ * It is not known which tool applies this file, so conflicts are not checked. The live object exists, but no manager owns enough of the
+ * file's fields.
  *
  * What to do: click the status bar and choose the tool, or write a comment `# field-manager: NAME` at the top of the document.
  */

@@ -11,11 +11,11 @@ import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * The value has another type than the schema wants, so the API server refuses the whole object. Often YAML is the cause: kubectl reads YAML
- * 1.1, where `yes`, `no`, `on`, `off`, `y` and `n` are booleans, `1.10` is the number 1.1 and `012` is ten. So are amounts and times that
- * Kubernetes can't read, such as `1GiB`.
+ * The value does not have the type that the schema requires, so the API server refuses the whole object. Often YAML is the cause: kubectl
+ * reads YAML 1.1, where `yes`, `no`, `on`, `off`, `y` and `n` are booleans, `1.10` is the number 1.1 and `012` is ten. Quantities and
+ * timestamps that Kubernetes can't parse, such as `1GiB`, are rejected too.
  *
- * What to do: quote the value, or take its quotes away. An amount ends in `Mi` or `Gi`, not in `MB` or `GiB`.
+ * What to do: quote the value, or remove its quotes. A quantity ends in `Mi` or `Gi`, not in `MB` or `GiB`.
  */
 export const wrongType: Rule = {
   code: "wrong-type",

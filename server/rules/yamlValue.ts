@@ -9,8 +9,8 @@ import { partsOf } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
- * kubectl reads this value as something else than it looks like, since it reads YAML 1.1: `yes`, `no`, `on`, `off`, `y` and `n` are
- * booleans, and `012` is ten. Reported where the schema takes any type. Where it wants another type, that is `wrong-type`.
+ * This value does not mean what it appears to, because kubectl parses YAML 1.1: `yes`, `no`, `on`, `off`, `y` and `n` are booleans, and
+ * `012` is ten. Reported where the schema accepts any type. Otherwise `wrong-type` reports a mismatch.
  *
  * What to do: quote the value, or write what you mean.
  */
