@@ -120,7 +120,7 @@ export interface Evidence {
   readonly holders: readonly { readonly manager: string; readonly fields: number }[];
   /** The entry of the kubectl command that created most of what the file says, if nobody has applied or replaced any of it since. */
   readonly creator: Held | undefined;
-  /** The backup tool that wrote the object anew, if one did: earlier entries are gone then. */
+  /** The backup tool that restored the object, if any. A restore discards earlier managedFields entries. */
   readonly restorer: string | undefined;
   /** An Update entry owns the last-applied annotation. After a migration to server-side apply none does. */
   readonly hasClientSideEntry: boolean;

@@ -1,5 +1,5 @@
 /**
- * The object as it is sent: whoever applies a manifest adds to it what the manifest leaves out. That is the namespace of the context, a deployer's
+ * Builds the request body: the manifest plus the fields that the applier adds. These are the namespace of the context, a deployer's
  * own labels and annotations, and the defaults that Flux's library writes into objects whose type it knows.
  * Invariant: apart from tracking labels, only what the applier owns already is added, with the values that the live object has.
  */
