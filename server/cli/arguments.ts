@@ -8,26 +8,26 @@ import type { FetchPolicy } from "../sources/policy.ts";
 
 /** Where live objects and schemas come from. */
 export interface ClusterOptions {
-  /** Saved live objects; undefined: the cluster is asked. */
+  /** The path of saved live objects; undefined to read from the cluster. */
   readonly live: string | undefined;
   /** Files and folders of CustomResourceDefinitions, for kinds that no cluster describes. */
   readonly crds: readonly string[];
   readonly context: string | undefined;
-  /** The context that a `.field-ownership.yaml` names may be asked. */
+  /** Allows contacting the context that a `.field-ownership.yaml` names. */
   readonly useFileContext: boolean;
   readonly namespace: string | undefined;
   readonly kubeconfig: string | undefined;
   readonly requestTimeoutMs?: number | undefined;
 }
 
-/** What `check` was asked for. */
+/** The options of `check`. */
 export interface CheckOptions extends ClusterOptions {
   /** Files, folders and `-` for stdin, in the order given. */
   readonly inputs: readonly string[];
   readonly recursive: boolean;
-  /** The folder of a kustomization: what it makes is checked. */
+  /** The folder of a kustomization to render and check. */
   readonly kustomize: string | undefined;
-  /** What Helm makes of a chart is checked. */
+  /** The Helm chart to render and check. */
   readonly chart: ChartFlags | undefined;
   /** For every chart that is rendered. */
   readonly capabilities?: Capabilities;
@@ -36,17 +36,17 @@ export interface CheckOptions extends ClusterOptions {
   /** Absent: nothing is downloaded. */
   readonly fetch?: FetchPolicy;
   readonly fieldManager: string | undefined;
-  /** Undefined: found out for each object. */
+  /** The apply method; undefined to infer it per object. */
   readonly applyWith: (typeof ways)[number] | undefined;
   /** The file with what Helm released last. */
   readonly released: string | undefined;
-  /** The same is read from the Secrets in which Helm keeps its releases. */
+  /** Reads the last release's manifest from Helm's release Secrets. */
   readonly readRelease: boolean;
   readonly takeOwnership?: boolean;
   readonly forceConflicts: boolean;
-  /** Ask the server too, by dry runs. */
+  /** Also verifies predictions with server-side dry runs. */
   readonly verify: boolean;
-  /** An object that could not be judged counts as a finding. */
+  /** Treats an object that could not be checked as a failure. */
   readonly strict: boolean;
   readonly changedSince?: string | undefined;
   readonly shard?: UnitFilter["shard"];
@@ -56,7 +56,7 @@ export interface CheckOptions extends ClusterOptions {
   readonly color: "auto" | "always" | "never";
 }
 
-/** A release, as Helm is told of it. */
+/** The flags that describe a Helm release. */
 export interface ChartFlags {
   /** A folder, a `.tgz`, `REPO/NAME` or an address. */
   readonly folder: string;
@@ -65,14 +65,14 @@ export interface ChartFlags {
   /** The live objects tell whether Helm applies the chart, or kubectl the output of `helm template`. */
   readonly detectsTool?: boolean;
   readonly values: readonly string[];
-  /** Its name; undefined: found out. */
+  /** The release name; undefined to infer it. */
   readonly release: string | undefined;
-  /** `--set` and its like, each with its value, for Helm. */
+  /** `--set` and similar flags with their values, passed through to Helm. */
   readonly passed: readonly string[];
 }
 
-/** What `migrate` was asked for. */
+/** The options of `migrate`. */
 export interface MigrateOptions extends CheckOptions {
-  /** The file for the commands that undo it; undefined: one is named. */
+  /** The path of the undo script; undefined to use a default name. */
   readonly undo: string | undefined;
 }

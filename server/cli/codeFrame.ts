@@ -1,4 +1,4 @@
-/** The line of a finding with a squiggle under it and its neighbours around it, as a compiler prints it. */
+/** Prints a compiler-style code frame: the finding's line, underlined, with context lines. */
 import type { LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { columns, printable } from "./printable.ts";
@@ -24,7 +24,7 @@ export function codeFrame(lines: LineIndex, range: Range, style: FrameStyle): st
   for (let line = first; line <= last; line++) {
     const text = lines.lineText(line);
     if (line !== start.line) {
-      // An empty neighbour says nothing, above or below.
+      // Skip blank context lines.
       if (text.trim() !== "") frame.push(`${gutter(String(line + 1), " ")} ${printable(cut(text, 0, maxWidth))}`);
       continue;
     }

@@ -1,7 +1,6 @@
 /**
- * The files that `-f` and `--live` name, read as kubectl reads them: folders in order of names, UTF-8 with or without a BOM. What was named
- * may be a pipe too, as the shell's `<(…)` makes one; what was found in a folder is a regular file or a problem. And the definitions of
- * kinds in what `--crds` names.
+ * Reads the inputs of `-f`, `--live` and `--crds` as kubectl does: folders in name order, UTF-8 with or without a BOM. An
+ * explicit path may be a pipe, such as `<(…)`; files found in a folder must be regular files.
  */
 
 import { constants, openSync, readSync } from "node:fs";
@@ -14,28 +13,28 @@ import { codeOf, readRegularFile, statRegularFile, withCode } from "../files/reg
 import { decodeText } from "../files/textEncoding.ts";
 
 export interface Input {
-  /** As it was given, or below the folder that was given. */
+  /** The display path, based on the argument as typed. */
   readonly name: string;
   /** Absolute; undefined for stdin. */
   readonly path: string | undefined;
-  /** By itself, as opposed to being found in a folder. */
+  /** True if the file was named explicitly rather than found in a folder. */
   readonly isNamed: boolean;
   readonly text: string;
 }
 
 export interface Inputs {
   readonly inputs: readonly Input[];
-  /** One sentence for each name that could not be read. */
+  /** One message for each input that could not be read. */
   readonly problems: readonly string[];
 }
 
 /** The extensions that are looked for in folders, as kubectl does. */
 export const extensions: readonly string[] = [".yaml", ".yml", ".json"];
 
-/** Larger than any manifest and most dumps of a cluster, and it fits into the memory. */
+/** Larger than any manifest and most cluster dumps, yet small enough for memory. */
 const maxMegabytes = 100;
 const maxBytes = maxMegabytes * 1024 * 1024;
-/** Reads at a time: each waits for the disk most of the time. */
+/** The number of concurrent reads, which are I/O-bound. */
 const maxAtOnce = 16;
 
 export interface Reading {
@@ -74,11 +73,11 @@ export async function readInputs(names: readonly string[], reading: Reading): Pr
 
 interface GivenDefinitions {
   readonly definitions: readonly Definition[];
-  /** One sentence for each name that could not be read or holds no definition. */
+  /** One message for each input that is unreadable or contains no CRD. */
   readonly problems: readonly string[];
 }
 
-/** The definitions in these files and folders. */
+/** Reads the CRDs in these files and folders. */
 export async function givenDefinitions(names: readonly string[], reading: Reading): Promise<GivenDefinitions> {
   const definitions: Definition[] = [];
   const problems: string[] = [];
@@ -100,9 +99,9 @@ async function readOne(named: Named, { stdin }: Reading): Promise<Input | { read
   try {
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
     const text = decodeText(bytes, { fatal: true });
-    // What fails in front of a pipe sends nothing, and must not pass for checked.
+    // Empty stdin usually means that the upstream command failed, so it must not pass the check.
     if (file === undefined && text.trim() === "") return { problem: cannotRead(name, "nothing came; did the command before it fail?") };
-    // UTF-16 without a mark is UTF-8 as well, full of zeros, and no YAML in either.
+    // UTF-16 without a BOM decodes as UTF-8 full of NUL characters, which is not YAML.
     return text.includes("\0") ? { problem: cannotRead(name, notUtf8) } : { ...named, text };
   } catch (error) {
     return { problem: cannotRead(name, reasonOf(error)) };
@@ -111,20 +110,20 @@ async function readOne(named: Named, { stdin }: Reading): Promise<Input | { read
 
 async function readFile(file: string, isNamed: boolean): Promise<Uint8Array> {
   if (!isNamed || !(await stat(file)).isFIFO()) {
-    // Some devices do something as soon as they are opened.
+    // Check before opening: opening some devices has side effects.
     await statRegularFile(file);
     return readRegularFile(file, maxBytes);
   }
   const fd = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   const begin = Buffer.alloc(4096);
   const length = readNow(fd, begin);
-  // Nobody writes into it: waiting would be for ever.
+  // The pipe has no writer, so waiting would block forever.
   if (length === 0) return begin.subarray(0, 0);
   const rest = await readStream(new Socket({ fd, readable: true, writable: false }));
   return Buffer.concat([begin.subarray(0, length ?? 0), rest]);
 }
 
-/** How much of a pipe is there already; undefined where its writer has said nothing yet. */
+/** Reads from a pipe without blocking. Returns the byte count, or undefined if no data is available yet. */
 function readNow(fd: number, into: Buffer): number | undefined {
   try {
     return readSync(fd, into);
@@ -134,7 +133,7 @@ function readNow(fd: number, into: Buffer): number | undefined {
   }
 }
 
-/** All that comes, unless it is too much. */
+/** Reads a stream to its end, subject to the size limit. */
 export async function readStream(stream: Readable): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;

@@ -1,6 +1,6 @@
 /**
- * A check's results for machines. Lines and columns count from 1, columns in UTF-16 units; `end` is exclusive.
- * What there is none of is absent (a namespace, a time), but for `as`, `verdict` and `message`, which are null where nobody can tell.
+ * The JSON report of `check`. Lines and columns are 1-based, columns in UTF-16 units; `end` is exclusive. Missing values are
+ * omitted, except `as`, `verdict` and `message`, which are null when unknown.
  */
 import type { Certainty, ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
@@ -12,7 +12,7 @@ import type { DecidingRelease, Plan, PlanAction, PlannedFinding, VerifyReport } 
 import { type ActionCounts, countActions, listFindings, listSentObjects, listSkipped, type SentObject } from "../plan/summary.ts";
 import { type PlanRun, type Tally, tally } from "./model.ts";
 
-/** The JSON document. */
+/** The JSON output of `check`. */
 export interface JsonReport {
   readonly findings: readonly JsonFinding[];
   readonly objects: readonly JsonObjectReport[];
@@ -80,17 +80,17 @@ export interface JsonObjectReport {
   };
   readonly live: LiveAnswer["state"];
   readonly verdict: Exclude<SentObject["verdict"], undefined> | null;
-  /** What the API server answers where it refuses. */
+  /** The API server's error message if it would reject the apply. */
   readonly message: string | null;
-  /** Why nobody can say what an apply would do; absent where the verdict says it. */
+  /** Why the apply could not be predicted; absent if the verdict is conclusive. */
   readonly notJudged?: readonly string[];
   /** The release of Helm 3 whose last manifest decides what is removed. */
   readonly release?: DecidingRelease;
-  /** What it said to a dry run; absent without `--verify`. */
+  /** The dry-run result; absent without `--verify`. */
   readonly verified?: VerifyReport;
 }
 
-/** All findings, hints included, and with whom each object was compared. */
+/** Builds the report: all findings, including hints, and how each object was compared. */
 export function jsonReport(run: PlanRun): JsonReport {
   const { plans, nameOf } = run;
   return {

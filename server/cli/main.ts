@@ -1,4 +1,7 @@
-/** Entry of the command line: ties `run` to the process. Installed on PATH as kubectl-ownership, kubectl finds it as `kubectl ownership`. */
+/**
+ * The CLI's entry point, which connects `run` to the process. Installed on PATH as kubectl-ownership, it also runs as `kubectl
+ * ownership`.
+ */
 
 import { readFileSync, realpathSync } from "node:fs";
 import path from "node:path";
@@ -10,7 +13,7 @@ import { type Environment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
 import { run } from "./run.ts";
 
-// V8 lets garbage grow to four times what is used before it looks for it: with 20,000 files that is more than they need.
+// By default V8 lets the heap grow to four times its live size before collecting, which is too much with 20,000 files.
 setFlagsFromString("--heap-growing-percent=50");
 // Most objects live for one analysis: with a large young generation they die before they are copied.
 setFlagsFromString("--semi-space-growth-factor=16");
@@ -35,7 +38,7 @@ const environment: Omit<Environment, "cwd"> = {
 start().then(
   (code) => {
     process.exitCode = code;
-    // What nobody waits for any more, like a proxy that says nothing, holds the shell no longer; all is printed by then.
+    // Exit once output is flushed, so that abandoned work, such as a silent proxy connection, can't keep the process alive.
     process.stdout.write("", () => setTimeout(() => process.exit(), 500).unref());
   },
   (error: unknown) => {
@@ -53,7 +56,7 @@ async function start(): Promise<number> {
   return exitCodes.usage;
 }
 
-/** Undefined where somebody removed it. */
+/** Returns undefined if the working directory was deleted. */
 function currentFolder(): string | undefined {
   try {
     return process.cwd();
@@ -66,13 +69,13 @@ async function cluster(requestTimeoutMs?: number): Promise<Cluster> {
   try {
     return (await import("../cluster/main.ts")).createBatchCluster(requestTimeoutMs);
   } catch (error) {
-    // What is wrong with the program, not with a cluster: the session has no words for it.
+    // This is an installation problem, not a cluster error, so the session would not report it.
     printLine(environment.stderr, `error: cannot load the cluster client on Node ${process.versions.node}: ${String(error)}`);
     throw error;
   }
 }
 
-/** The version in the package.json nearest above a file: the same question for the sources, the bundle and the npm package. */
+/** Reads the version from the nearest package.json above a file, which works for the sources, the bundle and the npm package. */
 function packageVersion(file: string): string {
   for (let folder = path.dirname(file); ; folder = path.dirname(folder)) {
     const version = versionIn(path.join(folder, "package.json"));
@@ -87,7 +90,7 @@ function versionIn(file: string): string | undefined {
     const version = typeof content === "object" && content !== null && "version" in content ? content.version : undefined;
     return typeof version === "string" ? version : undefined;
   } catch {
-    // No package.json here, or an unreadable one: the next folder up.
+    // The package.json is missing or unreadable, so the caller tries the parent folder.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** What the files of the command line share: its surroundings, what the shell is told, and what a check found. */
+/** Types shared by the CLI: its environment, exit codes and check results. */
 
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Cluster } from "../cluster/ports.ts";
@@ -7,7 +7,7 @@ import type { Plan } from "../model/plan.ts";
 import { listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
 import type { Inputs } from "./inputs.ts";
 
-/** What a command may touch of the world; a test gives its own. */
+/** A command's access to the outside world. Tests substitute their own. */
 export interface Environment {
   readonly cwd: string;
   readonly variables: Readonly<Record<string, string | undefined>>;
@@ -22,18 +22,18 @@ export interface Environment {
   readonly version: () => string;
 }
 
-/** What the shell is told; docs/command-line.md lists them. Where several hold: usage before findings before unreachable. */
+/** The exit codes, documented in docs/command-line.md. Precedence: usage, findings, unreachable. */
 export const exitCodes = {
   clean: 0,
-  /** A finding of severity error; with `--strict` also an object that could not be judged. */
+  /** There is an error finding or, with `--strict`, an object that could not be checked. */
   findings: 1,
-  /** Wrong usage, or something of the input could not be read. */
+  /** Invalid usage or unreadable input. */
   usage: 2,
   /** The cluster gave no answer for some object. */
   unreachable: 3,
   /** Of `diff`, where 1 means differences: the apply will fail, or no difference was found and not all was checked. */
   diffTrouble: 4,
-  /** A fault of ours; must not look like a finding (sysexits' EX_SOFTWARE). */
+  /** An internal error, which must be distinct from findings (EX_SOFTWARE in sysexits). */
   bug: 70,
   /** The output could not be written: a closed pipe, a full disk (EX_IOERR). */
   unwritten: 74,
@@ -62,13 +62,13 @@ export interface PlanRun {
   readonly isComplete: boolean;
 }
 
-/** A check in numbers. */
+/** The summary counts of a check. */
 export interface Tally {
   readonly files: number;
   readonly objects: number;
   /** Objects that were compared with a live object, or found to be new. */
   readonly compared: number;
-  /** Objects and documents of which nobody can say what an apply would do. */
+  /** Objects and documents whose apply could not be predicted. */
   readonly notJudged: number;
   readonly errors: number;
   readonly warnings: number;

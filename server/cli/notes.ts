@@ -1,4 +1,4 @@
-/** What a check says on stderr, beside its findings: as whom it looked, and what it could not look at. One line per distinct thing. */
+/** The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check. */
 
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { keyName, likelyApplier } from "../../shared/ownership/words.ts";
@@ -24,7 +24,7 @@ export function notes({ plans, nameOf }: PlanRun, saved: string | undefined): st
   ];
 }
 
-/** A note about one subject; notes of one group are told once, for the first subject, with the number of the others. */
+/** A note about one subject. Each group is printed once, naming its first subject and counting the rest. */
 interface Note {
   readonly group: string;
   readonly subject: string;
@@ -36,7 +36,7 @@ function gathered(all: readonly Note[]): string[] {
   return groups.map(([{ subject, text }, ...others]) => text(others.length === 0 ? subject : `${subject} and ${others.length} more`));
 }
 
-/** The user knows a manager that a flag or a comment names. */
+/** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */
 function applierNote(subject: string, as: Applier): Note[] {
   if (as.decided) {
     if (!as.inferred) return [];
@@ -52,7 +52,7 @@ function applierNote(subject: string, as: Applier): Note[] {
   ];
 }
 
-/** Helm removes what it sent last, which the live object doesn't tell. */
+/** Helm removes fields based on its last release, which the live object doesn't reveal. */
 function releaseNote({ object, release }: SentObject): Note[] {
   if (release === undefined || release.isKnown) return [];
   const { mayReset } = release;
@@ -63,7 +63,7 @@ function releaseNote({ object, release }: SentObject): Note[] {
   return [{ group: mayReset ?? "release", subject: keyName(object), text }];
 }
 
-/** Where nobody knows how lists merge, conflicts in them are not foreseen. */
+/** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */
 function schemaNote({ object, live, schemaSource }: SentObject): Note[] {
   if (live.state !== "live" || schemaSource !== "deduced") return [];
   const text = (of: string): string => `lists not checked: ${of}; no schema found, give the CustomResourceDefinition with --crds FILE`;

@@ -8,12 +8,12 @@ export function printable(text: string): string {
     .replace(/^(\s*):(?=:[a-z])/i, "$1\ufffd");
 }
 
-/** Prints one line. Every sentence for stderr goes through here, since names of files and flags may hold anything. */
+/** Prints one sanitized line. All stderr messages go through here, since file names and flags may contain control characters. */
 export function printLine(print: (text: string) => void, text: string): void {
   print(`${printable(text)}\n`);
 }
 
-/** JSON that says the same and moves no cursor. */
+/** Serializes JSON with terminal control characters escaped. */
 export function printableJson(value: unknown): string {
   return withoutInvisible(JSON.stringify(value, null, 2));
 }

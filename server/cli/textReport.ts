@@ -1,4 +1,4 @@
-/** A check's findings for people: `file:line:column: severity: message [code]`, a code frame, notes, and one line in sum. */
+/** The text report of `check`: `file:line:column: severity: message [code]`, a code frame, notes and a summary line. */
 import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";

@@ -1,4 +1,4 @@
-/** What `explain-write` prints: the verdict, each field with who sets it, and what follows; or the same for machines. */
+/** The text and JSON reports of `explain-write`: the verdict, each field with its owners, and the consequences. */
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
@@ -11,7 +11,7 @@ import { printable, printableJson } from "./printable.ts";
 
 type Explained = Exclude<ExplainedWrite, { readonly problem: string }>;
 
-/** The JSON document. */
+/** The JSON output of `explain-write`. */
 export interface JsonWriteReport {
   readonly object: {
     readonly apiVersion: string;

@@ -1,6 +1,6 @@
 /**
- * The connections to one server with one set of certificates: kept between requests, checked as kubectl checks them, and led through the
- * proxy where there is one. Counterpart in Go: net/http.Transport, client-go transport.TLSConfigFor.
+ * Creates the HTTP agent for one server and certificate set, with keep-alive, kubectl's TLS verification and proxy support.
+ * Counterpart in Go: net/http.Transport, client-go transport.TLSConfigFor.
  */
 import http from "node:http";
 import https from "node:https";
@@ -10,11 +10,11 @@ import tls from "node:tls";
 import { callbackify } from "node:util";
 import { hostOf, type Route } from "./route.ts";
 
-/** In PEM; empty: there is none. */
+/** TLS material in PEM format. An empty string means absent. */
 export interface Certificates {
-  /** By whom the server's certificate must be signed. */
+  /** The CA that must have signed the server's certificate. */
   readonly authority: string;
-  /** The user's. */
+  /** The client certificate. */
   readonly certificate: string;
   readonly key: string;
 }
@@ -24,7 +24,7 @@ const kept = { keepAlive: true, keepAliveMsecs: 30_000, timeout: 50_000 };
 /** Longer than any request waits for its connection. */
 const maxTunnelMs = 50_000;
 
-/** How a server's certificate is checked, and as in Go that of a proxy which speaks TLS. */
+/** TLS verification options for the server and, as in Go, for an HTTPS proxy. */
 type Trust = Pick<https.AgentOptions, "secureContext" | "rejectUnauthorized">;
 
 /** Throws where the certificates cannot be used. */
@@ -44,7 +44,7 @@ export function createAgent(route: Route, certificates: Certificates): http.Agen
   return agent;
 }
 
-/** What a certificate is asked for by: the host, unless that is an address. */
+/** The SNI server name: the host, or empty for an IP address. */
 function nameOf(url: URL): string {
   const host = hostOf(url);
   return isIP(host) === 0 ? host : "";
@@ -56,7 +56,7 @@ export function dropIdle({ freeSockets }: http.Agent): void {
   for (const socket of idle) socket.destroy();
 }
 
-/** What a proxy answers that opens no tunnel. */
+/** Thrown when a proxy rejects the CONNECT request. */
 export class TunnelRefused extends Error {
   readonly status: number;
 
@@ -66,12 +66,12 @@ export class TunnelRefused extends Error {
   }
 }
 
-/** A connection through the proxy, which looks the server's name up itself. */
+/** Opens a tunnel through the proxy, which resolves the server's host name. */
 async function openTunnel(proxy: URL, server: URL, trust: Trust): Promise<Duplex> {
   const port = Number(server.port) || (server.protocol === "https:" ? 443 : 80);
   const [userId = "", password = ""] = [proxy.username, proxy.password].map(decodeURIComponent);
   if (proxy.protocol.startsWith("socks")) {
-    // Few need it, so it is loaded only here.
+    // Loaded lazily, since SOCKS proxies are rare.
     const { SocksClient } = await import("socks");
     const { socket } = await SocksClient.createConnection({
       proxy: { host: hostOf(proxy), port: Number(proxy.port) || 1080, type: 5, userId, password },
@@ -92,7 +92,7 @@ async function openTunnel(proxy: URL, server: URL, trust: Trust): Promise<Duplex
       agent: false,
       signal: AbortSignal.timeout(maxTunnelMs),
       ...trust,
-      // Else the proxy's certificate would have to be for the host of the header above.
+      // Otherwise Node would verify the proxy's certificate against the Host header.
       servername: nameOf(proxy),
     });
     request.on("error", reject);
@@ -105,7 +105,7 @@ async function openTunnel(proxy: URL, server: URL, trust: Trust): Promise<Duplex
   });
 }
 
-/** Certificates and key as OpenSSL holds them, made once for all connections: what cannot be used is found out before the first. */
+/** Builds one TLS context for all connections, so that invalid certificates fail before the first request. */
 function secureContext({ cluster, user }: Route, { authority, certificate, key }: Certificates): tls.SecureContext {
   if (authority !== "" && !authority.includes("-----BEGIN ")) {
     throw new Error(`certificate-authority of cluster "${cluster.name}" cannot be used: no PEM text`);
@@ -126,7 +126,7 @@ function secureContext({ cluster, user }: Route, { authority, certificate, key }
   }
 }
 
-/** As kubectl does, the authorities of the operating system too, where Node knows them; Node by itself trusts its own list only. */
+/** Like kubectl, also trusts the operating system's CAs if Node exposes them. By default Node trusts only its bundled list. */
 function trustedBySystem(): string[] | undefined {
   if (typeof tls.getCACertificates !== "function") return undefined;
   return [...tls.getCACertificates("default"), ...tls.getCACertificates("system")];

@@ -1,4 +1,4 @@
-/** What came back from an API server, or why nothing did: states with a sentence. */
+/** Converts API server responses and network errors into states with user-facing messages. */
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import { isIP } from "node:net";
 import { parseJson } from "../../shared/fieldpath/json.ts";
@@ -8,7 +8,7 @@ import { TunnelRefused } from "./agent.ts";
 import type { ApiAnswer } from "./model.ts";
 import type { Route } from "./route.ts";
 
-/** What a server explains is a sentence or a list of conflicts. */
+/** Long enough for a server's error message or list of conflicts. */
 const maxMessage = 4_000;
 
 /** `place` names the server and the cluster entry in messages. */
@@ -48,20 +48,20 @@ function notJson({ headers }: Pick<IncomingMessage, "headers">): string {
   return type.includes("json") || type === "" ? "" : ` but ${type.split(";", 1)[0]}: is this the address of an API server?`;
 }
 
-/** Load balancers and Go's own server explain themselves in a line of text. */
+/** Extracts a plain-text error, as sent by load balancers and Go's HTTP server. */
 function plainText({ headers }: Pick<IncomingMessage, "headers">, text: string): string | undefined {
   const line = text.trim();
   return headers["content-type"]?.startsWith("text/plain") && line !== "" && line.length < 200 && !line.includes("\n") ? line : undefined;
 }
 
-/** A sign-in page or a proxy answers instead of the API server. */
+/** Describes a response that came from a sign-in page or proxy instead of the API server. */
 function elsewhere({ statusCode = 0, headers }: Pick<IncomingMessage, "statusCode" | "headers">): string {
   const to = headers.location;
   if (statusCode < 300 || statusCode >= 400 || to === undefined || !URL.canParse(to)) return "";
   return ` and sends to ${new URL(to).host}: is this the address of an API server?`;
 }
 
-/** Why a server cannot be reached, in words a user understands, and what to do. Node's and OpenSSL's codes stay inside. */
+/** Explains why a server is unreachable and what to do, without exposing Node or OpenSSL error codes. */
 export function reasonOf(error: unknown, route: Route): string {
   const cause = causeOf(error);
   const words = (route.proxy && proxyWords(cause, route.proxy)) ?? wordsFor(cause, route);
@@ -77,14 +77,14 @@ interface NodeError {
   readonly cert?: { readonly subjectaltname?: string };
 }
 
-/** The error itself, or the first of those that trying several addresses collected. */
+/** Unwraps the first error of an AggregateError from trying several addresses. */
 function causeOf(error: unknown): NodeError {
   if (error instanceof AggregateError && error.errors.length > 0) return causeOf(error.errors[0]);
   if (error instanceof Error && error.cause instanceof Error) return causeOf(error.cause);
   return error as NodeError;
 }
 
-/** What `socks` says by its messages alone: there is no code, or another host is meant. Undefined: the server is meant. */
+/** Describes a proxy failure; undefined if the error concerns the server. `socks` errors can only be recognized by their message. */
 function proxyWords(error: NodeError, { host }: URL): string | undefined {
   if (error instanceof TunnelRefused) {
     const { status } = error;
@@ -96,7 +96,7 @@ function proxyWords(error: NodeError, { host }: URL): string | undefined {
   return said && `the proxy ${host} ${said[1]}`;
 }
 
-/** Behind a proxy only its own address is looked up and connected to. */
+/** With a proxy, DNS and connection errors always concern the proxy's own address. */
 const proxyMessages: readonly (readonly [part: string, words: string])[] = [
   ["ECONNREFUSED", "refuses connections"],
   ["ENOTFOUND", "is an unknown host"],
@@ -150,7 +150,7 @@ function wordsFor({ code, message = "", host, cert }: NodeError, { server, proxy
     case "CERT_NOT_YET_VALID":
       return `${its} certificate is not valid yet: check this computer's clock`;
   }
-  // OpenSSL's own words; which code they come with differs between versions of Node.
+  // Match OpenSSL's message, since the error code differs between Node versions.
   if (/wrong version number|packet length too long|http request/.test(message)) {
     return `it does not speak TLS: is server of cluster "${cluster.name}" meant to be http://${server.host}?`;
   }

@@ -1,7 +1,7 @@
 /**
- * Paths of the API from names that others chose: manifests, kubeconfigs, and servers in their discovery.
- * Invariant: nothing becomes part of a path that was not checked here, so no name can lead to another place of the API, where it would be
- * read with the user's credentials. Counterpart in Go: apimachinery api/validation/path, runtime/schema.ParseGroupVersion.
+ * Builds API paths from untrusted names in manifests, kubeconfigs and discovery responses.
+ * Invariant: every segment is validated here, so that no name can redirect an authenticated request to another API path.
+ * Counterpart in Go: apimachinery api/validation/path, runtime/schema.ParseGroupVersion.
  */
 
 /** `VERSION` of the core group or `GROUP/VERSION`, and nothing else. */
@@ -11,7 +11,7 @@ export function isGroupVersion(text: string): boolean {
   );
 }
 
-/** Whether a text may stand between two slashes: the API server takes no others for names. */
+/** Whether a text is a valid path segment, which the API server requires of all names. */
 export function isSegment(text: string): boolean {
   return text !== "" && text !== "." && text !== ".." && text.length <= 1_000 && !/[/%\\]/.test(text);
 }
@@ -21,7 +21,7 @@ export function groupVersionPath(apiVersion: string): string {
   return `${apiVersion.includes("/") ? "/apis" : "/api"}/${apiVersion}`;
 }
 
-/** Whether a path stays what it is when it is sent: no `.` or `..` leads out of it, written openly or not. */
+/** Whether a path is absolute and free of `.` and `..` segments, including percent-encoded ones. */
 export function isDirect(path: string): boolean {
   const [before = ""] = path.split(/[?#]/, 1);
   return before.startsWith("/") && !/(?:^|[/\\])(?:\.|%2e){1,2}(?:[/\\]|$)/i.test(before);

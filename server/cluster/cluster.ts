@@ -1,4 +1,4 @@
-/** The clusters of the kubeconfig behind the port: one connection per cluster and user, reads only, states instead of exceptions. */
+/** Implements the `Cluster` interface: one connection per cluster and user, read-only, returning failures as states instead of throwing. */
 
 import { bundledKind } from "../../shared/schema/bundled.ts";
 import { createLruCache } from "../common/lruCache.ts";
@@ -33,18 +33,18 @@ interface ClusterLink {
   readonly releaseObjects: ReleaseObjectFinder;
 }
 
-/** More contexts than anybody works with at a time; a kubeconfig that is rewritten with new tokens must not pile up connections. */
+/** Caps cached connections, so that a kubeconfig rewritten with new tokens doesn't accumulate them. */
 const maxLinks = 16;
 const maxWatches = 32;
 
 export interface ClusterOptions extends Surroundings {
   readonly limits: Limits;
-  /** Schemas of earlier runs. */
+  /** The on-disk schema cache. */
   readonly schemas?: SchemaFiles;
   readonly log?: Log | undefined;
 }
 
-/** Where nothing else is said, the surroundings are the process's own. */
+/** The defaults come from the process environment. */
 const defaults: ClusterOptions = {
   env: process.env,
   serviceAccount: "/var/run/secrets/kubernetes.io/serviceaccount",
@@ -74,7 +74,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
     return { value: { id, resolved: resolved.value, link: link.value } };
   }
 
-  /** Where the object is on its server, or why it has no place there. */
+  /** Resolves an object's REST path, or returns why it has none. */
   async function find(
     target: ClusterTarget,
     key: ObjectKey,
@@ -202,15 +202,15 @@ function linkTo(target: UsableTarget, { env, limits, log, schemas }: ClusterOpti
   };
 }
 
-/** Equal for targets that may share a connection: a changed cluster or user entry makes a new one, and so does another program. */
+/** The connection cache key. It changes with the cluster entry, the user entry or the credential plugin. */
 function identityOf({ identity, cluster, user }: UsableTarget): string {
   return `${identity}\n${cluster.identity}\n${user?.identity ?? ""}`;
 }
 
-/** Built-in kinds are where they are on every server, so only their schema is asked for. */
+/** Built-in kinds have the same REST paths on every server, so they skip discovery and only fetch their schema. */
 const everyVerb = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
-/** Undefined where the server does not know the kind, or can't be asked now. */
+/** Returns undefined if the server doesn't know the kind or is unavailable. */
 async function kindOf(
   link: { readonly discovery: Discovery; readonly openApi: OpenApi },
   apiVersion: string,

@@ -1,7 +1,8 @@
 /**
- * A way to one cluster as one user: requests that come back as parsed JSON or as a state. At most four are under way at a time,
- * streams aside. After a failure to reach the server, or when it asks to wait, the next ones are answered at once for a while, so that
- * fifty objects do not wait fifty times. It cannot write: the only requests besides GET are a dry-run PATCH and the question what we may do.
+ * A connection to one cluster as one user. Requests return parsed JSON or a failure state; at most four run at once, excluding
+ * watches. After a connection failure or Retry-After, requests fail fast for a while, so that each object doesn't wait for its
+ * own timeout.
+ * It cannot write: the only requests besides GET are a dry-run PATCH and a SelfSubjectAccessReview.
  */
 
 import type { IncomingMessage } from "node:http";
@@ -20,11 +21,11 @@ import { refuseWrites } from "./refuseWrites.ts";
 export interface Connection {
   get(path: string, signal: AbortSignal, answers?: ApiRequest["answers"]): Promise<ApiAnswer>;
   send(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer>;
-  /** A watch: each line as it comes. Returns how it ended; "ok" when the server ended it. */
+  /** Streams a watch line by line. Resolves to how it ended: "ok" if the server closed it. */
   stream(path: string, onLine: (line: string) => void, signal: AbortSignal): Promise<ApiAnswer>;
-  /** The user asks to try again: rests end. */
+  /** Clears all backoff when the user asks to retry. */
   retry(): void;
-  /** Drops kept connections and running plugins. */
+  /** Closes pooled connections and stops running plugins. */
   close(): void;
 }
 
@@ -46,7 +47,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
   async function open(request: ApiRequest, encoding: string, stop: AbortSignal, retryMs = 0): Promise<Opened | Failed> {
     const { method = "GET", path, body, contentType, accept = "application/json" } = request;
     let url = new URL(server.origin + server.pathname.replace(/\/$/, "") + path);
-    // Administrators find us by it in the audit log.
+    // The User-Agent identifies us in the audit log.
     const named = { "User-Agent": "kubernetes-field-ownership" };
     const type = contentType === undefined ? {} : { "Content-Type": contentType };
     let isRenewed = false;
@@ -71,7 +72,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     }
   }
 
-  /** An answer came: what it says about the next requests. */
+  /** Updates the connection's health from a response. */
   function onAnswer(got: ApiAnswer, { response, used }: Opened): ApiAnswer {
     if (got.state === "signedOut") return health.refused({ ...got, message: `${got.message}: ${endpoint.signIn}` }, used);
     const wait = retryAfterMs(response);
@@ -85,7 +86,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     return health.unreached({ state: "unreachable", message: `${place} cannot be reached: ${reasonOf(error, endpoint)}` });
   }
 
-  /** A body that broke off or is too large says nothing about other requests. */
+  /** A truncated or oversized body fails only this request and starts no backoff. */
   function brokenOff(error: unknown): Failed {
     const what = error instanceof TooLarge ? error.message : `the answer broke off (${reasonOf(error, endpoint)})`;
     return { state: "unreachable", message: `${place}: ${what}` };
@@ -94,7 +95,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
   async function send(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer> {
     refuseWrites(request);
     const { answerMs: ms, signInMs = ms } = limits;
-    // A plugin that still runs takes no turn; what it gave may be replaced by the time there is one.
+    // Wait for the plugin without holding a request slot. Its credentials may be replaced by the time a slot is free.
     const waited = AbortSignal.timeout(signInMs);
     const ready = await orAborted(endpoint.credentials(), AbortSignal.any([signal, waited]));
     if (signal.aborted) return notWaitedFor;
@@ -171,19 +172,19 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
 }
 
 interface Health {
-  /** What to answer without a request. Other credentials than refused ones are worth one. */
+  /** Returns the cached failure during backoff. Credentials other than the rejected ones get a new attempt. */
   resting(using: Credentials): Failed | undefined;
-  /** The server answered. */
+  /** Records that the server responded. */
   answered(): void;
-  /** It asks to wait. */
+  /** Records a request from the server to back off. */
   asksToWait(answer: Failed, ms: number | undefined): Failed;
-  /** It does not accept these credentials. */
+  /** Records that the server rejected these credentials. */
   refused(answer: Failed, used: Credentials): Failed;
-  /** It cannot be reached. */
+  /** Records that the server is unreachable. */
   unreached(answer: Failed): Failed;
-  /** The user asks to try again now. */
+  /** Clears failures when the user asks to retry. */
   forget(): void;
-  /** No answer in time: one may be the object's own fault, two in a row are the server's. */
+  /** Records a timeout. One may be specific to the object; two in a row are attributed to the server. */
   late(answer: Failed): Failed;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What a user is known by in a request: the headers that say who asks and as whom, and the connections that show their certificate.
- * What it is made of may change while a cluster is used: files are replaced, plugins give new tokens.
+ * Builds a request's credentials: authorization and impersonation headers, and an agent with the client certificate. They can
+ * change at run time, as files rotate and plugins issue new tokens.
  * Counterpart in Go: client-go rest.LoadTLSFiles, transport.NewCachedFileTokenSource, transport.HTTPWrappersForConfig.
  */
 import type http from "node:http";
@@ -10,13 +10,13 @@ import type { FileContents } from "./fileContents.ts";
 import type { UserEntry } from "./kubeconfigFile.ts";
 import type { Route } from "./route.ts";
 
-/** What a request is sent with. */
+/** The headers and agent that authenticate a request. */
 export interface Credentials {
   readonly headers: http.OutgoingHttpHeaders;
   readonly agent: http.Agent;
 }
 
-/** What credentials are made of: the certificates, and a bearer token or none. */
+/** Raw credentials: the certificates and an optional bearer token. */
 export interface CredentialData extends Certificates {
   readonly token: string;
 }
@@ -24,7 +24,7 @@ export interface CredentialData extends Certificates {
 /** Throws where a certificate cannot be used. */
 export function credentialsFrom(data: CredentialData, route: Route): Credentials {
   const { user } = route;
-  // Name and password go before the token of a plugin.
+  // Basic authentication takes precedence over a plugin's token.
   const basic = user?.username ? `Basic ${Buffer.from(`${user.username}:${user.password}`).toString("base64")}` : undefined;
   const authorization = basic ?? (data.token && `Bearer ${data.token}`);
   return {
@@ -33,7 +33,7 @@ export function credentialsFrom(data: CredentialData, route: Route): Credentials
   };
 }
 
-/** As whom else the user asks. Counterpart in Go: client-go transport.impersonatingRoundTripper. */
+/** Builds the impersonation headers. Counterpart in Go: client-go transport.impersonatingRoundTripper. */
 function impersonation({ as, asUid, asGroups, asExtra }: UserEntry): http.OutgoingHttpHeaders {
   return {
     "Impersonate-User": as,
@@ -43,7 +43,7 @@ function impersonation({ as, asUid, asGroups, asExtra }: UserEntry): http.Outgoi
   };
 }
 
-/** Header names take few characters; the others, and `%` itself, are sent percent-encoded. */
+/** Percent-encodes `%` and characters that are not allowed in header names. */
 function escapedKey(key: string): string {
   return [...Buffer.from(key)]
     .map((byte) => {
@@ -74,7 +74,7 @@ async function pem(data = "", file = "", files: FileContents): Promise<string> {
   return file === "" ? "" : files.text(file);
 }
 
-/** The file is the newer one; the token beside it stands in while it cannot be read. */
+/** Prefers the token file, which is fresher, and falls back to the inline token if the file is unreadable. */
 async function ownToken(user: UserEntry, files: FileContents): Promise<string> {
   if (user.authProvider !== undefined) return oidcToken(user.name, user.authProvider.config);
   if (user.tokenFile === "") return user.token;

@@ -1,7 +1,7 @@
 /**
- * Kind → resource path, scope, verbs and subresources: all of them by two requests where the server aggregates its discovery (since
- * Kubernetes 1.26), else by one per group-version.
- * Invariant: a kind is called missing only after the server was asked a moment ago, since it may just have been added.
+ * API discovery: maps a kind to its resource, scope, verbs and subresources. Takes two requests with aggregated discovery
+ * (Kubernetes 1.26+), otherwise one per group-version.
+ * Invariant: a kind is reported missing only from a fresh response, since it may just have been installed.
  * Counterpart in Go: client-go discovery, RESTMapper.
  */
 import { listAt, stringAt, textsAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
@@ -16,11 +16,11 @@ export interface Resource {
   /** Path of the resource, for example "deployments". */
   readonly resource: string;
   readonly namespaced: boolean;
-  /** What may be done to it at all: "get", "patch", "watch", …. */
+  /** The verbs that the resource supports, such as "get", "patch" and "watch". */
   readonly verbs: readonly string[];
   readonly subresources: readonly string[];
   readonly shortNames?: readonly string[];
-  /** All versions at which the server serves the kind; absent where it did not tell of all. */
+  /** All served versions of the kind; absent if discovery was incomplete. */
   readonly served?: readonly string[];
 }
 
@@ -30,26 +30,26 @@ export type ListableKind = KindName & Resource;
 
 export interface Discovery {
   find(apiVersion: string, kind: string, signal: AbortSignal): Promise<FoundResource | undefined>;
-  /** The kind that people call so; undefined where the server has none, or does not tell of all. */
+  /** Resolves a resource name as typed by a user; undefined if there is no match or discovery is incomplete. */
   called(name: string, signal: AbortSignal): Promise<KindName | undefined>;
   /** Each kind that can be listed and deleted, at its preferred version. Undefined where the server has no aggregated discovery. */
   listableKinds(signal: AbortSignal): Promise<readonly ListableKind[] | undefined>;
   /** Each group version, alone and with each of its kinds; undefined where the server does not list them all. */
   listApiVersions(signal: AbortSignal): Promise<readonly string[] | undefined>;
-  /** The next question asks the server. */
+  /** Invalidates the cache. */
   forget(): void;
 }
 
 /** Resources by kind; "stale" where the server behind an APIService did not answer the API server. */
 type Kinds = ReadonlyMap<string, Resource> | "stale";
 
-/** By apiVersion. */
+/** A discovery result, with kinds keyed by apiVersion. */
 type Listed = { readonly state: "ok"; readonly versions: ReadonlyMap<string, Kinds>; readonly readAt: number } | NotOk;
 
-/** The schemas' index tells of changes long before; see `forget`. */
+/** A long TTL is safe because the OpenAPI index reveals changes much sooner; see `forget`. */
 const keepMs = 600_000;
 const keepFailureMs = 5_000;
-/** How old an answer may be that a kind is missing from. */
+/** The maximum age of a response from which a kind may be reported missing. */
 const missingMs = 5_000;
 const aggregated = ["v2", "v2beta1"].map((version) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`);
 const accept = [...aggregated, "application/json"].join(",");
@@ -61,7 +61,7 @@ export function createDiscovery(connection: Connection): Discovery {
   async function list(apiVersion: string, signal: AbortSignal): Promise<Listed | undefined> {
     const root = apiVersion.includes("/") ? "/apis" : "/api";
     const all = await lists.get(root, signal, (flight) => listAll(connection, root, flight));
-    // Whoever does not aggregate, or does not show it, may still tell of a single group-version.
+    // If aggregated discovery is unsupported or forbidden, fall back to the single group-version.
     if (all === undefined || !["denied", "notFound"].includes(all.state)) return all;
     return lists.get(apiVersion, signal, (flight) => listOne(connection, apiVersion, flight));
   }
@@ -148,7 +148,7 @@ function fromAggregated(item: Value): readonly [kind: string, Resource] {
   return [stringAt(item, "responseKind", "kind") ?? "", { resource, ...verbsAndNames(item), namespaced, subresources }];
 }
 
-/** What both forms of discovery say alike. */
+/** Reads the fields common to aggregated and legacy discovery. */
 function verbsAndNames(item: Value): Pick<Resource, "verbs" | "shortNames"> {
   const shortNames = textsAt(item, "shortNames");
   return { verbs: textsAt(item, "verbs"), ...(shortNames.length > 0 && { shortNames }) };
@@ -169,7 +169,7 @@ async function listOne(connection: Connection, apiVersion: string, signal: Abort
   return { state: "ok", versions: new Map([[apiVersion, kindsOf(resources)]]), readAt: performance.now() };
 }
 
-/** The first resource of a kind is the one: others are views of it. A resource without verbs has subresources only. */
+/** Keeps the first resource of each kind, since the others are views of it. A resource without verbs only has subresources. */
 function kindsOf(resources: readonly (readonly [kind: string, Resource])[]): ReadonlyMap<string, Resource> {
   return new Map(resources.filter(([kind, { resource, verbs }]) => kind !== "" && isSegment(resource) && verbs.length > 0).toReversed());
 }

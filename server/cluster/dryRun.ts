@@ -1,7 +1,7 @@
 /**
- * The one PATCH there is: a server-side apply with `dryRun=All`, which changes nothing.
- * Invariant: nothing is sent before the server said that it can only try, and that we may; otherwise the answer says so. An API server
- * that does not know the parameter would store the object.
+ * Sends the only PATCH in the product: a server-side apply with `dryRun=All`.
+ * Invariant: it is sent only after the server confirms dry-run support and our permission, because a server that ignores the
+ * parameter would store the object.
  */
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
@@ -19,7 +19,7 @@ export interface DryRuns {
   run(place: Place, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
 }
 
-/** Rights change seldom, and saves come in rows. */
+/** Cache access reviews: permissions seldom change, and saves come in bursts. */
 const keepRightsMs = 60_000;
 const maxRights = 100;
 
@@ -77,7 +77,7 @@ function dryRunAnswer(got: ApiAnswer): DryRunAnswer {
   return outcome === undefined ? { state: got.state, message: got.message } : { state: "answered", outcome };
 }
 
-/** What is wrong with the object, as opposed to the server having no time or no trust. */
+/** Recognizes a rejection of the object itself, as opposed to overload or an authentication failure. */
 function refusedBy({ state, status = 0, body }: Failed): DryRunOutcome | undefined {
   const message = stringAt(body, "message");
   if (message === undefined || state === "signedOut" || status === 429 || status === 503) return undefined;
@@ -89,7 +89,7 @@ function causeOf(cause: Value): { readonly message: string; readonly field: stri
   return { message: stringAt(cause, "message") ?? "", field: stringAt(cause, "field") ?? "" };
 }
 
-/** The path of its kind's objects as OpenAPI writes it. */
+/** Returns the OpenAPI path template for the object's kind. */
 function templateOf({ key, resource, source }: Place): string {
   return `${groupVersionPath(key.apiVersion)}${source.namespace === undefined ? "" : "/namespaces/{namespace}"}/${resource}/{name}`;
 }

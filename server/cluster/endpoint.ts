@@ -1,6 +1,7 @@
 /**
- * A cluster and a user of the kubeconfig → where requests go, and what they are sent with. Files of certificates and tokens are read
- * again when they change, plugins run when their credentials ran out or were refused. Counterpart in Go: client-go clientcmd.ClientConfig.
+ * Resolves a kubeconfig's cluster and user to an address and credentials. Certificate and token files are reread when they
+ * change; plugins rerun when their credentials expire or are rejected.
+ * Counterpart in Go: client-go clientcmd.ClientConfig.
  */
 import { dropIdle } from "./agent.ts";
 import { type Credentials, credentialsFrom, readCredentialData } from "./credentials.ts";
@@ -13,17 +14,17 @@ import { type Route, routeOf } from "./route.ts";
 
 /** Where a target's requests go, and with which credentials. */
 export interface Endpoint extends Route {
-  /** How messages name it. */
+  /** The endpoint's name in messages. */
   readonly place: string;
   /** What to do when the server does not accept the credentials. */
   readonly signIn: string;
-  /** What takes its time while credentials do. */
+  /** Names what is being waited for while credentials are pending. */
   readonly waitsFor: string;
-  /** May run a plugin. Never rejects. The same object as long as nothing changed. */
+  /** May run a plugin. Never rejects. Returns the same object while the credentials are unchanged. */
   credentials(): Promise<Credentials | Failed>;
-  /** The server did not accept these: whether there are others now. */
+  /** Tries to replace rejected credentials. Returns whether different ones are now available. */
   renew(refused: Credentials): Promise<boolean>;
-  /** Failures are not remembered any more. */
+  /** Clears cached failures. */
   forget(): void;
   close(): void;
 }
@@ -38,11 +39,11 @@ export function endpointOf(target: UsableTarget, env: NodeJS.ProcessEnv, limits:
 
   const files = fileContents();
   let plugin: PluginCredentials | undefined;
-  /** What requests are sent with now, and the plugin's part in it. */
+  /** The current credentials and the plugin output that they include. */
   let last: { readonly data: string; readonly credentials: Credentials; issued: Issued | undefined } | undefined;
   const place = `${server.host} (cluster "${cluster.name}")`;
 
-  /** What the user's plugin gives; undefined where none is to run. */
+  /** Gets credentials from the user's exec plugin; undefined if none applies. */
   async function issue(): Promise<Issued | Failed | undefined> {
     if (user?.exec === undefined || target.program === undefined) return undefined;
     if (plugin === undefined) {
@@ -62,7 +63,7 @@ export function endpointOf(target: UsableTarget, env: NodeJS.ProcessEnv, limits:
       if (last?.data !== data) {
         const old = last?.credentials.agent;
         last = { data, credentials: credentialsFrom(read, route), issued };
-        // Requests under way end on the old connections; idle ones are not used any more.
+        // In-flight requests finish on the old connections; idle ones are closed.
         if (old !== undefined) dropIdle(old);
       }
       last.issued = issued;
@@ -111,7 +112,7 @@ function fileProblem(error: unknown): string {
 }
 
 /**
- * What kubectl refuses in the entries before it sends anything; undefined where they can be used.
+ * Validates the entries as kubectl does before any request. Returns the error, or undefined if they are usable.
  * Counterpart in Go: client-go clientcmd.ConfirmUsable, transport.TLSConfigFor, exec.
  */
 function contradictionIn(cluster: ClusterEntry, user: UserEntry | undefined): string | undefined {

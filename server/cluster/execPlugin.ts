@@ -1,6 +1,6 @@
 /**
- * Exec plugins: programs that give credentials. What one gave is kept until it runs out or was refused. It runs once for all who wait,
- * without a terminal and for a limited time, and backoff after it failed: a sign-in page must not open again and again.
+ * Runs exec credential plugins. Credentials are cached until they expire or are rejected. Concurrent callers share one run, which
+ * has no terminal and a time limit. Failures back off, so that a sign-in page doesn't open repeatedly.
  * Counterpart in Go: client-go plugin/pkg/client/auth/exec.
  */
 
@@ -18,9 +18,9 @@ import { pluginRefusal } from "./pluginPolicy.ts";
 
 export interface Plugin {
   readonly spec: ExecSpec;
-  /** Its whole path, or why it was not found. */
+  /** The plugin's absolute path, or why it was not found. */
   readonly program: OrProblem<string>;
-  /** What it is told of the cluster; undefined where it did not ask. */
+  /** The cluster information passed to the plugin; undefined without `provideClusterInfo`. */
   readonly cluster: ValueMap | undefined;
   readonly env: NodeJS.ProcessEnv;
 }
@@ -28,7 +28,7 @@ export interface Plugin {
 /** Credentials of a plugin. */
 export interface Issued {
   readonly token: string;
-  /** PEM. */
+  /** The client certificate in PEM format. */
   readonly certificate: string;
   readonly key: string;
   /** Milliseconds since the epoch; undefined: as long as the process lives. */
@@ -37,17 +37,17 @@ export interface Issued {
 
 export interface PluginCredentials {
   get(): Promise<Issued | Failed>;
-  /** The server does not accept them: the next `get` runs the plugin, unless these are the answer to a refusal just before. */
+  /** Invalidates rejected credentials so that the next `get` runs the plugin, unless they were just issued after another rejection. */
   refuse(issued: Issued): void;
-  /** A failure is not remembered any more. */
+  /** Clears the cached failure. */
   forget(): void;
   stop(): void;
 }
 
-/** A plugin that gives refused credentials again is not asked more often. */
+/** The minimum interval between runs of a plugin whose credentials keep being rejected. */
 const refusedMs = 5_000;
 
-/** `named` begins a message: which program of which user. */
+/** `named`: a message prefix that identifies the program and user. */
 export function pluginCredentials(plugin: Plugin, named: string, limits: Limits): PluginCredentials {
   const backoff = createBackoff(limits.pluginRestMs, limits.maxPluginRestMs);
   const stopping = new AbortController();
@@ -66,7 +66,7 @@ export function pluginCredentials(plugin: Plugin, named: string, limits: Limits)
       return kept;
     }
     failure = { state: "signedOut", message: `${named} ${ended.problem}` };
-    // One that was stopped by the limit may have opened a sign-in page.
+    // A plugin that timed out may have opened a sign-in page, so back off for the maximum time.
     const wasLong = performance.now() - began >= limits.pluginMs;
     return { ...failure, retryAfterMs: backoff.begin(wasLong ? limits.maxPluginRestMs : 0) };
   }
@@ -89,10 +89,10 @@ export function pluginCredentials(plugin: Plugin, named: string, limits: Limits)
   };
 }
 
-/** More than any credential. */
+/** The plugin's output limit, far above any real credential. */
 const maxBytes = 1024 * 1024;
 
-/** The problem says what the program did, in words that hold nothing of its output but the end of stderr without what looks like a secret. */
+/** Runs the plugin. Error messages include none of its output except the end of stderr, with likely secrets redacted. */
 async function runPlugin(
   { spec, program: looked, cluster, env }: Plugin,
   limitMs: number,
@@ -133,7 +133,7 @@ function tooLong(limitMs: number): string {
   return `did not end within ${limitMs / 1000} s and was stopped. If it waits for a sign-in, sign in from a terminal (run kubectl there once), then try again`;
 }
 
-/** What a plugin printed. The problem never quotes the text: it may hold a token. */
+/** Parses a plugin's ExecCredential. Errors never quote the text, which may contain a token. */
 function issuedBy(text: string, apiVersion: string): OrProblem<Issued> {
   const { value, problem } = parseJson(text);
   if (problem !== undefined) return { problem: "printed no JSON: an ExecCredential was expected" };
@@ -164,7 +164,7 @@ function shownOutput(text: string, maxCharacters: number): string {
 }
 
 /**
- * What a plugin that asks for it is told of the cluster. Rejects where the file of the authority cannot be read.
+ * Builds the cluster information for `provideClusterInfo`. Rejects if the CA file is unreadable.
  * Counterpart in Go: client-go rest.ConfigToExecCluster.
  */
 export async function pluginCluster(cluster: ClusterEntry, files: FileContents): Promise<ValueMap> {

@@ -1,7 +1,7 @@
 /**
- * The files that a setting or a kubeconfig names, whatever they are: a device, a pipe or an endless file is not read.
- * Those of certificates and tokens are read again when they changed. Counterpart in Go: client-go's CachedFileTokenSource, which looks
- * once a minute.
+ * Reads files named by settings or a kubeconfig, refusing devices, pipes and oversized files. Certificates and tokens are reread
+ * when they change.
+ * Counterpart in Go: client-go's CachedFileTokenSource, which polls once a minute.
  */
 
 import { type BigIntStats, readFileSync, statSync } from "node:fs";
@@ -12,7 +12,7 @@ import { decodeText } from "../files/textEncoding.ts";
 export interface FileContents {
   /** Rejects as Node does where the file cannot be read. */
   text(file: string): Promise<string>;
-  /** What is known may be stale although the file looks the same. */
+  /** Clears the cache, which can be stale even if a file's metadata is unchanged. */
   forget(): void;
 }
 
@@ -37,7 +37,7 @@ export function fileContents(): FileContents {
   };
 }
 
-/** The text of a kubeconfig or the like, at once; throws as Node does. */
+/** Reads a kubeconfig or similar file synchronously. Throws Node's errors. */
 export function textOf(file: string): string {
   const stats = statSync(file);
   if (!stats.isFile() && !stats.isDirectory()) throw withCode("ENOTFILE");
@@ -45,7 +45,7 @@ export function textOf(file: string): string {
   return decodeText(readFileSync(file));
 }
 
-/** Changes when the file does. */
+/** A fingerprint that changes when the file does. */
 export function stampOf({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
   return `${ino} ${size} ${mtimeNs} ${ctimeNs}`;
 }

@@ -50,7 +50,7 @@ export async function releasedManifest(
   signal: AbortSignal,
 ): Promise<ReleaseAnswer> {
   const { name, namespace } = release;
-  // Both are from annotations, which anybody may have written.
+  // Validate both names, since they come from untrusted annotations.
   if (![name, namespace].every((part) => /^[a-z0-9](?:[-.a-z0-9]{0,61}[a-z0-9])?$/.test(part)))
     return { problem: "the object is marked with a release whose name Helm does not allow" };
   for (const status of statuses) {
@@ -69,14 +69,17 @@ function whyNot(got: NotOk, { name, namespace }: HelmRelease): string {
   return `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`;
 }
 
-/** Of several revisions the last one. */
+/** Returns the release Secret with the highest revision. */
 function newestOf(list: Value): Value | undefined {
   const items = valueAt(list, "items");
   const revisionOf = (secret: Value): number => Number(stringAt(secret, "metadata", "labels", "version") ?? 0);
   return isList(items) ? items.toSorted((a, b) => revisionOf(b) - revisionOf(a))[0] : undefined;
 }
 
-/** Kubernetes' base64 around Helm's own, and in that JSON, packed since Helm 2. A few KB can unpack to gigabytes: those are not read. */
+/**
+ * Decodes a release Secret: Kubernetes' base64, Helm's base64, gzip, then JSON. The size is bounded, since a few KB can expand to
+ * gigabytes.
+ */
 async function decodeRelease(secret: Value, { bytes, values }: Size): Promise<StoredRelease | undefined> {
   const packed = Buffer.from(Buffer.from(stringAt(secret, "data", "release") ?? "", "base64").toString("latin1"), "base64");
   const text = await promisify(gunzip)(packed, { maxOutputLength: bytes }).catch(() => undefined);

@@ -1,6 +1,6 @@
 /**
- * One request and its body. Rejects with what went wrong on the way; the words are the caller's.
- * A body is decompressed and never longer than its limit; a line of a stream neither.
+ * Sends one HTTP request and reads its decompressed body, with size limits on bodies and stream lines. Rejects with raw errors,
+ * which the caller turns into messages.
  */
 import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
@@ -14,7 +14,7 @@ export interface HttpRequest extends Credentials {
   readonly body: string | undefined;
 }
 
-/** The head of the answer; its body is still to come. A kept connection that the server closed meanwhile is replaced once. */
+/** Resolves when the response headers arrive. Retries once if the server had closed the keep-alive connection. */
 export async function sendRequest(request: HttpRequest, signal: AbortSignal): Promise<IncomingMessage> {
   try {
     return await sendOnce(request, signal);
@@ -24,10 +24,10 @@ export async function sendRequest(request: HttpRequest, signal: AbortSignal): Pr
   }
 }
 
-/** Nothing was answered on a connection that an earlier request had used. */
+/** Thrown when a reused keep-alive connection fails before any response. */
 class StaleConnection extends Error {}
 
-/** An answer that is longer than anything we ask for. */
+/** Thrown when a response exceeds its size limit. */
 export class TooLarge extends Error {}
 
 function sendOnce({ url, body, ...options }: HttpRequest, signal: AbortSignal): Promise<IncomingMessage> {
@@ -56,7 +56,7 @@ export async function readBody(response: IncomingMessage, maxBytes: number): Pro
   return text + decoder.end();
 }
 
-/** The body line by line as it comes, without the line that the end cut off. */
+/** Streams the body line by line, dropping an incomplete last line. */
 export async function readLines(response: IncomingMessage, maxBytes: number, onLine: (line: string) => void): Promise<void> {
   const decoder = new StringDecoder("utf8");
   let parts: string[] = [];
@@ -81,7 +81,7 @@ function readChunks(response: IncomingMessage, onChunk: (chunk: Buffer) => void)
     const fail = (error: Error): void => {
       reject(error);
       response.destroy();
-      // What came already may still open to a thousand times as much.
+      // Stop decompressing: data already received could still expand a thousandfold.
       body.destroy();
     };
     response.on("aborted", () => fail(new Error("the answer broke off")));

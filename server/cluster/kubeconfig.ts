@@ -1,7 +1,7 @@
 /**
- * Which cluster, user and namespace a target means, read as kubectl reads kubeconfig files: the first definition of a name
- * wins as a whole, files that do not exist and empty elements of KUBECONFIG are ignored. Each is read again when it changed, and never
- * written. Without any the cluster is meant that this process is a pod of.
+ * Resolves a target to a cluster, user and namespace by kubectl's rules: the first definition of a name wins entirely, and
+ * missing files and empty KUBECONFIG elements are ignored. Files are reread on change and never written. Without a kubeconfig,
+ * the in-cluster configuration is used.
  * Counterpart in Go: client-go tools/clientcmd ClientConfigLoadingRules, rest.InClusterConfig.
  */
 import { statSync } from "node:fs";
@@ -15,42 +15,42 @@ import type { OrProblem } from "./model.ts";
 import type { ClusterTarget, NamespaceFrom, TargetDescription } from "./ports.ts";
 import { type Terms, termsOf } from "./reach.ts";
 
-/** The merged files. */
+/** The merged content of all kubeconfig files. */
 export interface Kubeconfig {
   readonly clusters: ReadonlyMap<string, ClusterEntry>;
   readonly users: ReadonlyMap<string, UserEntry>;
   readonly contexts: ReadonlyMap<string, ContextEntry>;
   readonly currentContext: string | undefined;
-  /** The files it was read from; none: there is no kubeconfig. */
+  /** The source files; empty if there is no kubeconfig. */
   readonly files: readonly string[];
   /** Where the namespaces of its contexts come from. */
   readonly namespaceFrom: "context" | "pod";
 }
 
-/** What a target means: everything that a request needs. */
+/** A target resolved to everything that a request needs. */
 export interface ResolvedTarget {
   readonly context: string;
-  /** Its entry. */
+  /** The context's kubeconfig entry. */
   readonly entry: ContextEntry;
-  /** Of objects that name none. */
+  /** The default namespace for objects without one. */
   readonly namespace: string;
   readonly namespaceFrom: NamespaceFrom;
   readonly cluster: ClusterEntry;
-  /** Undefined: anonymous. */
+  /** Undefined for anonymous access. */
   readonly user: UserEntry | undefined;
 }
 
 interface Kubeconfigs {
   resolve(target: ClusterTarget): OrProblem<UsableTarget>;
   describe(target: ClusterTarget): TargetDescription;
-  /** The names of its contexts. */
+  /** Lists a kubeconfig's context names. */
   contexts(kubeconfig: string | undefined): readonly string[];
 }
 
-/** Where to go and what for: nothing of it is looked up again. */
+/** A resolved target with its identity and plugin path pinned, so that neither is looked up again. */
 export type UsableTarget = ResolvedTarget & Pick<Terms, "identity" | "program">;
 
-/** The process's surroundings. */
+/** The process environment that kubeconfig loading depends on. */
 export interface Surroundings {
   readonly env: NodeJS.ProcessEnv;
   /** Where a pod finds its service account. */
@@ -62,17 +62,17 @@ interface Known {
   readonly read: OrProblem<Kubeconfig>;
 }
 
-/** More than anybody works with at a time. */
+/** A generous cap on cached kubeconfigs. */
 const maxKnown = 16;
 
-/** How long a program is taken to be where it was found. */
+/** How long a plugin's PATH lookup is cached. */
 const keepReachMs = 1_000;
 
 export function createKubeconfigs(surroundings: Surroundings): Kubeconfigs {
   const known = createLruCache<string, Known>(maxKnown);
   const reaches = new WeakMap<ContextEntry, { readonly reaching: Terms; readonly until: number }>();
 
-  /** The same entry of a context stands for the same cluster and user, since all of a kubeconfig is read anew. */
+  /** The context entry is a sufficient cache key, since any change reloads the whole kubeconfig. */
   function reach({ entry, cluster, user }: ResolvedTarget): Terms {
     const last = reaches.get(entry);
     if (last !== undefined && last.until > performance.now()) return last.reaching;
@@ -93,7 +93,7 @@ export function createKubeconfigs(surroundings: Surroundings): Kubeconfigs {
 
   function find(target: ClusterTarget): OrProblem<{ readonly config: Kubeconfig; readonly resolved: ResolvedTarget }> {
     const files = kubeconfigFiles(target.kubeconfig, surroundings.env);
-    // Looking at it would already send the user's credentials there.
+    // Merely accessing a network path would send the user's Windows credentials to that host.
     if (target.chosenBy?.of === "kubeconfig" && files.some(isOnOtherMachine)) return { problem: elsewhere };
     const read = readAgain(files);
     const none = target.kubeconfig === undefined && "value" in read && isEmpty(read.value);
@@ -128,7 +128,7 @@ export function createKubeconfigs(surroundings: Surroundings): Kubeconfigs {
 
 const elsewhere = "The kubeconfig that this workspace names lies on another machine: it is not read";
 
-/** As Windows names it: `\\HOST\SHARE`. */
+/** Whether this is a Windows UNC path (`\\HOST\SHARE`). */
 function isOnOtherMachine(file: string): boolean {
   return /^[\\/]{2}/.test(file);
 }
@@ -137,7 +137,7 @@ function isEmpty({ clusters, users, contexts, currentContext }: Kubeconfig): boo
   return clusters.size === 0 && users.size === 0 && contexts.size === 0 && currentContext === undefined;
 }
 
-/** Changes when the file does. */
+/** A fingerprint that changes when the file does. */
 function stampAt(file: string): string {
   try {
     return stampOf(statSync(file, { bigint: true }));
@@ -154,7 +154,7 @@ export function kubeconfigFiles(setting: string | undefined, env: NodeJS.Process
   return [path.join(findHomeFolder(env), ".kube", "config")];
 }
 
-/** Reads and merges. A file that cannot be read or understood makes one problem that names it, as kubectl refuses to go on then. */
+/** Reads and merges kubeconfig files. As in kubectl, one unreadable or invalid file fails the whole load. */
 export function readKubeconfig(files: readonly string[]): OrProblem<Kubeconfig> {
   const clusters = new Map<string, ClusterEntry>();
   const users = new Map<string, UserEntry>();
@@ -178,7 +178,7 @@ function addNew<T extends { readonly name: string }>(into: Map<string, T>, entri
   for (const entry of entries) if (!into.has(entry.name)) into.set(entry.name, entry);
 }
 
-/** Context, namespace, cluster and user that a target means. `files` are those that were looked for. */
+/** Resolves a target's context, namespace, cluster and user. `files`: the paths that were searched. */
 export function resolveTarget(
   config: Kubeconfig,
   target: ClusterTarget,
@@ -223,7 +223,7 @@ function known(contexts: ReadonlyMap<string, unknown>): string {
 
 const inCluster = "in-cluster";
 
-/** What the files of this pod's service account say; undefined where this is no pod that has one. */
+/** Builds the in-cluster configuration; undefined outside a pod with a service account. */
 function podConfig({ env, serviceAccount }: Surroundings, context: string | undefined): OrProblem<Kubeconfig> | undefined {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env;
   const tokenFile = path.join(serviceAccount, "token");
@@ -259,7 +259,7 @@ function isFile(file: string): boolean {
   }
 }
 
-/** As in Go, a pod that cannot read its namespace is in none. */
+/** As in client-go, an unreadable namespace file means no namespace. */
 function namespaceIn(file: string): string {
   try {
     return textOf(file).trim();

@@ -1,6 +1,6 @@
 /**
- * One kubeconfig file, read as kubectl decodes it: its first document counts; a name that is defined twice is a problem, and so is a field
- * of a wrong type, but no unknown field; null is absent; paths of files start beside the kubeconfig.
+ * Parses one kubeconfig file as kubectl does. Only the first document counts; duplicate names and wrong types are errors; unknown
+ * fields are ignored; null means absent; relative paths resolve against the kubeconfig's folder.
  * Counterpart in Go: client-go clientcmd.LoadFromFile, clientcmd/api/v1, ResolveLocalPaths.
  */
 import path from "node:path";
@@ -21,9 +21,9 @@ export interface KubeconfigFile {
 /** Empty texts mean absent, as in Go. */
 export interface ClusterEntry {
   readonly name: string;
-  /** The kubeconfig that has it. */
+  /** The kubeconfig file that defines the entry. */
   readonly file: string;
-  /** Equal for equal entries. */
+  /** A fingerprint of the entry's content. */
   readonly identity: string;
   readonly server: string;
   readonly tlsServerName: string;
@@ -32,14 +32,14 @@ export interface ClusterEntry {
   readonly authorityData: string;
   readonly proxyUrl: string;
   readonly compress: boolean;
-  /** What a plugin that asks for it is told besides: the extension `client.authentication.k8s.io/exec`. */
+  /** The `client.authentication.k8s.io/exec` extension, passed to plugins that request cluster information. */
   readonly pluginConfig: Value | undefined;
 }
 
 export interface UserEntry {
   readonly name: string;
   readonly file: string;
-  /** Equal for equal entries. */
+  /** A fingerprint of the entry's content. */
   readonly identity: string;
   readonly certificateFile: string;
   readonly certificateData: string;
@@ -57,10 +57,10 @@ export interface UserEntry {
   readonly exec: ExecSpec | undefined;
 }
 
-/** A program that gives credentials. */
+/** The configuration of an exec credential plugin. */
 export interface ExecSpec {
   readonly apiVersion: string;
-  /** With a path it is absolute; a bare name is looked up in PATH. */
+  /** An absolute path, or a bare name to look up in PATH. */
   readonly command: string;
   readonly args: readonly string[];
   readonly env: readonly (readonly [name: string, value: string])[];
@@ -77,7 +77,7 @@ export interface ContextEntry {
   readonly namespace: string;
 }
 
-/** Undefined where there is no such file. A problem continues a sentence that begins with the file, and quotes nothing of it. */
+/** Returns undefined for a missing file. An error is phrased to follow the file name and never quotes the content. */
 export function readKubeconfigFile(file: string): OrProblem<KubeconfigFile | undefined> {
   let text: string;
   try {
@@ -95,7 +95,7 @@ function firstDocument(text: string): OrProblem<ValueMap> {
   const [first] = splitDocuments(text);
   const { documents, error } = documentsAsKubectl(first?.text ?? "");
   const [config] = documents;
-  // A kubeconfig need not name its kind, which is an error elsewhere; only a text that yields nothing is broken.
+  // Unlike a manifest, a kubeconfig may omit `kind`, so report an error only if nothing was parsed.
   if (config === undefined) return error === undefined ? { value: new Map() } : { problem: "is not valid YAML" };
   if (!isMap(config)) return { problem: "is not a map" };
   const kind = stringAt(config, "kind") || "Config";
@@ -221,7 +221,7 @@ function extraOf(body: ValueMap | undefined, user: string, problems: string[]): 
   return [...body.keys()].map((key) => [key, field.texts(key)]);
 }
 
-/** Readers of fields; a field of another type is read as absent and is a problem, which never quotes the value. */
+/** Creates typed field readers. A field of the wrong type reads as absent and adds an error that never quotes the value. */
 function fieldsOf(
   body: ValueMap,
   folder: string,

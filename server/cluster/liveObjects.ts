@@ -1,6 +1,6 @@
 /**
- * Objects as the cluster has them. Those asked for within a tick go together: many of one collection by LIST, the others by GET.
- * Invariants: at most four requests at a time, what was asked last first; a Secret is never listed, since that reads the others too.
+ * Reads live objects. Requests made within one tick are batched: many from one collection use LIST, the rest use GET.
+ * Invariants: at most four concurrent requests, newest first; Secrets are never listed, since that would read unrelated ones.
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { createSemaphore } from "../common/semaphore.ts";
@@ -11,36 +11,36 @@ import type { ClusterAnswer } from "./ports.ts";
 
 export interface LiveObjects {
   get(place: Place, signal: AbortSignal): Promise<ClusterAnswer>;
-  /** Somebody waits for this one: it goes before all that still wait. */
+  /** Moves the object to the front of the queue. */
   prioritize(place: Place): void;
-  /** The state of the collection when it was listed last, undefined where it was not. */
+  /** The resourceVersion of the collection's last LIST, if any. */
   listedVersion(collection: string): string | undefined;
 }
 
-/** An object that somebody asked for. */
+/** A pending request for one object. */
 interface Ask {
   readonly place: Place;
   readonly signal: AbortSignal;
   readonly answer: (answer: ClusterAnswer) => void;
-  /** A GET is under way. */
+  /** True once its GET has started. */
   started: boolean;
   done: boolean;
 }
 
 /** Objects that were asked for together. */
 interface Batch {
-  /** How many GETs got no answer, and whether one did. */
+  /** The number of GETs without a response, and whether any got one. */
   failures: number;
   answered: boolean;
-  /** What stands for the answers of the others. */
+  /** The failure to return for the remaining objects once the batch gives up. */
   given: ApiAnswer | undefined;
 }
 
-/** A server that fails so many of a batch and answers none is not asked for the rest: it has troubles enough. */
+/** Give up on a batch after this many failures without a success, to spare a struggling server. */
 const maxFailures = 3;
-/** Fewer are asked for one by one. */
+/** The minimum number of objects for which LIST replaces individual GETs. */
 export const listFrom = 8;
-/** Who may not list is not asked again for a while. */
+/** How long to avoid LIST after it was forbidden. */
 const deniedMs = 300_000;
 const maxRequests = 4;
 
@@ -55,10 +55,10 @@ export function createLiveObjects(connection: Connection): LiveObjects {
   const denied = new Map<string, number>();
   let gathered: Ask[] = [];
 
-  /** They go before what was added earlier: the user looks at them now. */
+  /** New jobs go first, since they are for what the user is viewing now. */
   function add(added: readonly Job[]): void {
     jobs = [...added, ...jobs];
-    // Each turn takes the job that is the first by then.
+    // Each slot runs whichever job is first in the queue at that time.
     for (let turn = 0; turn < added.length; turn++) void turns.run(async () => jobs.shift()?.());
   }
 
@@ -90,7 +90,7 @@ export function createLiveObjects(connection: Connection): LiveObjects {
     return async () => {
       const byName = new Map(asks.filter(({ done, signal }) => !done && !signal.aborted).map((ask) => [ask.place.key.name, ask]));
       if (byName.size > 0) await list(collection, byName);
-      // Those that were not found may be answered otherwise one by one: whoever may not list may still get.
+      // Fall back to GET for the remaining objects: RBAC may allow get but not list.
       add(getJobs(asks.filter(({ done }) => !done)));
     };
   }
@@ -141,13 +141,13 @@ export function createLiveObjects(connection: Connection): LiveObjects {
   };
 }
 
-/** One object may fail alone: only what none of them was answered stands for all. */
+/** Records a response. One object can fail on its own, so the batch gives up only if no request was answered. */
 function note(batch: Batch, got: ApiAnswer): void {
   if (got.state !== "unreachable" && got.state !== "slow") [batch.answered, batch.given] = [true, undefined];
   else if (++batch.failures >= maxFailures && !batch.answered) batch.given = got;
 }
 
-/** Fires when all of these did. */
+/** Returns a signal that aborts once all of the given signals have. */
 function allAborted(signals: readonly AbortSignal[]): AbortSignal {
   const all = new AbortController();
   let left = signals.length;
@@ -163,23 +163,24 @@ function allAborted(signals: readonly AbortSignal[]): AbortSignal {
 }
 
 interface Listed {
-  /** Whether the collection was seen to its end: what was not found is not there. */
+  /** True if all pages were read, so that objects not found are absent. */
   readonly complete: boolean;
-  /** The state of the collection that was listed: where a watch may go on. Undefined where nothing was. */
+  /** The list's resourceVersion, from which a watch can start; undefined if nothing was listed. */
   readonly version: string | undefined;
-  /** Why the last page did not come. */
+  /** Why the last page request failed. */
   readonly failure: NotOk | undefined;
 }
 
 const maxPerPage = 100;
 /** A LIST reads an object for about a quarter of what a GET costs. */
 const worth = 4;
-/** Servers fill their pages; one that doesn't is not asked for ever. */
+/** Extra pages allowed, so that a server that returns short pages can't cause endless paging. */
 const sparePages = 2;
 
 /**
- * Lists a collection page by page until every one of `missing` was found (and taken out of it), or finding the rest is not worth it: the
- * next page is asked for only while what is left is few beside what is still missing. Counterpart in Go: client-go pager.
+ * Pages through a collection, removing each found name from `missing`. Stops when all are found or when individual GETs would be
+ * cheaper than the remaining pages.
+ * Counterpart in Go: client-go pager.
  */
 async function listObjects(
   connection: Connection,
@@ -198,7 +199,7 @@ async function listObjects(
   for (let pages = 1; ; pages++) {
     const got = await connection.get(`${collection}?limit=${limit}${next === "" ? "" : `&continue=${encodeURIComponent(next)}`}`, signal);
     if (got.state !== "ok") {
-      // The server forgot the state that the pages are of.
+      // HTTP 410 means that the continue token expired, so restart once.
       const again = next !== "" && "status" in got && got.status === 410 && !restarted;
       if (!again) return { complete: false, version, failure: got };
       [restarted, next, seen, version] = [true, "", 0, undefined];
@@ -221,7 +222,7 @@ async function listObjects(
   }
 }
 
-/** An item of a list as the object that a GET gives: lists of built-in kinds leave out what all their items are. */
+/** Restores `apiVersion` and `kind`, which lists of built-in kinds omit from their items. */
 function itemAs(item: Value, apiVersion: string, kind: string): Value {
   return isMap(item) ? new Map<string, Value>([["apiVersion", apiVersion], ["kind", kind], ...item]) : item;
 }

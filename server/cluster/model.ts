@@ -1,28 +1,28 @@
-/** What the files of this room share: requests to an API server, what comes of them, and what they may cost. */
+/** Types shared by the cluster module: API requests, responses and limits. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 
-/** What is asked. */
+/** A request to the API server. */
 export interface ApiRequest {
-  /** GET unless said. PATCH only with `dryRun=All`, POST only a SelfSubjectAccessReview: anything else throws. */
+  /** Defaults to GET. PATCH requires `dryRun=All` and POST a SelfSubjectAccessReview; anything else throws. */
   readonly method?: "GET" | "PATCH" | "POST";
-  /** With its query, from the root of the API. */
+  /** The path from the API root, including the query. */
   readonly path: string;
   readonly body?: string;
   readonly contentType?: string;
-  /** JSON unless said. */
+  /** Defaults to JSON. */
   readonly accept?: string;
-  /** One object is never as large as a list of them. */
+  /** Selects the smaller size limit for single-object responses. */
   readonly answers?: "object";
 }
 
-/** An answer, or the state that stands for none. */
+/** A response body or a failure state. */
 export type ApiAnswer =
   | { readonly state: "ok"; readonly body: Value }
   /** `name`: the object that the server says is missing; undefined where it does not know the path at all. */
   | { readonly state: "notFound"; readonly name: string | undefined; readonly message: string }
   | Failed;
 
-/** Whatever stands for no answer. */
+/** Any unsuccessful result. */
 export type NotOk = Exclude<ApiAnswer, { readonly state: "ok" }>;
 
 export interface Failed {
@@ -32,17 +32,17 @@ export interface Failed {
   readonly status?: number;
   /** The Status object that the server sent. */
   readonly body?: Value;
-  /** Asking again earlier is answered without a request. */
+  /** Until this delay has passed, retries fail without sending a request. */
   readonly retryAfterMs?: number;
 }
 
-/** Who asked does not wait any more. */
+/** The result of an aborted request. */
 export const notWaitedFor: Failed = { state: "unreachable", message: "No longer asked for" };
 
-/** A problem is a sentence, or the rest of one, that the user reads. */
+/** A value, or a user-facing error message (a sentence or a fragment). */
 export type OrProblem<T> = { readonly value: T } | { readonly problem: string };
 
-/** What a request may cost. */
+/** Time and size limits for requests. */
 export interface Limits {
   /** How long a response may take, retries included. */
   readonly answerMs: number;
@@ -50,25 +50,25 @@ export interface Limits {
   readonly signInMs?: number;
   /** How long a request may wait in total for `Retry-After`. */
   readonly retryMs: number;
-  /** How long a stream may say nothing: the server sends a bookmark about every minute. */
+  /** The idle timeout of a watch. The server sends a bookmark about every minute. */
   readonly silentMs: number;
-  /** An answer about one object, or one event of a watch. Objects are at most 3 MB, the largest definitions have 50,000 values. */
+  /** The limit for one object or watch event. Objects are at most 3 MB; the largest CRDs have 50,000 values. */
   readonly object: Size;
-  /** Any other answer: the largest OpenAPI documents and pages of lists are some MB. */
+  /** The limit for other responses. The largest OpenAPI documents and list pages are a few MB. */
   readonly body: Size;
-  /** The first rest after a failure to reach the server, and the longest. */
+  /** The initial and maximum backoff after a connection failure. */
   readonly restMs: number;
   readonly maxRestMs: number;
-  /** How long an exec plugin may run, and the first and the longest rest after it failed. */
+  /** An exec plugin's timeout, and its initial and maximum backoff after a failure. */
   readonly pluginMs: number;
   readonly pluginRestMs: number;
   readonly maxPluginRestMs: number;
 }
 
-/** What is read of a text. */
+/** Size limits for parsing a response. */
 export interface Size {
   readonly bytes: number;
-  /** Small texts can hold many, which take a hundred times the memory. */
+  /** The maximum number of values. Parsed values can take a hundred times the memory of their text. */
   readonly values: number;
 }
 

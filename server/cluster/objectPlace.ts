@@ -1,4 +1,4 @@
-/** Where an object is on the server, and how an answer about it is named. */
+/** Resolves an object's REST path and interprets responses about it. */
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { bundledKind } from "../../shared/schema/bundled.ts";
@@ -7,14 +7,14 @@ import type { Discovery } from "./discovery.ts";
 import type { ApiAnswer } from "./model.ts";
 import type { ClusterAnswer, ObjectKey } from "./ports.ts";
 
-/** How a connection is named in answers. */
+/** The kubeconfig context, as reported in results. */
 export interface Context {
   readonly context: string;
-  /** Of objects that name none. */
+  /** The default namespace for objects without one. */
   readonly namespace: string;
 }
 
-/** An object with its address. */
+/** An object with its REST location. */
 export interface Place {
   readonly key: ObjectKey;
   /** Name of the resource, for example "deployments". */
@@ -24,7 +24,7 @@ export interface Place {
   readonly source: Extract<LiveSource, { readonly from: "cluster" }>;
 }
 
-/** The place of an object, or why it has none. */
+/** Resolves an object's REST location, or returns why it has none. */
 export async function placeOf(
   discovery: Discovery,
   context: Context,
@@ -53,22 +53,22 @@ export async function placeOf(
   return { key, resource, source, collection: `${groupVersionPath(apiVersion)}${within}/${resource}` };
 }
 
-/** What a GET of the object says. */
+/** Interprets the response to a GET of the object. */
 export function clusterAnswer(got: ApiAnswer, place: Place): ClusterAnswer {
   const { key, source } = place;
   if (got.state === "ok") return liveAnswer(got.body, { key, source });
-  // Texts of a server that names what it stumbled over may quote it.
+  // A server error may quote the Secret's content, so drop the details.
   const message = key.kind === "Secret" && got.state === "unreachable" ? withoutDetails(got.message) : got.message;
   if (got.state === "denied") return { state: "denied", source, message: deniedText(message, place) };
   if (got.state !== "notFound") return { state: got.state, source, message };
-  // A missing namespace is a missing object too: its name is then the namespace's.
+  // A 404 that names the namespace also means that the object is absent.
   return got.name === undefined ? { state: "noSuchKind", source, message } : { state: "absent", source };
 }
 
-/** The API server keeps ten records of updates, and one for each who applies. */
+/** A cap on managedFields entries. The API server keeps ten Update entries plus one per applier. */
 const maxRecords = 1_000;
 
-/** An object that the server sent, provided that it is the one that was asked for. */
+/** Accepts a returned object only if it is the one requested. */
 export function liveAnswer(object: Value, { key, source }: Pick<Place, "key" | "source">): ClusterAnswer {
   const asked =
     stringAt(object, "apiVersion") === key.apiVersion &&
@@ -82,7 +82,7 @@ export function liveAnswer(object: Value, { key, source }: Pick<Place, "key" | "
   return { state: "live", object, source, readAt: Date.now() };
 }
 
-/** The API server says what is forbidden; whoever stands before it may not. */
+/** The API server's message names the missing permission, but a proxy's may not. */
 function deniedText(message: string, { key, resource, source }: Place): string {
   if (/ cannot \w+ resource /.test(message)) return message;
   const place = source.namespace === undefined ? "" : ` in namespace ${source.namespace}`;
@@ -94,10 +94,10 @@ export function withoutDetails(message: string): string {
   return /^.* answered HTTP \d+/.exec(message)?.[0] ?? message;
 }
 
-/** Nobody waits for the answer. */
+/** The result of an aborted read. */
 export const abandoned: ClusterAnswer = { state: "off", message: "No longer asked for" };
 
-/** Those whose objects are of one kind and namespace together, in the order in which they appear. */
+/** Groups items by kind and namespace, preserving order. */
 export function byCollection<T extends { readonly place: Place }>(items: readonly T[]): readonly (readonly T[])[] {
   const groups = new Map<string, T[]>();
   for (const item of items) {

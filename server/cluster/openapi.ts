@@ -1,8 +1,8 @@
 /**
- * Schemas as the server publishes them: the index of `/openapi/v3`, then the document of the kind's group-version, kept in memory and on
- * disk under its address, which changes with its content.
- * Invariant: a type is the same object as before, and as the bundled one, as long as it says the same; so a change that does not touch a
- * kind changes nothing for it, and a server of the bundled version costs no memory.
+ * Fetches schemas from the `/openapi/v3` index and the kind's group-version document. Documents are cached in memory and on disk
+ * by their content-hashed URL.
+ * Invariant: an unchanged type keeps its identity, and is shared with the bundled type if equal. So unrelated changes invalidate
+ * nothing, and a server of the bundled version costs no memory.
  */
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
@@ -18,36 +18,34 @@ import type { SchemaFiles } from "./schemaFiles.ts";
 import { singleFlightCache } from "./singleFlightCache.ts";
 
 export interface OpenApi {
-  /**
-   * The schema of a kind; undefined where the server publishes none. Where it can't be asked now, what it said last; "unknown" if nothing yet.
-   */
+  /** Returns a kind's schema; undefined if none is published. If the server is unavailable, returns the last result or "unknown". */
   typeOf(apiVersion: string, kind: string, signal: AbortSignal): Promise<KnownType>;
   /** Whether the server says that a PATCH of `path`, such as `/api/v1/nodes/{name}`, can be a dry run; or why that is not known. */
   takesDryRun(apiVersion: string, path: string, signal: AbortSignal): Promise<boolean | NotOk>;
-  /** The next question reads the index again. */
+  /** Invalidates the cached index. */
   refresh(): void;
 }
 
 export interface OpenApiOptions {
-  /** Documents of earlier runs. */
+  /** The on-disk document cache. */
   readonly files: SchemaFiles | undefined;
-  /** Digest of all that decides who answers (`reach.ts`): who merely imitates a server's address can't put a schema under its name. */
+  /** The target's identity digest (`reach.ts`), so that a server that imitates another's address can't poison its cache. */
   readonly identity: string;
-  /** The index is another than the last: kinds may have come, gone or changed. */
+  /** Called when the index changes, since kinds may have been added, removed or modified. */
   readonly onChange: () => void;
   readonly log?: Log | undefined;
 }
 
 const indexPath = "/openapi/v3";
-/** Half of the minute within which a changed CustomResourceDefinition is noticed. */
+/** Short enough to notice a changed CRD within a minute. */
 const keepIndexMs = 25_000;
-/** A document whose address does not tell its content. */
+/** The TTL of a document whose URL has no content hash. */
 const keepUnnamedMs = 55_000;
 const keepDocumentMs = 600_000;
 const keepFailureMs = 5_000;
-/** How old an index may be that a kind is missing from. */
+/** The maximum age of an index from which a kind may be reported missing. */
 const missingMs = 1_000;
-/** Documents that are kept whole; a type that was asked for stays without. */
+/** The number of whole documents to cache. Types already extracted survive eviction. */
 const maxDocuments = 8;
 
 export function createOpenApi(connection: Connection, { files, identity, onChange, log }: OpenApiOptions): OpenApi {
@@ -81,12 +79,12 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
     return { address, schema: schemaFromOpenApi(got.body) };
   }
 
-  /** What an index says of a kind. */
+  /** Looks up a kind's schema through the given index. */
   async function typeIn(index: ApiAnswer, apiVersion: string, kind: string, signal: AbortSignal): Promise<KnownType> {
     const key = kindKey(apiVersion, kind);
     const known = types.get(key);
     const last = known === undefined ? "unknown" : known.type;
-    // A server that has no index, or shows it to others only, publishes no schema.
+    // Treat a missing or forbidden index as publishing no schema.
     if (index.state === "notFound" || index.state === "denied") return known?.type;
     if (index.state !== "ok") return last;
     const address = addressIn(index, apiVersion);
@@ -103,7 +101,7 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
     async typeOf(apiVersion, kind, signal) {
       const index = await indexes.get(indexPath, signal, readIndex);
       const told = await typeIn(index?.got ?? notWaitedFor, apiVersion, kind, signal);
-      // Its definition may be newer than the index.
+      // The kind's CRD may be newer than the cached index.
       if (told !== undefined || index?.got.state !== "ok" || performance.now() - index.readAt < missingMs) return told;
       indexes.forget(index);
       const newer = await indexes.get(indexPath, signal, readIndex);
@@ -115,7 +113,7 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
       if (told.state !== "ok") return told;
       const address = addressIn(told, apiVersion);
       if (address === undefined) return false;
-      // The files of earlier runs hold schemas only.
+      // Fetch from the server, since the disk cache holds only schemas, not paths.
       const found = await dryRuns.get(address, signal, async (flight) => {
         const got = await connection.get(address, flight);
         return { address, got: got.state === "ok" ? { state: "ok", paths: dryRunPaths(got.body) } : got };
@@ -170,7 +168,7 @@ function lifeOf(address: string): number {
   return isNamed(address) ? keepDocumentMs : keepUnnamedMs;
 }
 
-/** A schema that the server itself could not use is none: it deduces the kind's types. */
+/** Discards a schema that the server can't use either, since the server then deduces the kind's types. */
 function usable({ kinds, problems }: OpenApiSchema, key: string, log: Log | undefined): SchemaType | undefined {
   const type = kinds.get(key);
   const name = type?.type.named;

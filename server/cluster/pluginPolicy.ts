@@ -1,5 +1,5 @@
 /**
- * Which credential plugins the user lets kubectl run, as the file kuberc says it: who forbade kubectl a program forbade it us.
+ * Enforces the credential plugin policy in kuberc: a program that kubectl may not run is not run here either.
  * Counterpart in Go: kubectl pkg/kuberc, client-go exec's PluginPolicy.
  */
 
@@ -10,7 +10,7 @@ import { findProgram } from "../files/findProgram.ts";
 import { textOf } from "./fileContents.ts";
 import { findHomeFolder } from "./homeFolder.ts";
 
-/** Why this program, with its whole path, may not run; undefined where it may. A file that cannot be understood forbids all. */
+/** Returns why the program at this absolute path may not run, if so. An invalid kuberc forbids all plugins. */
 export function pluginRefusal(program: string, env: NodeJS.ProcessEnv): string | undefined {
   const file = env.KUBERC || path.join(findHomeFolder(env), ".kube", "kuberc");
   if (env.KUBERC === "off" || env.KUBECTL_KUBERC === "false") return undefined;

@@ -1,9 +1,9 @@
-/** What other rooms know of clusters: their questions, and answers that are states with a sentence. */
+/** The cluster module's public interface. Failures are returned as states with a message. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { DryRunOutcome, LiveAnswer, LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 
-/** Which object of which kind. An absent namespace is the context's. */
+/** Identifies an object. An undefined namespace means the context's default. */
 export interface ObjectKey {
   readonly apiVersion: string;
   readonly kind: string;
@@ -13,7 +13,7 @@ export interface ObjectKey {
 
 export type KindName = Pick<ObjectKey, "apiVersion" | "kind">;
 
-/** What a cluster says of one object: an answer or a state, never an exception. */
+/** The result of reading one object. Failures are states, never exceptions. */
 export type ClusterAnswer =
   | { readonly state: "live"; readonly object: Value; readonly source: LiveSource; readonly readAt: number }
   | { readonly state: "absent"; readonly source: LiveSource }
@@ -30,11 +30,11 @@ export interface ClusterKind {
   /** Path of the resource, for example "deployments". */
   readonly resource: string;
   readonly subresources: readonly string[];
-  /** What may be done to it at all. Without "patch" nobody applies it. */
+  /** The supported verbs. A kind without "patch" can't be applied. */
   readonly verbs: readonly string[];
   /** Undefined where the server publishes no schema for it. */
   readonly type: SchemaType | undefined;
-  /** All versions at which the server serves the kind; absent for built-in kinds, and where it did not tell of all. */
+  /** All served versions of the kind; absent for built-in kinds or if discovery was incomplete. */
   readonly served?: readonly string[];
 }
 
@@ -42,72 +42,72 @@ export interface ClusterTarget {
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
   readonly namespace: string | undefined;
-  /** The namespace is from a `.field-ownership.yaml`; else, where there is one, from a setting or flag. */
+  /** Set if the namespace comes from `.field-ownership.yaml` rather than a setting or flag. */
   readonly namespaceFrom?: "path";
   /** The workspace chose the kubeconfig or the context, not the user. */
   readonly chosenBy?: WorkspaceChoice;
-  /** The user chose the context in the editor, in place of this one ("": the current one): saved objects don't count then. */
+  /** The context that the user overrode in the editor ("" for the current one). If set, saved objects are ignored. */
   readonly insteadOf?: string;
-  /** What the user agreed to: where the kubeconfig says anything else by now, nothing is asked. */
+  /** The identity that the user approved. No request is sent if the kubeconfig no longer matches it. */
   readonly identity?: string;
 }
 
 /** A choice of cluster that came with the files of a workspace. */
 export interface WorkspaceChoice {
-  /** The folder whose settings say so, or the `.field-ownership.yaml`. */
+  /** The origin of the choice: a workspace folder's settings or a `.field-ownership.yaml`. */
   readonly place: string;
-  /** `context`: one of the user's own kubeconfig. */
+  /** What the workspace chose. `context` is a context in the user's own kubeconfig. */
   readonly of: "kubeconfig" | "context";
 }
 
-/** Where the namespace of objects that name none comes from. */
+/** The origin of the default namespace. */
 export type NamespaceFrom = "setting" | "context" | "default" | "pod";
 
-/** What a target means, as its kubeconfig says it: known without a request. */
+/** A target as resolved from its kubeconfig, without any request. */
 export type TargetDescription =
   | {
       readonly context: string;
       readonly cluster: string;
       /** Address of the API server. */
       readonly server: string;
-      /** Of objects that name none. */
+      /** The default namespace for objects without one. */
       readonly namespace: string;
       readonly namespaceFrom: NamespaceFrom;
       /** How many contexts the kubeconfig has. */
       readonly contexts: number;
       readonly reach: Reach;
-      /** Digest of everything that decides what a request runs, reads and reaches; the same after a new sign-in. */
+      /** A digest of the programs, files and hosts that a request involves. Signing in again doesn't change it. */
       readonly identity: string;
     }
   | { readonly problem: string };
 
-/** What a request involves besides the server: the user is told before connecting. */
+/** What a request involves besides the server, shown to the user before connecting. */
 export interface Reach {
   /** Address of the proxy, without user and password. */
   readonly proxy: string | undefined;
-  /** False: anybody could answer in the server's place. */
+  /** False if TLS verification is off, so that the server could be impersonated. */
   readonly checksCertificate: boolean;
-  /** The program that signs in, with the names of what the kubeconfig puts into its environment. */
+  /** The credential plugin, with the names of the environment variables that the kubeconfig sets for it. */
   readonly runs: { readonly program: string; readonly args: readonly string[]; readonly env: readonly string[] } | undefined;
   /** Files of certificates, keys and tokens. */
   readonly reads: readonly string[];
-  /** The files that say all this. */
+  /** The kubeconfig files that define the target. */
   readonly kubeconfigs: readonly string[];
 }
 
-/** Who is told about a watched object. Never called after the watch was stopped. */
+/** Receives a watched object's events. Never called after the watch is stopped. */
 export interface WatchListener {
-  /** The object is another, came or went. */
+  /** Called when the object is created, modified or deleted. */
   answer(answer: ClusterAnswer): void;
-  /** Whether what was told, or read since the watch began, is certain to be the newest. Until told so it is not. */
+  /** Reports whether the latest event or read is known to be current. Initially it is not. */
   fresh(isFresh: boolean): void;
-  /** It cannot be watched, or not any more; asking again later may help. */
+  /** Called when the watch is refused or ends permanently. A later attempt may succeed. */
   ended(): void;
 }
 
-/** An apply that is only tried: `dryRun=All`. */
+/** A server-side apply with `dryRun=All`. */
 export interface DryRun {
-  /** Whole, as it would be sent, the values of Secrets included. */
+  /** The complete object to send, including Secret values. */
   readonly object: Value;
   readonly manager: string;
   readonly force: boolean;
@@ -115,7 +115,7 @@ export interface DryRun {
   readonly creates: boolean;
 }
 
-/** What came of it. `denied`: the right to try is missing, and nothing was sent. */
+/** The result of a dry run. `denied`: the user lacks permission, and the object was not sent. */
 export type DryRunAnswer =
   | { readonly state: "answered"; readonly outcome: DryRunOutcome }
   | { readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "off"; readonly message: string };
@@ -128,7 +128,7 @@ export interface Capabilities {
   readonly apiVersions?: readonly string[];
 }
 
-/** A release of Helm, as its objects are marked with it. */
+/** A Helm release, as named in its objects' tracking annotations. */
 export interface HelmRelease {
   readonly name: string;
   readonly namespace: string;
@@ -136,11 +136,11 @@ export interface HelmRelease {
 
 /** A release whose objects are in the cluster. */
 export interface SeenRelease extends HelmRelease {
-  /** The label `helm.sh/chart` of one of them, such as "shop-1.2.0". */
+  /** The `helm.sh/chart` label of one of its objects, such as "shop-1.2.0". */
   readonly chart: string | undefined;
 }
 
-/** What Helm deployed last with a release, the values of Secrets included; or why nobody can tell, with what to do. */
+/** The last deployed release, including Secret values, or an error with advice. */
 export type ReleaseAnswer = StoredRelease | { readonly problem: string };
 
 export interface StoredRelease {
@@ -155,8 +155,8 @@ export type ReleaseObjects =
   | { readonly problem: string };
 
 /**
- * A line for the log, where a user finds out what was asked of a cluster, what failed and why something is not checked.
- * Never a Secret's value, a credential or the content of a kubeconfig.
+ * Writes a user-visible log line about cluster requests, failures or skipped checks. Must never receive Secret values,
+ * credentials or kubeconfig content.
  */
 export type Log = (level: "error" | "warn" | "info" | "debug", text: string) => void;
 
@@ -172,26 +172,26 @@ export interface ListedResource {
 export interface Cluster {
   /** Reads the kubeconfig; requests nothing and executes nothing. */
   describe(target: ClusterTarget): TargetDescription;
-  /** The names of a kubeconfig's contexts, in alphabetical order; undefined: kubectl's own. Requests nothing and executes nothing. */
+  /** Lists context names alphabetically; undefined selects the default kubeconfig. Sends no request and runs no program. */
   contexts(kubeconfig: string | undefined): readonly string[];
   /**
-   * The object as it is now. Single flight per object; many of one kind and namespace that are asked for within a tick come by LIST;
-   * at most 4 requests at a time, what was asked last first.
+   * Reads an object. Concurrent reads of it share one request, and many reads of one collection within a tick use LIST. At most 4
+   * requests run at once, newest first.
    */
   get(target: ClusterTarget, key: ObjectKey, signal: AbortSignal): Promise<ClusterAnswer>;
-  /** Somebody waits for this answer: where it is under way it goes before the others. */
+  /** Moves a pending read to the front of the queue. */
   prioritize(target: ClusterTarget, key: ObjectKey): void;
-  /** Tells what happens to the object, as far as it may be watched, until stopped. At most 32 watches at a time. */
+  /** Watches an object, if permitted, until the returned function is called. At most 32 watches run at once. */
   watch(target: ClusterTarget, key: ObjectKey, listener: WatchListener): () => void;
   /** Scope, subresources and schema of a kind; undefined where the cluster does not know it or cannot be asked. */
   kind(target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<ClusterKind | undefined>;
-  /** The kind that kubectl would take for this name, such as `widgets` or `widgets.shop.example.org`; undefined where the cluster tells of none. */
+  /** Resolves a resource name such as `widgets` or `widgets.shop.example.org` as kubectl does; undefined if there is no match. */
   kindCalled(target: ClusterTarget, name: string, signal: AbortSignal): Promise<KindName | undefined>;
   /** Empty where the cluster cannot be asked. */
   capabilities(target: ClusterTarget, signal: AbortSignal): Promise<Capabilities>;
-  /** Asks the server what it would do with an apply, without doing it. Only where a user wants to know. */
+  /** Sends a dry-run apply. Call only at the user's request. */
   dryRun(target: ClusterTarget, key: ObjectKey, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
-  /** The releases that Deployments are marked with, in all namespaces that the user may list; only where a user wants to choose one. */
+  /** Lists the releases named on Deployments in all listable namespaces. Call only when the user is choosing a release. */
   helmReleases(target: ClusterTarget, signal: AbortSignal): Promise<readonly SeenRelease[]>;
   /** Lists metadata only. `namespaces`: those of the release's objects. */
   releaseObjects(target: ClusterTarget, release: HelmRelease, namespaces: readonly string[], signal: AbortSignal): Promise<ReleaseObjects>;
@@ -199,7 +199,7 @@ export interface Cluster {
   releasedManifest(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<ReleaseAnswer>;
   /** The metadata and spec of all its objects; none where they cannot all be listed. */
   listObjects(target: ClusterTarget, resource: ListedResource, signal: AbortSignal): Promise<readonly Value[]>;
-  /** Kinds may have come, gone or changed: the next question about one asks the server. */
+  /** Invalidates cached discovery and schemas. */
   refresh(): void;
   dispose(): void;
 }

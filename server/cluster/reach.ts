@@ -1,6 +1,6 @@
 /**
- * What requests to a target run, read and reach, and a digest of all that decides it. A user agrees to exactly that: where any of it
- * changes, they are asked again. Credentials are not part of it, since they change at each sign-in.
+ * Computes the programs, files and hosts that a target's requests involve, and a digest of them. Consent is tied to the digest,
+ * so any change prompts again. Credentials are excluded, since they change at each sign-in.
  */
 import { createHash } from "node:crypto";
 import path from "node:path";
@@ -14,7 +14,7 @@ import { routeOf } from "./route.ts";
 export interface Terms {
   readonly reach: Reach;
   readonly identity: string;
-  /** Where the plugin is: looked up once, so that what runs is what the user agreed to. Undefined where none runs. */
+  /** The plugin's path, resolved once so that the approved program is the one that runs. Undefined without a plugin. */
   readonly program: OrProblem<string> | undefined;
 }
 
@@ -28,7 +28,7 @@ export function termsOf({ context, cluster, user }: Entries, env: NodeJS.Process
   const route = routeOf({ cluster, user }, env);
   const proxy = "value" in route ? route.value.proxy : undefined;
   const exec = user?.exec;
-  // A path is not even looked at before the user agreed: on Windows that may send credentials to another machine.
+  // Don't access an absolute path before consent: on Windows that may send credentials to another machine.
   const program = exec && (path.isAbsolute(exec.command) ? { value: exec.command } : findProgram(exec.command, env));
   const command = program !== undefined && "value" in program ? program.value : exec?.command;
   const kubeconfigs = [...new Set([context, cluster, user].flatMap((entry) => entry?.file ?? []))];
@@ -46,7 +46,7 @@ export function termsOf({ context, cluster, user }: Entries, env: NodeJS.Process
   };
 }
 
-/** The whole entry, so that a field that comes later decides too. */
+/** Digests the whole entry, so that fields added later are covered too. */
 function clusterParts({ identity: _identity, pluginConfig, ...rest }: ClusterEntry): object {
   return { ...rest, pluginConfig: pluginConfig === undefined ? "" : printJson(pluginConfig) };
 }

@@ -2,10 +2,10 @@
 import { isDirect } from "./apiPaths.ts";
 import type { ApiRequest } from "./model.ts";
 
-/** Where one asks what one may do: nothing is stored. */
+/** The endpoint for permission checks. A POST to it stores nothing. */
 export const accessReviews = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
-/** Throws for a request that could change a cluster, or go elsewhere than it says: both are mistakes of ours. */
+/** Throws if a request could modify the cluster or contains path traversal. Either is a bug in the caller. */
 export function refuseWrites({ method = "GET", path }: ApiRequest): void {
   const { pathname, searchParams } = new URL(path, "https://server");
   const dryRun = searchParams.getAll("dryRun");

@@ -1,13 +1,13 @@
 /**
- * Says in the log what a cluster is asked and how it answers: each request at level debug, a failure as a warning once.
- * Invariant: the log holds no body and no header, and nothing that a server may have quoted from an object, which may be a Secret.
+ * Logs each cluster request at debug level, and each distinct failure once as a warning.
+ * Invariant: no bodies, headers or server text that could quote an object are logged, since the object may be a Secret.
  */
 import { createLruCache } from "../common/lruCache.ts";
 import type { Connection } from "./connection.ts";
 import type { ApiAnswer, ApiRequest } from "./model.ts";
 import type { Log } from "./ports.ts";
 
-/** Remembered, so that what is asked every 30 s does not warn every 30 s. */
+/** Warnings are deduplicated so that polling doesn't repeat them. */
 const maxWarned = 100;
 
 /** `place` names the server and the cluster entry of the kubeconfig. */
@@ -17,12 +17,12 @@ export function withRequestLog(connection: Connection, place: string, log: Log):
   async function logged(method: string, path: string, signal: AbortSignal, answer: Promise<ApiAnswer>): Promise<ApiAnswer> {
     const start = performance.now();
     const got = await answer;
-    // Nobody waits for it any more, so the answer says nothing of the cluster.
+    // An aborted request says nothing about the cluster, so don't log it.
     if (signal.aborted) return got;
     const outcome = outcomeOf(got, method, place);
     const isNews = got.state !== "ok" && got.state !== "notFound" && warned.get(outcome) === undefined;
     if (isNews) warned.set(outcome, true);
-    // What follows the path is how much is asked for, not what.
+    // Omit the query string, since the path identifies the resource.
     log(isNews ? "warn" : "debug", `${method} ${path.split("?", 1)[0]}: ${outcome} (${Math.round(performance.now() - start)} ms)`);
     return got;
   }

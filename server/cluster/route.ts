@@ -1,5 +1,5 @@
 /**
- * Where requests to a cluster go, as kubectl reads it: the address of its API server, and the proxy before it.
+ * Resolves a cluster's API server URL and proxy as kubectl does.
  * Counterpart in Go: client-go rest.DefaultServerURL, clientcmd's parseProxyURL, http.ProxyFromEnvironment.
  */
 import { BlockList, isIP } from "node:net";
@@ -8,10 +8,10 @@ import type { OrProblem } from "./model.ts";
 
 export interface Route {
   readonly server: URL;
-  /** Undefined: directly. */
+  /** Undefined for a direct connection. */
   readonly proxy: URL | undefined;
   readonly cluster: ClusterEntry;
-  /** Who asks. Undefined: anybody, as always without TLS, since nothing of the user is sent in clear. */
+  /** Undefined for anonymous access, which is always used without TLS so that credentials are never sent in clear text. */
   readonly user: UserEntry | undefined;
 }
 
@@ -24,7 +24,7 @@ export function routeOf({ cluster, user }: Pick<Route, "cluster" | "user">, env:
   return { value: { server: server.value, proxy: proxy.value, cluster, user: secure ? user : undefined } };
 }
 
-/** `HOST:PORT` alone is http, whatever else the entry says. */
+/** A bare `HOST:PORT` means http, regardless of the entry's other fields. */
 function serverOf({ name, server }: ClusterEntry): OrProblem<URL> {
   if (server === "") return { problem: `Cluster "${name}" of the kubeconfig has no server address: add "server: https://HOST:PORT"` };
   const address = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
@@ -33,7 +33,7 @@ function serverOf({ name, server }: ClusterEntry): OrProblem<URL> {
   return { problem: `Cluster "${name}" of the kubeconfig has no valid server address: write https://HOST:PORT instead of "${server}"` };
 }
 
-/** The cluster entry's, else the environment's, which never concerns loopback and what NO_PROXY names. */
+/** Returns the cluster entry's proxy, else the environment's. The latter doesn't apply to loopback or NO_PROXY hosts. */
 function proxyOf(cluster: ClusterEntry, server: URL, env: NodeJS.ProcessEnv): OrProblem<URL | undefined> {
   if (cluster.proxyUrl !== "") return proxyAt(cluster.proxyUrl, `proxy-url of cluster "${cluster.name}"`);
   const name = server.protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
@@ -42,7 +42,7 @@ function proxyOf(cluster: ClusterEntry, server: URL, env: NodeJS.ProcessEnv): Or
   return proxyAt(setting.includes("://") ? setting : `http://${setting}`, `the environment variable ${name}`);
 }
 
-/** The message holds no address: that may hold a password. */
+/** Parses a proxy URL. The error omits the URL, which may contain a password. */
 function proxyAt(text: string, where: string): OrProblem<URL> {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url !== undefined && url.hostname !== "" && ["http:", "https:", "socks5:", "socks5h:"].includes(url.protocol)) return { value: url };
@@ -65,7 +65,10 @@ function isExcepted(server: URL, list: string): boolean {
     .some((item) => item.trim() !== "" && excepts(item.trim(), server));
 }
 
-/** `*`, an address, a range, or a domain with everything below it (below it only with a leading dot); all but ranges with a port if wanted. */
+/**
+ * Matches a NO_PROXY item: `*`, an IP, a CIDR range, or a domain with its subdomains (only subdomains with a leading dot). All
+ * but ranges may have a port.
+ */
 function excepts(item: string, server: URL): boolean {
   if (item === "*") return true;
   const host = hostOf(server);

@@ -1,7 +1,7 @@
 /**
- * OpenAPI documents on disk, under names that change with their content, so that a warm start reads nothing but the index of the server.
- * Invariants: a file that is not whole is as good as none; nothing here ever fails the caller; the folder is bounded in size and age.
- * Only schemas are kept, never objects.
+ * A content-addressed disk cache of OpenAPI documents, so that a warm start fetches only the server's index.
+ * Invariants: a truncated file is a cache miss; errors never reach the caller; size and age are bounded; only schemas are stored,
+ * never objects.
  */
 
 import { createHash, randomUUID } from "node:crypto";
@@ -16,7 +16,7 @@ import type { Log } from "./ports.ts";
 export interface SchemaFiles {
   /** The document kept under this key, undefined where there is none or it is damaged. */
   read(key: string): Promise<Value | undefined>;
-  /** Keeps what a schema is made from. Resolves when it is on disk, or cannot be. */
+  /** Stores the schema parts of a document. Resolves even if the write fails. */
   write(key: string, document: Value): Promise<void>;
 }
 
@@ -24,13 +24,13 @@ export interface SchemaFilesOptions {
   readonly folder: string;
   /** Bytes of all files; default 64 MiB, which hundreds of clusters don't fill. */
   readonly maxBytes?: number;
-  /** How long a file is kept that nobody reads, in ms; default 30 days. */
+  /** How long an unused file is kept, in ms; default 30 days. */
   readonly keepMs?: number;
   readonly log?: Log | undefined;
 }
 
 const dayMs = 86_400_000;
-/** Changes when the form of the files does. */
+/** Change this suffix when the file format changes. */
 const suffix = ".schema1.json";
 
 export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs = 30 * dayMs, log }: SchemaFilesOptions): SchemaFiles {
@@ -70,7 +70,7 @@ export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs 
         });
         await cleaning;
       } catch (error) {
-        // No room or no permission: the server will be asked again.
+        // A full or read-only disk only means that the schema is fetched again next time.
         if (!warned) log?.("warn", `Schemas cannot be kept in ${folder} (${(error as NodeJS.ErrnoException).code})`);
         warned = true;
       }
@@ -78,7 +78,7 @@ export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs 
   };
 }
 
-/** Where a user's programs keep what they can do without. */
+/** Returns the schema folder within the platform's user cache directory. */
 export function schemaFolder(
   env: NodeJS.ProcessEnv = process.env,
   platform: NodeJS.Platform = process.platform,
@@ -87,7 +87,7 @@ export function schemaFolder(
   return path.join(findCacheFolder(env, platform, home), "schemas");
 }
 
-/** Half of a document are descriptions of types; fields that are named `description` stay, since theirs are no strings. */
+/** Strips descriptions, which are half of a document. Properties named `description` are kept, since their values are not strings. */
 function withoutProse(document: Value): Value {
   if (isList(document)) return document.map(withoutProse);
   if (!isMap(document)) return document;
@@ -98,7 +98,7 @@ function withoutProse(document: Value): Value {
   return copy;
 }
 
-/** Removes what is too old, then the longest unread until the rest fits. Other programs' files are left alone. */
+/** Deletes expired files, then the least recently used until the cache fits. Leaves other programs' files alone. */
 async function clean(folder: string, maxBytes: number, keepMs: number): Promise<void> {
   const names = (await readdir(folder)).filter((name) => name.includes(suffix));
   const files = await Promise.all(
@@ -110,13 +110,13 @@ async function clean(folder: string, maxBytes: number, keepMs: number): Promise<
   let bytes = 0;
   for (const { name, size, mtimeMs } of files.sort((a, b) => b.mtimeMs - a.mtimeMs)) {
     bytes += size;
-    // A draft of a process that ended on the way is of no use to anybody soon after.
+    // Temporary files left by interrupted writes expire after a day.
     const keep = name.endsWith(suffix) ? keepMs : Math.min(keepMs, dayMs);
     if (bytes > maxBytes || Date.now() - mtimeMs > keep) await rm(path.join(folder, name), { force: true });
   }
 }
 
-/** Notes that a file is in use, once a day. */
+/** Updates a file's mtime, at most daily, to record that it is in use. */
 async function touch(file: string): Promise<void> {
   const { mtimeMs } = await stat(file);
   const now = new Date();

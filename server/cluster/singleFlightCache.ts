@@ -1,15 +1,15 @@
 /**
- * Answers that are shared while under way and remembered for a while after. One flight per key, however many ask;
- * it is aborted when nobody waits for it any more. Failures are remembered for a shorter time, so that they are tried again.
+ * A TTL cache in which concurrent callers share one request per key. The request is aborted when its last caller leaves. Failures
+ * get a shorter TTL so that they are retried.
  */
 import { createLruCache } from "../common/lruCache.ts";
 
 export interface SingleFlightCache<T> {
-  /** The remembered answer, the flight's, or that of a new flight; undefined when `signal` fired first. */
+  /** Returns the cached value, or joins or starts a request. Resolves to undefined if `signal` aborts first. */
   get(key: string, signal: AbortSignal, fly: (signal: AbortSignal) => Promise<T>): Promise<T | undefined>;
-  /** This answer is outdated: whoever asks from now on gets another. A flight under way is newer. */
+  /** Evicts this value. A request in flight is newer and is kept. */
   forget(answer: T): void;
-  /** So are all, and those under way: who waits for one still gets it, but nobody else does. */
+  /** Evicts all values. Requests in flight still resolve for their current callers, but for no new ones. */
   forgetAll(): void;
   clear(): void;
 }
@@ -20,7 +20,7 @@ interface Flight<T> {
   waiting: number;
 }
 
-/** `keepMs`: how long an answer is remembered, in ms. At most `max` answers are. */
+/** `keepMs` returns a value's TTL. `max` limits the number of entries. */
 export function singleFlightCache<T>(keepMs: (answer: T) => number, max: number): SingleFlightCache<T> {
   const kept = createLruCache<string, { readonly key: string; readonly answer: T; readonly until: number }>(max);
   const flights = new Map<string, Flight<T>>();
@@ -38,7 +38,7 @@ export function singleFlightCache<T>(keepMs: (answer: T) => number, max: number)
     return flight;
   }
 
-  /** Nobody else joins it. */
+  /** Detaches a request so that no further caller joins it. */
   function leave(key: string, flight: Flight<T>): void {
     if (flights.get(key) === flight) flights.delete(key);
   }

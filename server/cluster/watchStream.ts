@@ -1,5 +1,5 @@
 /**
- * One watch that is kept open: resumed where it broke off, begun anew when the server forgot that place, reopened with back-off.
+ * Keeps one watch open: resumes from the last resourceVersion, restarts if that expired, and reconnects with backoff.
  * Counterpart in Go: client-go RetryWatcher and the watch half of Reflector.
  */
 import { parseJson } from "../../shared/fieldpath/json.ts";
@@ -11,31 +11,31 @@ import { type ApiAnswer, defaultLimits } from "./model.ts";
 export interface WatchStream {
   /** Path and query of what is watched. */
   readonly path: string;
-  /** Whether it begins anew after it broke off, so that the objects are told as they are, instead of going on where it was. */
+  /** Whether to restart from the current state after a disconnect instead of resuming. */
   readonly beginsAnew: boolean;
-  /** Where to begin, at first and after the server forgot the place: "now" begins with the objects as they are; undefined gives up. */
+  /** Returns the resourceVersion to start from, initially and after expiry. "now" starts from the current state; undefined gives up. */
   begin(): Promise<string | undefined>;
-  /** Whether a text of an event is worth reading; bookmarks always are. */
+  /** Whether an event line should be parsed. Bookmarks always are. */
   wants(line: string): boolean;
   onObject(name: string, object: Value, deleted: boolean): void;
-  /** The server was heard: everything that was told is fresh. */
+  /** Called on any sign of life from the server: all delivered state is current. */
   onAlive(): void;
-  /** It is not known any more what happens there; `forGood`: nor will it be. */
+  /** Called when the watch is interrupted. `forGood`: it won't be retried. */
   onLost(forGood: boolean): void;
 }
 
-/** A watch that the server ends sooner has failed, even if the server calls it an ordinary end. */
+/** A watch that ends sooner than this counts as failed, even if it closed normally. */
 const shortMs = 1_000;
-/** After a watch that lasted so long, failures are counted anew. A server that floods us breaks off sooner, and is asked ever more seldom. */
+/** A watch that lasts this long resets the failure count. A flooding server is cut off sooner, so its backoff keeps growing. */
 const lastedMs = 10_000;
-/** How many events a watch may send within ten seconds; each that we read counts for ten. Even a busy collection has fewer. */
+/** The event budget per ten seconds; a parsed event counts tenfold. Even a busy collection stays below it. */
 const maxEvents = 5_000;
 const readCost = 10;
 const paceMs = 10_000;
-/** A server that starts up refuses for a moment what it let us do before. */
+/** Retry a few refusals, since a starting server briefly denies what it allowed before. */
 const maxRefusals = 5;
 
-/** Runs until `signal` fires or there is no point in going on. */
+/** Runs until `signal` aborts or the watch fails permanently. */
 export async function keepWatching(connection: Connection, stream: WatchStream, signal: AbortSignal): Promise<void> {
   let version: string | undefined;
   let worked = false;
@@ -80,18 +80,18 @@ export async function keepWatching(connection: Connection, stream: WatchStream, 
     if (asUsual) continue;
     stream.onLost(false);
     if (stream.beginsAnew) version = undefined;
-    // Before that it would be answered without a request.
+    // Wait out the connection's backoff, during which a retry would fail immediately.
     const restMs = "retryAfterMs" in got ? (got.retryAfterMs ?? 0) : 0;
     await pause(restMs > 0 ? restMs + backoffMs(0) : backoffMs(failures++), signal);
   }
 }
 
-/** Trying again changes nothing, or runs a program that asks the user to sign in. */
+/** Whether a retry would be pointless or would trigger a sign-in prompt. */
 function isRefusal(got: ApiAnswer): boolean {
   return got.state === "denied" || got.state === "notFound" || got.state === "signedOut" || ("status" in got && got.status === 405);
 }
 
-/** Tells what a line says, if it is worth reading. Answers the place in the collection's history, or that the server will not go on. */
+/** Dispatches one watch event. Returns its resourceVersion, or "failed" if the watch can't continue. */
 function onWatchEvent(stream: WatchStream, line: string | undefined): string | undefined | "failed" {
   const { value, problem } = line === undefined ? { value: undefined } : parseJson(line, "copies", defaultLimits.object.values);
   const type = stringAt(value, "type");

@@ -1,6 +1,7 @@
 /**
- * Objects kept fresh by watches: each by one of its own, or many of one collection that was listed by one for all of them.
- * Invariants: at most as many watches as there are slots; a Secret is only watched by its name; who may not watch is not asked again for a while.
+ * Keeps objects current with one watch per object, or one per collection that was listed.
+ * Invariants: watches never exceed the available slots; Secrets are only watched by name; a forbidden watch is not retried for a
+ * while.
  */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Semaphore } from "../common/semaphore.ts";
@@ -11,7 +12,7 @@ import type { WatchListener } from "./ports.ts";
 import { keepWatching, type WatchStream } from "./watchStream.ts";
 
 export interface Watching {
-  /** Until the signal fires. */
+  /** Watches an object until `signal` aborts. */
   watch(place: Place, listener: WatchListener, signal: AbortSignal): void;
 }
 
@@ -22,9 +23,9 @@ interface Watch {
 }
 
 const deniedMs = 300_000;
-/** A watch begins with the object, if it exists. Where nothing came within this time, we ask whether it does. */
+/** A watch starts with an event if the object exists. After this long without one, check with a read. */
 const firstMs = 2_000;
-/** How long the first watch of a collection goes ahead of the others. */
+/** The head start of a collection's first watch over the others. */
 const probeMs = 1_000;
 
 export function createWatching(connection: Connection, objects: LiveObjects, slots: Semaphore): Watching {
@@ -55,7 +56,7 @@ export function createWatching(connection: Connection, objects: LiveObjects, slo
     }
   }
 
-  /** The first finds out whether we may watch at all. */
+  /** Starts one watch first, to find out whether watching is permitted. */
   async function runEach([first, ...others]: readonly Watch[], collection: string): Promise<void> {
     if (first === undefined) return;
     await new Promise<void>((resolve) => {
@@ -74,7 +75,7 @@ export function createWatching(connection: Connection, objects: LiveObjects, slo
   }
 
   async function run(asked: readonly Watch[], collection: string, together: boolean, onNews: () => void = () => undefined): Promise<void> {
-    // A signal that fired already tells no listener.
+    // An already aborted signal would never call its listeners.
     const all = asked.filter(({ signal }) => !signal.aborted);
     if (all.length === 0) return onNews();
     const watches = new Set(all);
@@ -87,11 +88,11 @@ export function createWatching(connection: Connection, objects: LiveObjects, slo
     }
     const release = await slots.take(stop.signal);
     if (release === undefined) return onNews();
-    /** How often the stream said anything. */
+    /** Counts the stream's events. */
     let heard = 0;
     let begun: string | undefined;
 
-    /** The server begins with the object as it is now. It says nothing where the object is gone, so we ask. */
+    /** The server first sends the object's current state, but nothing if it was deleted, so silence triggers a read. */
     async function beginOne(): Promise<string> {
       const before = heard;
       setTimeout(() => {
@@ -100,7 +101,7 @@ export function createWatching(connection: Connection, objects: LiveObjects, slo
       return "now";
     }
 
-    /** Goes on where the last LIST of the collection ended; after that state was forgotten, where a newer one did. */
+    /** Starts from the last LIST's resourceVersion, listing again if that has expired. */
     async function beginAll(): Promise<string | undefined> {
       if (begun !== undefined) await readAgain(watches);
       const listed = objects.listedVersion(collection);
@@ -150,7 +151,7 @@ function tell(watches: Iterable<Watch>, name: string, object: Value, deleted: bo
   }
 }
 
-/** Whether a text may be about one of these: most events of a busy namespace are about others and not worth parsing. */
+/** A cheap check whether an event may concern a watched object. Most events in a busy namespace don't and need no parsing. */
 function mentions(line: string, watches: Iterable<Watch>): boolean {
   const named = new Set(Array.from(line.matchAll(/"name":"([^"]*)"/g), ([, name]) => name));
   for (const { place } of watches) if (named.has(place.key.name)) return true;

@@ -1,6 +1,6 @@
 /**
- * What a write would do to the live object, in words: the verdict, each value that changes with who sets it then and did before, and who will not
- * leave it at that. So one sees why a controller and an apply undo each other.
+ * Explains a write to a live object: the verdict, each changed value with its old and new owners, and which managers will react.
+ * This shows why a controller and an apply keep reverting each other.
  */
 
 import { extractApplied } from "../../shared/apply/extractApplied.ts";
@@ -28,28 +28,28 @@ import { wordsForHidden } from "./liveObject.ts";
 /** What a write would do. */
 export interface WriteExplanation {
   readonly verdict: "creates" | "changes" | "unchanged" | "conflict" | "refused" | "undecided";
-  /** The verdict as a sentence, with the object. */
+  /** The verdict as a sentence that names the object. */
   readonly summary: string;
-  /** What the API server answers where it refuses. */
+  /** The API server's error if it would reject the write. */
   readonly refusal?: { readonly code: number; readonly message: string };
   readonly fields: readonly WrittenField[];
-  /** What happens next: one sentence for each who will write again, or fail. */
+  /** One sentence for each manager that will write again or fail as a result. */
   readonly next: readonly string[];
   /** Undefined where nothing is written. */
   readonly after?: LiveObject;
 }
 
-/** A field whose value, or who sets it, becomes another. */
+/** A field whose value or owners change. */
 export interface WrittenField {
   readonly path: FieldPath;
-  /** Undefined: it is not there. */
+  /** Undefined if the field is absent. */
   readonly before: Value | undefined;
   readonly after: Value | undefined;
   readonly setBefore: readonly ManagedFieldsEntry[];
   readonly setAfter: readonly ManagedFieldsEntry[];
 }
 
-/** Of a snapshot whose live object is known, or known to be missing. */
+/** Requires a snapshot whose live object is loaded or known to be absent. */
 export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExplanation {
   const { object, kind, live } = snapshot;
   const before = "live" in live ? live.live : undefined;
@@ -109,12 +109,12 @@ export function writeDocuments(
 const verbs = { replace: "Replace", apply: "Apply", merge: "Patch", strategic: "Patch", json: "Patch" } as const;
 
 /**
- * One line for each value that changes, `replicas: 5 becomes 2, set by "my-controller" (before: the autoscaler)`, and one for all whose setters alone
- * change in the same way.
+ * Returns one line per changed value, such as `replicas: 5 becomes 2, set by "my-controller" (before: the autoscaler)`, and one
+ * per group of fields with the same ownership-only change.
  */
 export function fieldLines({ names }: Pick<Snapshot, "names">, fields: readonly WrittenField[]): readonly string[] {
   const settersText = ({ setAfter, setBefore }: WrittenField): string => {
-    // Two that are called alike, as autoscalers are, go by the names that are recorded.
+    // Managers that share a display name, such as autoscalers, are shown by their field manager names.
     const nameOf = (owner: ManagedFieldsEntry): string => {
       const name = plainName(owner, names);
       const isShared = [...setAfter, ...setBefore].some((one) => one.manager !== owner.manager && plainName(one, names) === name);
@@ -153,7 +153,7 @@ function isKept({ before, after }: WrittenField): boolean {
   return before !== undefined && after !== undefined && equalValues(before, after);
 }
 
-/** In the order of the object's fields, values that change first. */
+/** Lists the affected fields in object order, value changes first. */
 function writtenFields({ kind: { type } }: Snapshot, before: LiveObject, after: LiveObject): readonly WrittenField[] {
   const setters = (live: LiveObject, path: FieldPath): readonly ManagedFieldsEntry[] => {
     const { owners, below } = ownersAt(live, path, type);
@@ -172,7 +172,7 @@ function writtenFields({ kind: { type } }: Snapshot, before: LiveObject, after: 
   }));
 }
 
-/** All that is recorded for somebody on one side only. */
+/** Returns the fields that any manager gained or lost. */
 function recordChanges(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): FieldSet {
   const [was, is] = [before, after].map((entries) => new Map(entries.map((entry) => [identityText(entry), entry.fields])));
   return [...new Set([...(was?.keys() ?? []), ...(is?.keys() ?? [])])].reduce((all, id) => {
@@ -181,7 +181,7 @@ function recordChanges(before: readonly ManagedFieldsEntry[], after: readonly Ma
   }, emptySet);
 }
 
-/** Who will write what changed again, who will fail on it, and what else the write brings about. */
+/** Describes the consequences: which managers will revert the change or conflict with it, and other side effects. */
 function whatFollows(
   snapshot: Snapshot,
   write: WriteRequest,
@@ -206,7 +206,7 @@ function isHeld(object: Value): boolean {
   return valueAt(object, "metadata", "deletionTimestamp") !== undefined && isList(finalizers) && finalizers.length > 0;
 }
 
-/** What happens when those who applied before do so again: it fails on fields that the write took, or undoes the write. */
+/** Predicts each existing applier's next apply: it either conflicts on fields that the write took, or reverts the write. */
 function nextApplies(
   { kind, names }: Snapshot,
   write: WriteRequest,
@@ -242,7 +242,7 @@ function hasAgain({ before }: WrittenField, value: Value | undefined): boolean {
   return before !== undefined && value !== undefined && equalValues(before, value);
 }
 
-/** Who writes a field again once another took it: controllers by themselves, client-side appliers with all that they send. */
+/** Describes managers that will take a field back: controllers on their own, client-side appliers with their next apply. */
 function comebacks({ kind, names }: Snapshot, before: LiveObject, changed: readonly WrittenField[]): readonly string[] {
   const lastApplied = lastAppliedObject(before);
   return before.managedFields.flatMap((entry) => {

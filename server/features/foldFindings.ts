@@ -1,12 +1,12 @@
 /**
- * Which findings an editor shows by itself: every error, warning and hint, but of those that are only information the first three of an
- * object; the third says how many more there are.
+ * Limits the findings shown in the editor: all errors, warnings and hints, but only three information findings per object. The
+ * third states how many more there are.
  */
 import type { Finding } from "../../shared/ownership/finding.ts";
 
 const maxInformation = 3;
 
-/** `findings`: of one object, in text order. */
+/** `findings` must belong to one object and be in text order. */
 export function foldFindings<F extends Pick<Finding, "severity" | "message" | "range">>(findings: readonly F[]): readonly F[] {
   const information = findings.filter(({ severity }) => severity === "information");
   const more = information.length - maxInformation;

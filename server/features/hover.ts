@@ -1,7 +1,7 @@
 /**
- * Hovers: who set a field, what happens if the file leaves it out, and who else set it; over the object's kind or name, what an apply does to
- * the whole object. The editor prints the messages of findings above, so nothing here repeats them.
- * Invariant: answers at once with what the snapshot knows, and says what is missing.
+ * Builds hovers. On a field: its owners and the effect of omitting it. On an object's kind or name: the effect of the apply.
+ * Finding messages that the editor already shows are not repeated.
+ * Invariant: never waits; it uses what the snapshot has and states what is missing.
  */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
@@ -29,24 +29,24 @@ export interface Hover {
   readonly actions: readonly HoverAction[];
   readonly range: Range;
   readonly markdown: string;
-  /** Those of the given findings that are about what is hovered; they may be marked at another word of it. */
+  /** The findings about the hovered field. Their ranges may cover another part of it. */
   readonly findings: readonly Finding[];
 }
 
 /** What a user may want to do from a hover, besides the fixes of its findings. */
 export type HoverAction = "allFields" | "verify" | "refresh" | "connect";
 
-/** When somebody asks: a snapshot is kept for as long as nothing changes but the time. */
+/** The time of the request, passed separately because snapshots stay cached as time passes. */
 export interface Moment {
   readonly now: number;
-  /** When the live object was last known to be the newest. */
+  /** When the live object was last known to be current. */
   readonly readAt?: number | undefined;
 }
 
-/** A line of links follows them. */
+/** The maximum number of hover lines, excluding the line of links. */
 const maxLines = 3;
 
-/** The hover at an offset of the document, undefined where no field stands. `findings`: those of the object. */
+/** Returns the hover at a document offset; undefined if there is no field. `findings`: the object's findings. */
 export function hover(snapshot: Snapshot, offset: number, findings: readonly Finding[] = [], moment: Moment = snapshot): Hover | undefined {
   const { document, object, kind } = snapshot;
   if (document.kind !== "objects") return undefined;
@@ -58,7 +58,7 @@ export function hover(snapshot: Snapshot, offset: number, findings: readonly Fin
   const isAbove = about.some(({ range }) => range.start <= offset && offset <= range.end);
   const uses = usesAt(object, offset, path, kind.type).map((use) => code(shortPath(use)));
   const lines = [
-    // The editor shows a message only where the squiggle is, which is the key: whoever points at the value wants to know too.
+    // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
     ...(isAbove ? [] : about.slice(0, 1).map(({ message }) => escaped(message))),
     ...linesFor(snapshot, found, about, moment),
   ].slice(0, uses.length > 0 ? maxLines - 1 : maxLines);
@@ -73,7 +73,7 @@ function linesFor(snapshot: Snapshot, found: PathAtOffset, findings: readonly Fi
   return findings.length > 0 ? [] : ["Not sent: the same key appears again below"];
 }
 
-/** The hover of a saved live object: its own record. */
+/** Returns the hover in a saved live object, based on its own managedFields. */
 export function hoverLive(
   snapshot: Pick<Snapshot, "document" | "object" | "kind" | "now" | "names">,
   live: LiveObject,
@@ -87,13 +87,13 @@ export function hoverLive(
   return { range: rangeAt(object, kind.type, found, document.text), markdown: lines.join("  \n"), actions: [], findings: [] };
 }
 
-/** What identifies the object is not recorded as anybody's: a hover there tells of the whole object. */
+/** Identity fields have no owner, so their hover describes the whole object. */
 function identifiesObject(path: FieldPath): boolean {
   const names = [fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace")];
   return path.length === 0 || names.some((name) => isAtOrBelow(path, name));
 }
 
-/** The field at an offset. What stands below a hidden value, or where a key of a Secret cannot be, may be a value itself. */
+/** Returns the field at an offset. Keys below a masked value, or misplaced in a Secret, may themselves be secret values. */
 function fieldAt(object: ManifestObject, offset: number, type: SchemaType): PathAtOffset | undefined {
   const found = pathAt(object, offset, type);
   if (found === undefined || !object.hidesValues) return found;
@@ -101,12 +101,12 @@ function fieldAt(object: ManifestObject, offset: number, type: SchemaType): Path
   return path.length === found.path.length ? found : { path, ordinal: 0, part: "value" };
 }
 
-/** Whether the key is written again below: kubectl sends only the last one. */
+/** Whether a later duplicate key overrides this one, since kubectl sends only the last. */
 function isLost(object: ManifestObject, { path, ordinal }: PathAtOffset, type: SchemaType): boolean {
   return locate(object, path, type)[ordinal]?.effective === false;
 }
 
-/** What the editor marks while the hover shows: the key, or a value, of which only the first line. */
+/** The range to highlight during the hover: the key, or the value's first line. */
 function rangeAt(object: ManifestObject, type: SchemaType, at: PathAtOffset, text: string): Range {
   const place = locate(object, at.path, type).find((location) => location.ordinal === at.ordinal);
   if (place === undefined) return { start: object.range.start, end: object.range.start };
@@ -116,7 +116,7 @@ function rangeAt(object: ManifestObject, type: SchemaType, at: PathAtOffset, tex
   return end < 0 ? value : { start: value.start, end: value.start + end };
 }
 
-/** Of the whole object: what an apply does to it, who set how much of it, where it was read and when. */
+/** Describes the whole object: the apply's effect, field counts per owner, and where and when it was read. */
 function objectLines(snapshot: Snapshot, findings: readonly Finding[], { now, readAt }: Moment): string[] {
   const { live, namespaceTrouble } = snapshot;
   const { sentence, state, reason, appliedBy } = objectStatus(snapshot);
@@ -139,7 +139,7 @@ function objectLines(snapshot: Snapshot, findings: readonly Finding[], { now, re
   ];
 }
 
-/** What no finding can be about. */
+/** Lists the aspects that are not checked. */
 function notChecked(snapshot: Snapshot): string[] {
   const { applier, kind, object } = snapshot;
   const sendsMore = applier.decided && applier.with === "server-side" && applier.partial === true;
@@ -149,7 +149,7 @@ function notChecked(snapshot: Snapshot): string[] {
   ];
 }
 
-/** What an apply does to the field and who set it; of what a finding speaks of, who exactly, and what happens if the file leaves it out. */
+/** Describes the apply's effect on a field and its owners. With a finding, gives owner details and the effect of omitting the field. */
 function fieldLines(snapshot: Snapshot, path: FieldPath, findings: readonly Finding[], { now }: Moment): string[] {
   const { kind, live } = snapshot;
   if (live.state !== "live") return [escaped(nothingToCompare(snapshot))];
@@ -178,8 +178,8 @@ function isDefault(snapshot: Snapshot, path: FieldPath): boolean {
 }
 
 /**
- * What becomes of the value that others set once the file leaves the field out. Not of lists and maps: a new cluster would lack what they hold. Nor
- * where each apply takes the field by force: the live value is not theirs for long.
+ * Describes what happens to another manager's value if the file omits the field. Skipped for lists and maps, whose content a new
+ * cluster would lack, and for forced applies, which keep taking the field back.
  */
 function withoutLine(snapshot: Snapshot, path: FieldPath, live: Value): string[] {
   const contested = isList(live) || isMap(live) ? undefined : contestedAt(snapshot, path);
@@ -187,7 +187,7 @@ function withoutLine(snapshot: Snapshot, path: FieldPath, live: Value): string[]
   return [`Remove it from the file and it stays ${escaped(shortValue(live, 40))}`];
 }
 
-/** What an apply does to the field; nothing where it leaves it as it is. */
+/** Describes the apply's effect on the field; empty if it is unchanged. */
 function effectLine(snapshot: Snapshot, live: LiveObject, path: FieldPath): string[] {
   const { object, kind, applier } = snapshot;
   if (isReset(snapshot, path)) {
@@ -211,7 +211,7 @@ function effectLine(snapshot: Snapshot, live: LiveObject, path: FieldPath): stri
   return [escaped(verdict === "changes" ? `Apply will change it: ${change}` : capitalised(change))];
 }
 
-/** Of what stands in an item that the live list lacks: by which keys that is another item than those that are there. */
+/** For a field in a new list item, explains which keys distinguish the item from the live ones. */
 function newItemText({ object, kind }: Snapshot, live: LiveObject, path: FieldPath): string | undefined {
   const list = existingPart(live.object, path, kind.type);
   const element = path[list.length];
@@ -223,12 +223,12 @@ function newItemText({ object, kind }: Snapshot, live: LiveObject, path: FieldPa
   return `Not in the cluster yet: no item there has this ${listed(keys)}`;
 }
 
-/** What an apply leaves as it is, whatever the file says. */
+/** Whether the server ignores this field in an apply. */
 function isReset({ kind }: Snapshot, path: FieldPath): boolean {
   return kind.schemaSource !== "deduced" && path.some((_, i) => has(kind.resetFields, path.slice(0, i + 1)));
 }
 
-/** A field that is set as one: a scalar, or an atomic list or map. */
+/** Whether a field is owned as a unit: a scalar, or an atomic list or map. */
 function isWhole(type: SchemaType, path: FieldPath, value: Value): boolean {
   return !(isList(value) || isMap(value)) || mergeKind(typeAtPath(type, path), value)?.startsWith("atomic") === true;
 }
@@ -254,13 +254,13 @@ function nothingToCompare({ live, namespaceTrouble }: Snapshot): string {
   }
 }
 
-/** What was read before, and cannot be read now, is never shown as fresh. */
+/** Warns that the live object could not be refreshed, so that stale data never looks current. */
 function staleLine({ live, now }: Snapshot): string[] {
   if (live.state !== "live" || live.stale === undefined) return [];
   return [escaped(`Possibly outdated, last read ${age(live.readAt, now)}: ${live.stale.message}`)];
 }
 
-/** Only what applies to what the hover shows. */
+/** Selects the actions relevant to this hover. */
 export function hoverActions({ live, applier, object }: Snapshot, of: "object" | "field"): readonly HoverAction[] {
   const whole: readonly HoverAction[] = "live" in live ? ["allFields"] : [];
   switch (live.state) {

@@ -1,6 +1,6 @@
 /**
- * The whole live object as a document to read: YAML, with who set what behind the lines.
- * Invariant: a note is about its line and all that is indented below it, as far as that has no notes of its own. So every value has its owners.
+ * Prints a live object as YAML with field owners in trailing comments.
+ * Invariant: a comment covers its line and all nested lines without their own, so every value's owners are shown.
  */
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
@@ -24,9 +24,9 @@ import { parseYaml } from "../../shared/yaml/parseYaml.ts";
 
 export interface LiveDocument {
   readonly text: string;
-  /** The line of the field that was asked for, or of what is there of it; from 0. */
+  /** The 0-based line of the requested field or its nearest existing ancestor. */
   readonly line: number;
-  /** Lines whose content is long and rarely looked for. */
+  /** Lines to fold initially, because their content is long and rarely needed. */
   readonly folded: readonly number[];
 }
 
@@ -53,7 +53,7 @@ export function liveDocument(
   const folded: number[] = [];
   let line = 0;
 
-  /** Who set all that stands in a node; undefined where it is not all the same: then it is noted below. */
+  /** Returns the owners shared by a node's whole subtree; undefined if they differ, in which case its children are annotated. */
   function look(node: YamlNode | undefined, { value, type, path, siblings }: Place): string | undefined {
     const parts = mergeKind(type, value)?.startsWith("atomic") ? [] : partsOf(value, type);
     if (parts.length === 0 || node === undefined || !("entries" in node)) return noteOn(path, value, siblings);
@@ -78,15 +78,15 @@ export function liveDocument(
 }
 
 /**
- * Lists stand further in than their keys, so that "indented below" and folding hold for them too; and a long text, such as a certificate, does not
- * push the note on it out of sight.
+ * Indent lists so that nesting and folding work for them, and keep long strings such as certificates from pushing their comment
+ * off screen.
  */
 const layout: YamlLayout = { indent: 2, indentSeq: true, longestBesideKey: 72 };
 
 /** 30,000 values with ten managers take a second or two. */
 const maxLookups = 600_000;
 
-/** How many values there are; a long text counts for many. Counts no further than just beyond `max`. */
+/** Counts values, weighting long strings by length. Stops just above `max`. */
 function sizeOf(value: Value, max: number): number {
   let size = typeof value === "string" ? 1 + value.length / 64 : 1;
   if (isMap(value) || isList(value)) {
@@ -107,7 +107,7 @@ interface Place {
   readonly value: Value;
   readonly type: SchemaType | undefined;
   readonly path: FieldPath;
-  /** The map that it stands in. */
+  /** The map that contains the value. */
   readonly siblings: ValueMap;
 }
 
@@ -115,7 +115,7 @@ const nothing: ValueMap = new Map();
 
 const rarelyRead: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
 
-/** What it is, where it was read, and who wrote to it: what stands in managedFields, for people. */
+/** Builds the header: the object's name, its source, and a readable summary of managedFields. */
 function headOf({ object, live, names }: KnownLiveObject): string[] {
   const { managedFields, problems } = live.live;
   const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
@@ -132,7 +132,7 @@ function headOf({ object, live, names }: KnownLiveObject): string[] {
 
 const aboutNotes = "Each comment names the manager of its line and of everything indented below it";
 
-/** "- the autoscaler: kube-controller-manager (Update, scale), last write 2026-11-28 17:40 UTC" */
+/** Formats an entry: "- the autoscaler: kube-controller-manager (Update, scale), last write 2026-11-28 17:40 UTC". */
 function recordText(entry: ManagedFieldsEntry, names: Names): string {
   const { manager, time } = entry;
   const name = plainName(entry, names);
@@ -145,14 +145,14 @@ function describeOperation({ operation, subresource }: ManagedFieldsEntry): stri
   return subresource === "" ? operation : `${operation}, ${subresource}`;
 }
 
-/** A time that stays right for as long as the document is open. */
+/** Formats an absolute time, since a relative one would go stale while the document is open. */
 function timeText(time: number): string {
   return Number.isNaN(time) ? "an unknown time" : `${new Date(time).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
 
-/** Tells who set a value; nothing of what is never recorded. */
+/** Creates the function that describes a value's owners. Untracked fields get no comment. */
 function noteFor({ live: { live }, object, kind, names }: KnownLiveObject, isBlame: boolean) {
-  // Whoever set stringData set what became of it.
+  // The owner of a `stringData` key also owns the resulting `data` key.
   const isSecret = object.kind === "Secret";
   const managedFields = live.managedFields.map((entry) => (isSecret ? { ...entry, fields: stringDataAsData(entry.fields) } : entry));
   const recorded = { ...live, managedFields };
@@ -165,13 +165,13 @@ function noteFor({ live: { live }, object, kind, names }: KnownLiveObject, isBla
   };
 }
 
-/** Whether Kubernetes itself wrote a value that nobody is on record for. What only the server can tell is its own, such as a cluster's IP. */
+/** Whether an unowned value was defaulted or allocated by Kubernetes, such as a cluster IP. */
 function isFilledIn(found: Default, value: Value, { schemaSource }: KindInfo): boolean {
   if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0)) return true;
   return typeof found === "object" ? equalValues(found.value, value) : found === "unknown" && schemaSource !== "deduced";
 }
 
-/** What names something stands first, the status last. The records of owners are left out: the notes say it. */
+/** Orders identifying fields first and status last. Drops managedFields, which the comments replace. */
 export function inReadingOrder(object: Value): Value {
   if (!isMap(object)) return object;
   const metadata = object.get("metadata");
@@ -192,19 +192,19 @@ function ordered(map: ValueMap, first: readonly string[], last: readonly string[
   return new Map([...first, ...others, ...last].flatMap((key) => (map.has(key) ? [[key, map.get(key) ?? null]] : [])));
 }
 
-/** With words for what is hidden in it. */
+/** Replaces masked Secret values with readable placeholders, recursively. */
 export function withWords(value: Value): Value {
   if (typeof value === "string") return wordsForHidden(value);
   if (isList(value)) return value.map(withWords);
   return isMap(value) ? new Map([...value].map(([key, item]) => [key, withWords(item)])) : value;
 }
 
-/** The text with words for each hidden value in it. */
+/** Replaces each masked value in a string with a readable placeholder. */
 export function wordsForHidden(text: string): string {
   return withoutTokens(text, (bytes) => `(hidden, ${counted(bytes, "byte")})`);
 }
 
-/** The notes stand in a column; only longer lines reach beyond it. */
+/** Appends the comments, aligned in one column except on longer lines. */
 function withNotes(lines: readonly string[], notes: ReadonlyMap<number, string>): string[] {
   const lengths = [...notes.keys()].map((at) => lines[at]?.length ?? 0).filter((length) => length <= maxColumn);
   const column = Math.max(0, ...lengths);

@@ -1,7 +1,7 @@
-/** Text that others wrote, made safe to stand in Markdown: no link, image, HTML or formatting comes from it. */
+/** Escapes untrusted text for Markdown, so that it can't produce links, images, HTML or formatting. */
 import { oneLine } from "../../shared/ownership/words.ts";
 
-/** The text as a code span, on one line. An empty span is none: its marks would open one that ends where the next begins. */
+/** Formats text as a one-line code span. It is never empty, since the backticks would then pair with the next span's. */
 export function code(text: string): string {
   const line = oneLine(text) || '""';
   const longest = Math.max(0, ...[...line.matchAll(/`+/g)].map(([run]) => run.length));
@@ -9,7 +9,7 @@ export function code(text: string): string {
   return longest === 0 ? `\`${line}\`` : `${fence} ${line} ${fence}`;
 }
 
-/** The text as plain words, on one line. */
+/** Escapes text as a single line of plain Markdown. */
 export function escaped(text: string): string {
   return oneLine(text)
     .replace(/[\\`*_{}[\]<>()#!|~]/g, "\\$&")
@@ -19,7 +19,7 @@ export function escaped(text: string): string {
     .replace(/www\./gi, (match) => `${match.slice(0, 3)}&#46;`);
 }
 
-/** What is Markdown already, or plain words, set off from the rest. */
+/** Makes already escaped Markdown bold. */
 export function strong(markdown: string): string {
   return `**${markdown}**`;
 }

@@ -1,4 +1,4 @@
-/** What the move of an object to server-side apply does to it, in sentences and as documents to compare. */
+/** Describes an object's migration to server-side apply, as sentences and as documents for a diff. */
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { changeText } from "../../shared/ownership/changeText.ts";
 import { removalTexts } from "../../shared/ownership/droppedFields.ts";
@@ -9,7 +9,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { counted, listed, plural, shortPath, sourceName } from "../../shared/ownership/words.ts";
 import { composeDiff } from "./diffDocuments.ts";
 
-/** "will fail: …", "will cut replicas from 5 to 1, the default"; what comes first stands first. Never empty. */
+/** Lists the effects in order, such as "will fail: …" or "will cut replicas from 5 to 1, the default". Never empty. */
 export function migrationTexts(snapshot: Snapshot, move: Migration): readonly string[] {
   const { applier, conflicts, removed, changed } = move;
   const isOwn = applier.force !== true && conflictsWithItselfOnly(move);
@@ -51,10 +51,10 @@ export function moveDocuments(snapshot: Snapshot): { readonly before: string; re
   return { before, after };
 }
 
-/** Nobody reads more of them in a terminal. */
+/** The maximum number of conflicts listed, to keep terminal output readable. */
 const maxConflicts = 5;
 
-/** "replicas, set by the autoscaler (live 5, file 3)" */
+/** Formats a conflict: "replicas, set by the autoscaler (live 5, file 3)". */
 function conflictText(snapshot: Snapshot, { path, managers, live, sent }: FieldConflict): string {
   const names = [...new Set(managers.map((owner) => plainName(owner, snapshot.names)))];
   return `${shortPath(path)}, set by ${listed(names)} (${changeText(snapshot, { path, live, sent })})`;

@@ -1,6 +1,6 @@
 /**
- * What an apply would do to an object, or why nobody can say: a few words for the status bar, one sentence above the object. The status of a file
- * is made of those of its objects.
+ * Summarizes an apply's effect on one object, or why it is unknown, for the status bar and the code lens. A file's status
+ * combines those of its objects.
  */
 import { extentOf } from "../../shared/ownership/changedPlaces.ts";
 import { isPartial } from "../../shared/ownership/droppedFields.ts";
@@ -11,30 +11,30 @@ import { predict } from "../../shared/ownership/predict.ts";
 import type { Applier, LiveAnswer, LiveSource, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { age, counted, listed } from "../../shared/ownership/words.ts";
 
-/** What is said of an object as a whole. */
+/** The summary of one object. */
 export interface ObjectStatus {
   readonly state: ObjectState;
-  /** Above the object: "Apply will fail (4 apply conflicts)"; undefined where there is nothing to compare with. */
+  /** The code lens text, such as "Apply will fail (4 apply conflicts)"; undefined if there is nothing to compare with. */
   readonly sentence: string | undefined;
   /** The sentence without its subject, where the result is known: "will fail (4 apply conflicts)". */
   readonly effect?: string;
   /** Invalid fields, which fail the apply apart from its conflicts. */
   readonly errors?: number;
-  /** In the status bar, where the state alone does not say it: "prod-eu unreachable". */
+  /** The status bar text if the state alone is not enough, such as "prod-eu unreachable". */
   readonly text?: string;
-  /** Apply conflicts, or fields that would change. */
+  /** The number of conflicts, or of fields that would change. */
   readonly count: number;
   /** The context or the saved file that it is compared with. */
   readonly place: string | undefined;
   /** "server-side as team-cd", "by Argo CD, on a manual sync" */
   readonly appliedBy: string | undefined;
-  /** It can move to server-side apply. */
+  /** Whether the object can be migrated to server-side apply. */
   readonly canMove: boolean;
-  /** Why it is not known, as the cluster, the disk or the settings say it. */
+  /** Why the result is unknown: a cluster, disk or settings problem. */
   readonly reason?: string;
 }
 
-/** The first that any object of a file has is the file's. */
+/** In priority order: a file takes the first state that any of its objects has. */
 export const objectStates = [
   "fails",
   "asks",
@@ -75,13 +75,13 @@ export function describeVerdict({ sentence, effect }: ObjectStatus, unitName: st
   return effect === undefined ? `${unitName}: ${sentence}` : `Apply of ${unitName} ${effect}`;
 }
 
-/** Why nothing is applied yet, where Flux or Argo CD apply the object. */
+/** Explains why Flux or Argo CD is not currently applying the object. */
 function waitText({ policy }: Snapshot): readonly string[] {
   if (policy?.paused === undefined) return [];
   return [policy.paused === "suspended" ? "but suspended" : "on a manual sync"];
 }
 
-/** Helm 3 removes what it sent last, even if others set it since. */
+/** Helm 3 needs its last release for a prediction: it removes fields from that release even if others have set them since. */
 function isReleaseMissing({ applier, live, released }: Snapshot): boolean {
   return applier.decided && applier.with === "helm3" && live.state === "live" && released === undefined;
 }
@@ -108,14 +108,14 @@ function predictEffect(snapshot: Snapshot): Omit<StatusDetails, "sentence"> | un
     return { state: "unchanged", effect: `would change nothing${because}` };
   }
   if (verdict !== "changes") return undefined;
-  // What others of its texts say would be counted as removed.
+  // For a partial object, fields from its other declarations would wrongly count as removed.
   const extent = isPartial(snapshot) ? undefined : extentOf(snapshot);
   if (extent === undefined || extent.fields === 0) return { state: "changes", effect: "would change it" };
   const restarts = extent.rollsOut ? " and restart pods" : "";
   return { state: "changes", effect: `would change ${counted(extent.fields, "field")}${restarts}`, count: extent.fields };
 }
 
-/** There is an object, and still nobody can say. */
+/** The status of an object whose apply can't be predicted. */
 function undecided(snapshot: Snapshot): StatusDetails {
   const { applier, live, kind, object, now } = snapshot;
   if (live.state === "live" && live.stale !== undefined) {
@@ -162,7 +162,7 @@ function obstacle(
   }
 }
 
-/** What is wrong with a cluster, in the few words of the status bar. */
+/** Short status bar texts for cluster failures. */
 const troubles = {
   unreachable: (place: string) => `${place} unreachable`,
   slow: (place: string) => `${place} doesn't answer`,

@@ -1,4 +1,4 @@
-/** Who set a field or an object, in words of Markdown: for the hovers of manifests and of saved live objects. */
+/** Describes the owners of a field or object in Markdown, for hovers in manifests and saved live objects. */
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, type Value } from "../../shared/fieldpath/value.ts";
@@ -9,13 +9,13 @@ import { age, counted, listed, shortPath, shortValue, whoSet } from "../../share
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { code, escaped } from "./markdown.ts";
 
-/** A live object, with what tells who its managers are. */
+/** A live object with the context needed to name its managers. */
 export interface Recorded extends Pick<Snapshot, "applier" | "names" | "now"> {
   readonly live: LiveObject;
   readonly kind: Pick<KindInfo, "type" | "schemaSource">;
 }
 
-/** Who set the field, and who else did. `isTold`: a finding names the first already, so only its record is left to tell. */
+/** Describes a field's owners. `isTold`: a finding already names the first, so only its managedFields entry is shown. */
 export function setByLines(recorded: Recorded, path: FieldPath, isTold = false): string[] {
   const { live, kind } = recorded;
   if (live.managedFields.length === 0) return [unrecorded(live)];
@@ -34,7 +34,7 @@ export function setByLines(recorded: Recorded, path: FieldPath, isTold = false):
   ];
 }
 
-/** Of a field that is in the cluster as in the file: who else set it, undefined where nobody did. */
+/** Describes the co-owners of a field whose live value matches the file; undefined if there are none. */
 export function sharedLines(recorded: Recorded, path: FieldPath, value: Value): string[] | undefined {
   const { applier } = recorded;
   const { others, whole } = settersOf(recorded, path);
@@ -46,9 +46,9 @@ export function sharedLines(recorded: Recorded, path: FieldPath, value: Value): 
 }
 
 interface Setters {
-  /** Records of whoever applies the file, under whatever name. */
+  /** The entries of the file's applier, under any of its manager names. */
   readonly own: readonly Owner[];
-  /** Everybody else, who wrote last first. */
+  /** All other owners, most recent writer first. */
   readonly others: readonly Owner[];
   /** " · atomic list, owned as a whole" for such a list or map, and for everything in it. */
   readonly whole: string;
@@ -71,17 +71,17 @@ function timeOf({ entry }: Owner): number {
   return Date.parse(entry.time ?? "") || 0;
 }
 
-/** 'this file', 'the autoscaler', '"ops"' */
+/** Returns an owner's display name, such as 'this file', 'the autoscaler' or '"ops"'. */
 function nameOf(recorded: Recorded, entry: ManagedFieldsEntry): string {
   return escaped(whoSet(recorded, [entry]));
 }
 
-/** Whether people call it as it is recorded. */
+/** Whether the display name already contains the field manager name. */
 function saysItsName({ names }: Recorded, { entry }: Owner): boolean {
   return plainName(entry, names).includes(`"${entry.manager}"`);
 }
 
-/** "`kube-controller-manager` (Update, scale) · last write 3 hours ago": of a record only the manager's last write to the object is known. */
+/** Formats an entry: "`kube-controller-manager` (Update, scale) · last write 3 hours ago". The time is per entry, not per field. */
 function recordText({ entry, sure }: Owner, { now }: Recorded, whole = ""): string {
   const { manager, operation, subresource, apiVersion, time } = entry;
   const details = [operation, subresource, sure ? "" : `as ${apiVersion}`].filter((detail) => detail !== "").join(", ");
@@ -89,7 +89,7 @@ function recordText({ entry, sure }: Owner, { now }: Recorded, whole = ""): stri
   return `${code(manager)} (${escaped(details)})${when}${whole}`;
 }
 
-/** "Set by this file · `team-cd`, last apply 43 days ago" */
+/** Formats the applier's own entry: "Set by this file · `team-cd`, last apply 43 days ago". */
 function ownText({ entry }: Owner, recorded: Recorded, whole = ""): string {
   const { applier, now } = recorded;
   const applied = applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
@@ -98,8 +98,8 @@ function ownText({ entry }: Owner, recorded: Recorded, whole = ""): string {
 }
 
 /**
- * "Set by this file (22 fields) and the autoscaler (1)": who set how much of the object, or below a field. Of the object without what controllers
- * report in its status, which no file sets.
+ * Counts fields per owner: "Set by this file (22 fields) and the autoscaler (1)". The count for a whole object excludes status,
+ * which no file sets.
  */
 export function countsText(recorded: Recorded, path: FieldPath): string | undefined {
   const counts = new Map<string, number>();
@@ -112,7 +112,7 @@ export function countsText(recorded: Recorded, path: FieldPath): string | undefi
   return names.length === 0 ? undefined : `Set by ${listed(names, 5)}`;
 }
 
-/** Of a live object of whose records none can be used. */
+/** Describes a live object that has no usable managedFields. */
 export function unrecorded({ problems }: LiveObject): string {
   return problems.length === 0
     ? "The live object has no managedFields yet"
@@ -120,8 +120,8 @@ export function unrecorded({ problems }: LiveObject): string {
 }
 
 /**
- * Whose record is of the list as one, while the schema tells its items apart: it was atomic, or empty, when that was written, and such a
- * record covers no items.
+ * Lists managers that own a granular list as a whole. The list was atomic or empty when they wrote it, and their entries cover no
+ * items.
  */
 function managersOfWhole({ live, kind: { type, schemaSource } }: Recorded, path: FieldPath): string[] {
   if (schemaSource === "deduced") return [];

@@ -1,15 +1,15 @@
-/** A verification in words, for the editor and the command line alike: one line in sum, then a line per difference. */
+/** Formats a dry-run verification for the editor and the CLI: a summary line, then one line per difference. */
 import { type Difference, differenceText, isExpected, type Verification } from "../../shared/ownership/verification.ts";
 import { capitalised, counted } from "../../shared/ownership/words.ts";
 
 export interface VerificationText {
-  /** "As expected, the cluster would accept it" */
+  /** For example "As expected, the cluster would accept it". */
   readonly summary: string;
-  /** One finished sentence each. */
+  /** One complete sentence per difference. */
   readonly details: readonly string[];
 }
 
-/** At most so many differences are told one by one. */
+/** The maximum number of differences listed individually. */
 const max = 20;
 
 export function verificationText({ outcome, answer, differences }: Verification): VerificationText {

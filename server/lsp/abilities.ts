@@ -1,28 +1,28 @@
 import type { InitializeParams } from "vscode-languageserver";
 import type { InitializationOptions } from "../../shared/messages.ts";
 
-/** What the editor can do, as far as it changes what we send. */
+/** The client capabilities that affect what the server sends. */
 export interface ClientAbilities {
-  /** It pulls diagnostics, and again when told; otherwise they are pushed. */
+  /** The client supports pull diagnostics with refresh; otherwise diagnostics are pushed. */
   readonly pulls: boolean;
   readonly versionedEdits: boolean;
-  /** It can be asked for its settings. */
+  /** The client supports `workspace/configuration`. */
   readonly configuration: boolean;
   readonly watchesFiles: boolean;
-  /** It asks for lenses again when told. */
+  /** The client supports code lens refresh. */
   readonly refreshesLenses: boolean;
   readonly refreshesInlayHints: boolean;
   /** The workspace was trusted from the start. */
   readonly trusted: boolean;
   /** Documents that an earlier server hung on. */
   readonly leftAlone: readonly string[];
-  /** It has our command that copies a text. */
+  /** The client implements our copy-to-clipboard command. */
   readonly copies: boolean;
-  /** Where the page of a rule is, undefined where the editor shows no links or has no pages. */
+  /** Returns a rule's documentation URL; undefined if the client can't show it. */
   readonly pageOf: (code: string) => string | undefined;
 }
 
-/** Ours is the one that connects; others know none of our commands. */
+/** Recognizes our own extension by its connection list. Other clients implement none of our commands. */
 export function isOurClient(initializationOptions: unknown): boolean {
   return (initializationOptions as Partial<InitializationOptions> | undefined)?.connected !== undefined;
 }
@@ -32,7 +32,7 @@ export function abilitiesOf({ capabilities: { textDocument, workspace }, initial
   const links =
     textDocument?.publishDiagnostics?.codeDescriptionSupport === true || textDocument?.diagnostic?.codeDescriptionSupport === true;
   return {
-    // Without refresh a pulled answer would stay as it was before the live object arrived.
+    // Without refresh support, pulled diagnostics would not update when the live object arrives.
     pulls: textDocument?.diagnostic !== undefined && workspace?.diagnostics?.refreshSupport === true,
     versionedEdits: workspace?.workspaceEdit?.documentChanges === true,
     configuration: workspace?.configuration === true,

@@ -1,4 +1,4 @@
-/** What the editor shows without a gesture: diagnostics, pushed or pulled, lenses, and the status. Nothing is sent twice. */
+/** Delivers diagnostics (pushed or pulled), code lenses and the status to the editor. Unchanged results are not resent. */
 import {
   type CodeLens,
   type Connection,
@@ -15,15 +15,15 @@ import { toCodeLens, toDiagnostic, toProblemDiagnostic } from "./protocol.ts";
 
 export interface Display {
   show(session: Session, uri: string): Promise<void>;
-  /** The answer to a pull. */
+  /** Answers a pull diagnostics request. */
   report(session: Session, uri: string, previousResultId: string | undefined): Promise<DocumentDiagnosticReport>;
-  /** The answer to a request for lenses. */
+  /** Answers a code lens request. */
   lenses(session: Session, uri: string): Promise<CodeLens[]>;
-  /** Whether a pull would bring the editor anything new: most writes to a live object change nothing that is shown. */
+  /** Whether the editor's diagnostics are outdated. Most writes to a live object change nothing visible. */
   isOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
-  /** The same of lenses. */
+  /** Whether the editor's code lenses are outdated. */
   areLensesOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
-  /** The file was closed. */
+  /** Clears the state of a closed file. */
   forget(uri: string): Promise<void>;
 }
 
@@ -107,7 +107,7 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
   };
 }
 
-/** Object by object. */
+/** Applies `foldFindings` to each object's findings. */
 function foldEach(findings: readonly LocatedFinding[]): readonly LocatedFinding[] {
   const objects = new Map<string, LocatedFinding[]>();
   for (const finding of findings) {

@@ -1,6 +1,6 @@
 /**
- * The editor's settings and workspace folders as the session knows them: every folder may mean another cluster.
- * Settings come nested and may be any JSON; what is absent or of the wrong type has its default.
+ * Reads the editor's settings per workspace folder, since each may target a different cluster. Settings arrive as arbitrary
+ * nested JSON; missing or mistyped values get their defaults.
  */
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,12 +11,12 @@ import { safeStack } from "../common/safeStack.ts";
 import type { FolderSettings } from "../model/session.ts";
 
 export interface AllSettings {
-  /** Of the window. */
+  /** The window-level settings. */
   readonly settings: Settings;
   readonly folders: readonly FolderSettings[];
 }
 
-/** Asks the editor for its settings, of the window and of each folder; undefined where it does not answer. */
+/** Requests the window and folder settings; undefined if the editor doesn't respond. */
 export async function askSettings(connection: Connection, folders: readonly WorkspaceFolder[], log: Log): Promise<AllSettings | undefined> {
   const onDisk = folders.flatMap(({ uri }) => {
     const root = pathOf(uri);
@@ -37,12 +37,12 @@ export async function askSettings(connection: Connection, folders: readonly Work
   }
 }
 
-/** For an editor that knows one table of settings only. */
+/** Uses the same settings for all folders, for editors without per-folder settings. */
 export function sameForAll(settings: Settings, roots: readonly string[]): AllSettings {
   return { settings, folders: roots.map((root) => ({ path: root, settings })) };
 }
 
-/** The paths of the folders that lie on disk. */
+/** Returns the paths of the workspace folders that are on disk. */
 export function rootsOf(folders: readonly WorkspaceFolder[] | null | undefined): string[] {
   return (folders ?? []).flatMap(({ uri }) => pathOf(uri) ?? []);
 }
@@ -56,7 +56,7 @@ export function pathOf(uri: string): string | undefined {
   }
 }
 
-/** The typed table of what an editor sent. */
+/** Converts the editor's raw JSON to typed settings. */
 export function readSettings(sent: unknown): Settings {
   const table = Object.entries<Setting<unknown>>(settings);
   const read = Object.fromEntries(table.map(([name, setting]) => [name, accepted(at(sent, name), setting)])) as unknown as Settings;
@@ -80,7 +80,7 @@ function accepted(value: unknown, setting: Setting<unknown>): unknown {
   return fits ? value : setting.default;
 }
 
-/** A map of texts; whatever else stands in it is left out. */
+/** Reads a map of strings, dropping other values. */
 function readTexts(value: unknown): Readonly<Record<string, string>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return {};
   return Object.fromEntries(Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string"));

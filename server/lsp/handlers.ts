@@ -1,4 +1,4 @@
-/** The one place with requests, tokens and try/catch: each handler asks the session and puts its answer into the protocol's shape. */
+/** The LSP handlers, with cancellation and error handling. Each queries the session and converts the result to protocol types. */
 
 import { url as inspectorUrl } from "node:inspector";
 import {
@@ -71,7 +71,7 @@ import { handleOwners } from "./owners.ts";
 import { toCodeAction, toComparedStates, toMenu, toProtocolRange, toRuleEdits, toVerifyAnswer, toVerifyPlanAnswer } from "./protocol.ts";
 import { handleViews } from "./views.ts";
 
-/** The answer to a question that the editor took back, or that we could not answer. */
+/** The message for a cancelled or failed request. */
 const noAnswer = "The request was cancelled or failed";
 
 export function handle(
@@ -86,7 +86,7 @@ export function handle(
   const display = createDisplay(connection, client, documents);
   const log = logTo(connection);
 
-  /** The answer, or `fallback` where the editor no longer wants it or we failed. */
+  /** Runs a request, returning `fallback` if it is cancelled or fails. */
   async function answer<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T> {
     try {
       const session = await starting;
@@ -106,7 +106,7 @@ export function handle(
 
   /** Documents for which the client shows live data: a live object, owners or a preview. */
   const followed = new Set<string>();
-  /** The editor was told that answers changed, and does not ask again. */
+  /** The editor rejected a refresh request, so it won't fetch the new results. */
   const refused = (error: unknown): void => log("warn", `The editor may show what is out of date. ${safeStack(error)}`);
   tell((session) => {
     session.onRefresh((uris) => {
@@ -134,7 +134,7 @@ export function handle(
   handleOwners(features);
   const views = handleViews(features);
 
-  // What the user does with documents.
+  // Document synchronization.
   const leftAlone = new Set(client.leftAlone);
   connection.onDidOpenTextDocument(({ textDocument: { uri, languageId, version, text } }) => {
     const document = TextDocument.create(uri, languageId, version, text);
@@ -172,7 +172,7 @@ export function handle(
     });
   });
 
-  // What any editor asks.
+  // Standard LSP requests.
   connection.onHover(({ textDocument: { uri }, position }, token) =>
     answer<Hover | null>(token, null, async (session) => {
       const asked = documents.get(uri);
@@ -193,7 +193,7 @@ export function handle(
   );
   connection.onCodeLens(({ textDocument: { uri } }, token) => answer<CodeLens[]>(token, [], (session) => display.lenses(session, uri)));
 
-  // What our own client asks and tells.
+  // Custom requests and notifications from our extension.
   connection.onRequest(aliveRequest, () => inspectorUrl() !== undefined);
   const offsetOf = ({ uri, position }: VerifyParams): number => documents.get(uri)?.offsetAt(position) ?? 0;
   connection.onRequest<VerifyPlanAnswer, void>(verifyPlanRequest, (params: VerifyParams, token: CancellationToken) =>
@@ -272,7 +272,7 @@ export function handle(
   });
   connection.onNotification(visibleNotification, ({ uris }: VisibleParams) => tell((session) => session.setVisible(uris)));
 
-  // What changes around the documents.
+  // Workspace and configuration changes.
   connection.onDidChangeWatchedFiles(({ changes }) =>
     tell((session) => {
       const files = changes.flatMap((change) => pathOf(change.uri) ?? []);
@@ -285,7 +285,7 @@ export function handle(
       const sent = (settings as { readonly fieldOwnership?: unknown } | null)?.fieldOwnership;
       const asked = client.configuration ? await askSettings(connection, folders, log) : undefined;
       if (asked !== undefined) session.configure(asked.settings, asked.folders);
-      // Who can be asked also says what the workspace chose, which what is sent unasked does not.
+      // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace chose.
       else if (sent !== undefined && !client.configuration) {
         const { settings: own, folders: each } = sameForAll(readSettings(sent), rootsOf(folders));
         session.configure(own, each);

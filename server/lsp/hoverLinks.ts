@@ -1,6 +1,6 @@
 /**
- * The last line of a hover: what can be done here, as links that run our own client's commands; for other editors the fixes' names.
- * Invariant: a link holds nothing that others wrote but what is encoded.
+ * Builds a hover's last line: command links for our extension, or plain fix names for other editors.
+ * Invariant: untrusted text appears in a link only in encoded form.
  */
 import type { Position } from "vscode-languageserver";
 import {
@@ -24,7 +24,7 @@ export interface HoverPlace {
   readonly position: Position;
 }
 
-/** The line, undefined where there is nothing to do. `linked`: the editor runs our commands. */
+/** Returns the line, or undefined if there are no actions. `linked`: the editor supports our commands. */
 export function hoverLinks(
   { actions, fixes }: Pick<LocatedHover, "actions" | "fixes">,
   { uri, position }: HoverPlace,
@@ -48,7 +48,7 @@ const actionLinks: Readonly<Record<HoverAction, { readonly label: string; readon
 };
 
 function link(label: string, command: string, title: string | undefined, argument: object): string {
-  // Markdown ends an address at a bracket that encodeURIComponent leaves.
+  // encodeURIComponent leaves parentheses, which would end the Markdown link.
   const args = encodeURIComponent(JSON.stringify([argument])).replace(/[()]/g, (bracket) => (bracket === "(" ? "%28" : "%29"));
   const hint = title === undefined ? "" : ` "${escaped(title).replaceAll('"', "&quot;")}"`;
   return `[${escaped(label)}](command:${command}?${args}${hint})`;

@@ -5,12 +5,12 @@ import type { Log } from "../cluster/ports.ts";
 
 export function logTo({ console }: Pick<Connection, "console">): Log {
   return (level, text) => {
-    // Indented, so that no line of a text that others wrote looks like an entry of its own.
+    // Indent continuation lines, so that untrusted text can't forge a log entry.
     const lines = text.split(/\r?\n/).map(visible).join("\n    ");
     try {
       console[level](lines);
     } catch {
-      // The connection is closed: nobody reads the log any more.
+      // The connection is closed, so there is nowhere to log to.
     }
   };
 }

@@ -1,4 +1,4 @@
-/** The move of all objects of many files to server-side apply, for the editor: to be compared, and as a script with the commands. Loaded when asked for. */
+/** Plans the migration of many files to server-side apply for the editor, as diffs and a script. Loaded on demand. */
 
 import path from "node:path";
 import type { CancellationToken } from "vscode-languageserver";
@@ -20,7 +20,7 @@ import { pathOf } from "./editorSettings.ts";
 
 type States = Extract<MigrateFilesAnswer, { readonly states: unknown }>["states"][number];
 
-/** Nobody compares more; the text tells of all. */
+/** The maximum number of diffs. The text summary still covers all objects. */
 const maxStates = 100;
 /** Larger than any manifest. */
 const maxBytes = 10 * 1024 * 1024;
@@ -69,7 +69,7 @@ export async function migrateFiles(
   }
 }
 
-/** Those that can hold objects. What can't be read is left out: the log tells of it. */
+/** Reads the files that may contain objects. Unreadable files are logged and skipped. */
 async function manifestsIn(paths: readonly string[], folder: string, log: Log): Promise<readonly NamedText[]> {
   const inputs: NamedText[] = [];
   for (const file of paths) {
@@ -82,7 +82,7 @@ async function manifestsIn(paths: readonly string[], folder: string, log: Log): 
   return inputs;
 }
 
-/** Where the move changes more than records. */
+/** Returns the before and after states if the migration changes more than managedFields. */
 function statesOf(file: string, snapshot: Snapshot): readonly States[] {
   const move = migrationOf(snapshot);
   if (move === undefined || "problem" in move || move.removed.length + move.changed.length + move.conflicts.length === 0) return [];
@@ -90,7 +90,7 @@ function statesOf(file: string, snapshot: Snapshot): readonly States[] {
   return "problem" in documents ? [] : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];
 }
 
-/** To be read, then run in a terminal: all but the commands is comments. */
+/** Formats the plan as a shell script, with the explanations as comments. */
 function scriptOf(plan: MigrationPlan, folder: string, undo: string): string {
   const comment = (text: string): string[] => text.split("\n").map((line) => `# ${visible(line)}`.trimEnd());
   return [

@@ -1,7 +1,4 @@
-/**
- * Our findings, fixes and lenses in the protocol's shapes, and what an editor asks for in ours. Here alone offsets become lines and UTF-16
- * columns, and back.
- */
+/** Converts findings, fixes and lenses to LSP types, and LSP requests to ours, including offsets to and from line and UTF-16 column. */
 import { pathToFileURL } from "node:url";
 import {
   type CodeAction,
@@ -58,8 +55,8 @@ const severities: Readonly<Record<Severity, DiagnosticSeverity>> = {
 export const diagnosticSource = "field-ownership";
 
 /**
- * `page`: address of the rule's page. `others`: the open documents, which notes may speak of. `data` names the field by object and path, never by position: a fix looks it up in the text of its
- * own time.
+ * `page`: the rule's documentation URL. `others`: open documents that related information may point to. `data` identifies the
+ * field by object and path, not position, so that a fix can find it after edits.
  */
 export function toDiagnostic(
   document: TextDocument,
@@ -83,7 +80,7 @@ export function toDiagnostic(
   };
 }
 
-/** What is wrong with a `.field-ownership.yaml`. */
+/** Converts a `.field-ownership.yaml` problem to a diagnostic. */
 export function toProblemDiagnostic(document: TextDocument, { range, severity, message }: RulesProblem): Diagnostic {
   return {
     range: toProtocolRange(document, range),
@@ -94,22 +91,19 @@ export function toProblemDiagnostic(document: TextDocument, { range, severity, m
   };
 }
 
-/** Applies all that is safe in a file; an editor may do so at each save. */
+/** The code action kind that applies all safe fixes. Editors may run it on save. */
 const fixAllKind = "source.fixAll.fieldOwnership";
 
 export const removeUnownedKind = "source.removeUnowned.fieldOwnership";
 
 export const codeActionKinds: readonly string[] = [CodeActionKind.QuickFix, fixAllKind, removeUnownedKind];
 
-/** Whether the user chose it. An editor that saves a file asks by itself, and one that says nothing may be doing so. */
+/** Whether the user invoked the action. A request without a trigger kind may be an automatic one on save. */
 export function isAsked({ triggerKind }: CodeActionContext): boolean {
   return triggerKind === CodeActionTriggerKind.Invoked;
 }
 
-/**
- * Which code actions an editor asks for: a kind stands for all below it. Whoever names none wants what belongs to the place, so no source
- * actions.
- */
+/** Determines the requested code action kinds; a kind includes its sub-kinds. Without a filter, source actions are excluded. */
 export function wantedKinds(only: readonly string[] | undefined): Readonly<Record<"quickFix" | "fixAll" | "removeUnowned", boolean>> {
   const wants = (kind: string): boolean => only?.some((asked) => asked === "" || kind === asked || kind.startsWith(`${asked}.`)) === true;
   return {
@@ -119,7 +113,7 @@ export function wantedKinds(only: readonly string[] | undefined): Readonly<Recor
   };
 }
 
-/** `asked`: the diagnostics that the editor has on screen where it asked for fixes; those that the fix resolves are named in it. */
+/** `asked`: the diagnostics in the request. Those that the fix resolves are attached to the action. */
 export function toCodeAction(document: TextDocument, fix: LocatedFix, asked: readonly Diagnostic[], versioned: boolean): CodeAction {
   const keys = new Set(fix.findings.map((finding) => keyOf(toDiagnostic(document, finding))));
   return {
@@ -131,12 +125,12 @@ export function toCodeAction(document: TextDocument, fix: LocatedFix, asked: rea
   };
 }
 
-/** Without the message, which may tell of folded ones too. */
+/** The key omits the message, which may include a count of folded findings. */
 function keyOf({ code, range }: Diagnostic): string {
   return JSON.stringify([code, range.start.line, range.start.character]);
 }
 
-/** All that is safe to fix in a file. `previews`: the user sees what changes before it does, where that is more than one field. */
+/** Builds the fix-all action. `previews`: show a preview first if more than one field changes. */
 export function toFixAll(document: TextDocument, fix: LocatedFix, { versioned, previews }: FixAllOptions): CodeAction {
   const { title, version } = fix;
   if (!previews || fix.findings.length < 2) return { title, kind: fixAllKind, ...toEdit(document, fix, versioned) };
@@ -165,13 +159,13 @@ export function toEdit(
   return { edit: versioned ? { documentChanges: [{ textDocument, edits }] } : { changes: { [edited.uri]: edits } } };
 }
 
-/** The command is our client's. */
+/** Builds a copy-to-clipboard command, which our extension implements. */
 function toCopy(title: string, text: string): Pick<CodeAction, "command"> {
   const params: CopyParams = { text };
   return { command: { title, command: copyCommand, arguments: [params] } };
 }
 
-/** Stands at the object's first line; the command that it names is our client's. */
+/** Places a lens on the object's first line, with a command that our extension implements. */
 export function toCodeLens(document: TextDocument, { range, title, opens, unit, object }: LocatedLens): CodeLens {
   const position = document.positionAt(range.start);
   const { uri } = document;
@@ -192,7 +186,7 @@ export function toMenu(document: TextDocument, { appliedBy, ...rest }: LocatedMe
   };
 }
 
-/** What is written into a `.field-ownership.yaml`, whose text the client has. */
+/** Computes edits to the `.field-ownership.yaml` text that the client sent. */
 export function toRuleEdits({ text, path, chosen }: RuleEditsParams): RuleEditsAnswer {
   const document = TextDocument.create("", "yaml", 0, text);
   const edits = addRule(text, { path, ...chosen });
@@ -214,7 +208,7 @@ export function toVerifyPlanAnswer(plan: VerifyPlan, position: Position): Verify
   };
 }
 
-/** Where nothing would be written, only why. */
+/** Converts a write explanation to a diff, or to the reason why nothing would be written. */
 export function toComparedStates(explained: ExplainedWrite): ComparedStates {
   if ("problem" in explained) return explained;
   const { snapshot, explanation } = explained;

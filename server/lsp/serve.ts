@@ -1,6 +1,6 @@
 /**
- * The language server on one connection. `initialize` is answered before anything heavy is loaded; what the editor sends meanwhile
- * waits in order.
+ * Runs the language server on a connection. `initialize` is answered before heavy modules load; messages received meanwhile are
+ * queued in order.
  */
 
 import {
@@ -24,7 +24,7 @@ import { codeActionKinds } from "./protocol.ts";
 export interface ServerPorts {
   readonly loadCluster: (log: Log) => Promise<Cluster>;
   readonly now: () => number;
-  /** Other than the defaults in tests only. */
+  /** Overridden only in tests. */
   readonly timing?: Pick<SessionOptions, "debounceMs" | "objectsPerFile">;
 }
 
@@ -76,7 +76,7 @@ async function startSession(
   await new Promise((resolve) => setImmediate(resolve));
   const { openSession } = await import("../service/factory.ts");
   const { trusted = false, connected, contexts, settings: sent } = (params.initializationOptions ?? {}) as Partial<InitializationOptions>;
-  // Before anything is asked it must be known of whom: a folder may mean another cluster than the window.
+  // Load folder settings before any cluster request, since a folder may target a different cluster than the window.
   const roots = rootsOf(params.workspaceFolders);
   const { settings, folders } = (await asked) ?? sameForAll(readSettings(sent), roots);
   return openSession({
@@ -103,7 +103,7 @@ async function startSession(
   });
 }
 
-/** An editor that does not answer in time is taken by what it sent at the start. */
+/** Requests the settings with a timeout, after which those sent at initialization are used. */
 function firstSettings(connection: Connection, { workspaceFolders }: InitializeParams, log: Log): Promise<AllSettings | undefined> {
   const asked = askSettings(connection, workspaceFolders ?? [], log);
   const late = new Promise<undefined>((resolve) => {

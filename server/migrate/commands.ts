@@ -1,6 +1,6 @@
 /**
- * The commands that move the objects of a file to server-side apply, and those that undo it. They are for the user's own terminal: nothing is run.
- * Invariant: a file of undo commands is never written over, and holds records only, in which there are no values.
+ * Builds the commands that migrate objects to server-side apply, and their undo commands, for the user to run.
+ * Invariant: an undo file is never overwritten and contains only managedFields, never field values.
  */
 
 import { writeFile } from "node:fs/promises";
@@ -24,12 +24,12 @@ import { withoutInvisible } from "../common/invisible.ts";
 import { codeOf, readRegularFile } from "../files/regularFile.ts";
 import type { AppliedRelease } from "../model/session.ts";
 
-/** What is applied: as kubectl is told, or a chart with the words after it that tell Helm of it. */
+/** What to apply: kubectl arguments, or a chart with its Helm arguments. */
 export type MigrationSource = readonly ["-f" | "-k", string] | ChartSource;
 
 interface ChartSource {
   readonly chart: readonly string[];
-  /** The user gives Helm more than these words. They may hold passwords, or a file that is gone by then. */
+  /** True if some Helm arguments are omitted, since they may contain passwords or name temporary files. */
   readonly isShortened: boolean;
 }
 
@@ -38,11 +38,11 @@ export function chartSource({ chart, values, flags }: AppliedRelease, folder: st
   const relative = (file: string): string => path.relative(folder, file) || ".";
   const isShortened = files.length < values.length || flags.some((flag) => flag.startsWith("--set"));
   const name = relative(chart);
-  // Without a dot Helm may take it for a chart of a repository.
+  // Without `./`, Helm may interpret the path as a repository chart.
   return { chart: [name.startsWith(".") ? name : `./${name}`, ...files.map((file) => `--values=${relative(file)}`)], isShortened };
 }
 
-/** What moves the objects of one apply that go by the same manager, as lines for a shell; comments where nothing is to be run. */
+/** Returns the shell lines that migrate one manager's objects in an apply, or comments if there is nothing to run. */
 export function migrationCommands(
   source: MigrationSource,
   snapshots: readonly Snapshot[],
@@ -72,7 +72,7 @@ function helmUpgrade({ live }: Snapshot, force: boolean, source: ChartSource | u
   return [...(source.isShortened ? ["# Add your other values, as always"] : []), command.trimEnd()];
 }
 
-/** What else is to be done so that the tool of before goes on as before; a sentence for each tool that moved objects. */
+/** Returns one sentence per tool on the extra steps needed to restore its previous behaviour. */
 export function wayBack(moving: readonly { readonly as?: string }[]): readonly string[] {
   const managers = new Set(moving.map(({ as }) => as));
   const advice = [...managers].flatMap((manager) => {
@@ -86,18 +86,18 @@ export function wayBack(moving: readonly { readonly as?: string }[]): readonly s
   return [...new Set(advice)];
 }
 
-/** Brings back the records that an object has now; undefined where its cluster is not known. */
+/** Returns the command that restores an object's current managedFields; undefined if its cluster is unknown. */
 export function undoCommand(snapshot: Snapshot): string | undefined {
   const target = liveTarget(snapshot);
   if (target?.source.from !== "cluster") return undefined;
   const records = valueAt(target.live.object, "metadata", "managedFields") ?? [new Map()];
   const command = kubectl(target, ["patch", resourceArgument(target), "--type=json", "--patch-file=/dev/stdin"]);
   const patch = withoutInvisible(printJson([operation("replace", ["metadata", "managedFields"], records)]));
-  // Records can be longer than an argument may be.
+  // Use a here-document, since managedFields can exceed the argument size limit.
   return command && `${command.trimEnd()} <<'END'\n${patch}\nEND\n`;
 }
 
-/** Writes a file that holds the commands that undo a plan, or finds one that holds just these. Its name, or why there is none. */
+/** Writes a plan's undo script, or reuses an identical one. Returns its name or an error. */
 export async function writeUndo(
   { objects, undo: commands }: { readonly objects: readonly { readonly as?: string }[]; readonly undo: readonly string[] },
   { cwd, name }: { readonly cwd: string; readonly name: string | undefined },
@@ -133,8 +133,8 @@ const undoHead = `# Brings back the records of who set what, as they were before
 # It brings back no values: what the move removed stays removed. What others have set since then is no longer on record as theirs.
 `;
 
-/** Taken in turn, where earlier ones hold other commands. */
+/** Candidate file names, tried in order until one is free or has identical content. */
 const defaultNames: readonly string[] = Array.from({ length: 99 }, (_, index) => `undo-migration${index === 0 ? "" : `-${index + 1}`}.sh`);
 
-/** Some ten thousand objects. */
+/** Enough for tens of thousands of objects. */
 const maxLength = 100 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /**
- * The move of many objects to server-side apply: what will happen to them, and the commands that move them and that bring back who set what. Nothing
- * is run.
+ * Plans the migration of many objects to server-side apply: its effects, its commands, and the commands that restore field
+ * ownership. Nothing is run.
  */
 
 import path from "node:path";
@@ -17,35 +17,35 @@ import type { Plan } from "../model/plan.ts";
 import { listSentObjects, type SentObject } from "../plan/summary.ts";
 import { chartSource, type MigrationSource, migrationCommands, undoCommand, wayBack } from "./commands.ts";
 
-/** Holds no live objects: there may be thousands. */
+/** The plan retains no live objects, since there may be thousands. */
 export interface MigrationPlan {
-  /** Those that were applied client-side. */
+  /** The objects that were applied client-side. */
   readonly objects: readonly MovingObject[];
-  /** How many others nobody knows anything of, since their live objects could not be read. */
+  /** The number of objects whose live state could not be read. */
   readonly unread: number;
-  /** How many are not in the cluster, and how many are. */
+  /** The numbers of objects absent from and present in the cluster. */
   readonly absent: number;
   readonly live: number;
-  /** Lines for a shell, in their order. */
+  /** Shell commands in execution order. */
   readonly commands: readonly string[];
-  /** The text of commands that bring back who set what. */
+  /** The commands that restore managedFields. */
   readonly undo: readonly string[];
 }
 
 export interface MovingObject {
   readonly file: string;
   readonly object: ObjectKey;
-  /** The manager's name from then on. */
+  /** The field manager after the migration. */
   readonly as?: string;
-  /** What happens, in sentences. */
+  /** The migration's effects, as sentences. */
   readonly summary: readonly string[];
-  /** Why nobody can say what happens. */
+  /** Why the effects could not be predicted. */
   readonly notPredicted?: string;
   /** Why the API server refuses the object, with or without conflicts. */
   readonly refused?: string;
-  /** What the apply will fail for; none where it is forced. */
+  /** The conflicts that will fail the apply; empty if it is forced. */
   readonly conflicts: readonly string[];
-  /** Whose records become those of the new manager. */
+  /** The managers whose fields are transferred to the new manager. */
   readonly takenOver: readonly string[];
   readonly removed: readonly string[];
   readonly changed: readonly string[];
@@ -54,7 +54,7 @@ export interface MovingObject {
 export interface MigrationOptions {
   /** Where the commands are to be run. */
   readonly folder: string;
-  /** The user forces what conflicts. */
+  /** Whether the user chose to force conflicts. */
   readonly isForced: boolean;
   /** A file's name in messages and commands. */
   readonly nameOf: (file: string) => string;
@@ -87,10 +87,10 @@ function planApply(name: string, source: MigrationSource, snapshots: readonly Sn
   });
   const moves = found.flatMap(({ move }) => ("problem" in move ? [] : [move]));
   const managers = [...new Set(moves.map(({ applier }) => applier.manager))];
-  // What doesn't move is applied by the same command, and nothing may be taken there.
+  // The same command also applies the objects that don't migrate, so forcing must not take any of their fields.
   const isCalm = snapshots.every((snapshot) => found.some((one) => one.snapshot === snapshot) || isWithoutConflict(snapshot));
   const undo = found.flatMap(({ snapshot }) => undoCommand(snapshot) ?? []);
-  // Without a way back for each of them there are no commands either.
+  // Offer no commands unless every object has an undo command.
   const commands =
     undo.length < found.length
       ? []
@@ -109,7 +109,7 @@ function planApply(name: string, source: MigrationSource, snapshots: readonly Sn
   };
 }
 
-/** There are conflicts, each with nobody else. */
+/** Whether there are conflicts, but none with another party's manager. */
 function isForceHarmless(moves: readonly Migration[]): boolean {
   const contested = moves.filter(({ conflicts }) => conflicts.length > 0);
   return contested.length > 0 && contested.every(conflictsWithItselfOnly);
@@ -156,12 +156,12 @@ function movingObject(file: string, snapshot: Snapshot, move: Migration | NoMigr
   };
 }
 
-/** Whether the move does something to it that nobody may want. */
+/** Whether the migration would conflict, remove fields or be rejected. */
 export function isHarmed({ conflicts, removed, refused }: MovingObject): boolean {
   return conflicts.length + removed.length > 0 || refused !== undefined;
 }
 
-/** The answer first, then the objects that something happens to. */
+/** Formats the plan: the verdict first, then the affected objects. */
 export function planText({ objects, unread, absent, live }: MigrationPlan): string {
   const unknown = `${counted(unread, "object")} could not be read`;
   if (absent > 0 && live + unread === 0)
@@ -178,7 +178,7 @@ export function planText({ objects, unread, absent, live }: MigrationPlan): stri
   ].join("\n\n");
 }
 
-/** "The move to server-side apply will remove fields from 3 of 12 objects, and fail for 1 of 12 objects unless forced" */
+/** Formats the verdict, such as "The move to server-side apply will remove fields from 3 of 12 objects". */
 export function verdictOn(objects: readonly MovingObject[]): string {
   const count = (isMeant: (object: MovingObject) => boolean): number => objects.filter(isMeant).length;
   const all = counted(objects.length, "object");
@@ -196,7 +196,7 @@ export function verdictOn(objects: readonly MovingObject[]): string {
   return `The move to server-side apply will ${verdicts.join(", and ") || `remove no field${objects.length === 1 ? "" : ` from ${all}`}`}${rest}`;
 }
 
-/** How to go back, once the commands for that are written to a file. */
+/** Explains how to undo the migration with the written script. */
 export function undoText({ objects }: MigrationPlan, file: string): string {
   return [
     `To undo it afterwards, run: ${commandLine(["sh", file])?.trimEnd() ?? `sh ${file}`}`,

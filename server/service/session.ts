@@ -1,7 +1,7 @@
 /**
- * The one asynchronous pipeline, for the language server and the command line alike: documents and ports in, answers out.
- * Invariants: an answer is about the newest text and the newest live object; nothing waits for the network but a hover, for 250 ms;
- * what belongs to a closed file is dropped.
+ * The asynchronous pipeline shared by the language server and the CLI.
+ * Invariants: results reflect the latest text and live object; only a hover waits for the network, for 250 ms; a closed file's
+ * state is dropped.
  */
 
 import { memoize } from "../../shared/ownership/memoize.ts";
@@ -31,11 +31,11 @@ import { createVerifications } from "../queries/verifications.ts";
 import { createBuilds, withBuilds } from "../units/builds.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
-/** How often the cluster is asked whether the kinds in view are still what they were. */
+/** The interval at which the schemas of visible kinds are revalidated. */
 const relearnMs = 30_000;
-/** How much later it is before anything is looked at for it: answers say how old something is in minutes. */
+/** The clock's granularity. It can be coarse because ages are shown in minutes. */
 const tickMs = 15_000;
-/** How old a live object may be, in ms, before an edit, or coming into view, has it read again. A save always does. */
+/** The age in ms above which a live object is reread on edit, on becoming visible, and on save. */
 const maxAge = { edit: 30_000, view: 5_000, save: 0 };
 
 export function createSession(options: SessionOptions): Session {
@@ -69,7 +69,7 @@ export function createSession(options: SessionOptions): Session {
 
   const documentCache = createDocumentCache(graph, { recovers: keepsFresh });
   const definitions = createDefinitions(graph, disk, () => diskScanner.look([]));
-  // A kind that was missing may be there now, and its objects with it.
+  // A missing kind may have been installed, so reread objects when schemas change.
   const kinds = createKinds(graph, { custom: definitions.kind, log, isBatch, onChange: () => scheduleAll(maxAge.view) });
   const targets = createTargets(graph, { configured, flags, clock });
   const open = createOpenFiles(graph, disk, targets);
@@ -86,7 +86,7 @@ export function createSession(options: SessionOptions): Session {
   });
   const namespaces = createNamespaces(graph, { live, cluster: () => clusters.load?.(), now, clock, log, searched: definitions.searched });
   const history = createHistory(documentCache);
-  // What a setting or `.field-ownership.yaml` says is for objects that name none: only a flag contradicts those that do.
+  // A namespace from settings or `.field-ownership.yaml` is only a default. Only the flag can conflict with an object's own.
   const namespaceFlag = flags && options.anyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
   const releases = createReleases(graph, {
     given: options.released ?? "",
@@ -133,7 +133,7 @@ export function createSession(options: SessionOptions): Session {
     if (open.all().some(({ path }) => path !== undefined)) await definitions.searchedGitOps(diskMs / 2);
     await lookAround();
     if (await discoverUnits()) await lookAround();
-    // A kustomization that was just found may lie elsewhere than the open files.
+    // A newly found kustomization may be outside the folders scanned so far.
     if (await builds.refresh()) await lookAround();
     followTargets();
     if (pruning.outdate()) scheduleAll(maxAge.edit);
@@ -166,7 +166,7 @@ export function createSession(options: SessionOptions): Session {
     onChange: changeEvents.note,
   });
 
-  /** Once typing has paused. */
+  /** Renders once typing has paused. */
   function buildSoon(): void {
     clearTimeout(building);
     building = setTimeout(buildNow, debounceMs);
@@ -182,7 +182,7 @@ export function createSession(options: SessionOptions): Session {
     for (const file of open.all()) scheduler.schedule(file, ageMs);
   }
 
-  /** Settings or files may say now that an open file means another cluster. */
+  /** Handles a settings or file change that points an open file at another cluster. */
   function followTargets(): void {
     if (!open.haveMoved()) return;
     forgetOthers();
@@ -195,7 +195,7 @@ export function createSession(options: SessionOptions): Session {
     if (open.all().some(({ unit }) => unit?.source.kind === "chart")) buildSoon();
   }
 
-  /** What no open file names is not kept. */
+  /** Evicts cached objects that no open file refers to. */
   function forgetOthers(): void {
     const objects = open.objects();
     const ids = new Set([...objects, ...open.all().flatMap(pruning.missing)].map(({ target, key }) => idIn(target, key)));
@@ -204,7 +204,7 @@ export function createSession(options: SessionOptions): Session {
     live.keepOnly(ids);
   }
 
-  /** Kinds of the files in view: a definition may change while nobody touches an object. */
+  /** Revalidates the schemas of visible files, since a CRD can change without any object changing. */
   function relearn(): void {
     const seen = open.all().filter(isVisible);
     const ofKind = ({ parts }: OpenFile, kind: string): boolean =>
@@ -213,12 +213,12 @@ export function createSession(options: SessionOptions): Session {
   }
   const relearning = keepsFresh ? setInterval(relearn, relearnMs) : undefined;
 
-  /** Clusters that rest after failures are asked again at once: the user may have signed in. */
+  /** Allows an immediate retry of failed clusters, since the user may have signed in. */
   async function resetBackoff(): Promise<void> {
     (await clusters.loaded()?.catch(() => undefined))?.refresh();
   }
 
-  /** What was read is no longer to be shown: it is of another cluster, or of one that may not be asked any more. */
+  /** Discards all cluster data after the target changed or access was revoked. */
   function startOver(): void {
     kinds.forget();
     appliers.startOver();
@@ -273,7 +273,7 @@ export function createSession(options: SessionOptions): Session {
       file.save();
       appliers.forgetGone(file);
       if (file.role.kind === "rules") this.filesChanged([]);
-      // What is applied of it is what is built of it.
+      // For a source file, the rendered output is what gets applied.
       const whole = builds.of(file)?.file ?? file;
       if (whole !== file) whole.save();
       if (builds.isBuilt(file)) buildNow();
@@ -284,7 +284,7 @@ export function createSession(options: SessionOptions): Session {
     close(uri) {
       const file = open.get(uri);
       if (file === undefined) return;
-      // What was not saved goes with it.
+      // Closing discards unsaved edits, so render again.
       if (builds.isBuilt(file) || !file.isSaved) buildSoon();
       scheduler.cancel(file);
       open.remove(uri);
@@ -351,7 +351,7 @@ export function createSession(options: SessionOptions): Session {
       return openService({
         ...others,
         ...now,
-        // What may be asked is decided here: its clusters are those behind the lock.
+        // This session enforces consent: the child session only gets the consent-gated cluster client.
         settings: { ...settings, "cluster.connect": settings["cluster.connect"] === "off" ? "off" : "auto" },
         contexts: Object.fromEntries(contexts),
         ...(load && { cluster: async () => ({ ...(await load()), dispose: () => undefined }) }),
@@ -360,12 +360,12 @@ export function createSession(options: SessionOptions): Session {
     },
     async settled(uri) {
       if (building !== undefined) buildNow();
-      // Who applies a file may be found out late in a large workspace.
+      // In a large workspace, a file's deployer may be discovered late.
       await diskScanner.done();
       await definitions.settled();
       const file = open.get(uri);
       if (file !== undefined) await scheduler.settle(file);
-      // What is built of it is known only now.
+      // The file's builds are only known at this point.
       const built = file === undefined ? [] : (builds.of(file) ?? builds.candidatesOf(file));
       for (const { file: one } of [built, file === undefined ? [] : builds.setIn(file)].flat()) await scheduler.settle(one);
       await kinds.settled();
@@ -394,7 +394,7 @@ export function createSession(options: SessionOptions): Session {
   };
 }
 
-/** Settings without those for which nothing need be read again: how something is applied, checked and shown. */
+/** Strips the settings whose change requires no new cluster reads: how objects are applied, checked and displayed. */
 function reasonsToRead(all: Configured): unknown {
   return JSON.parse(JSON.stringify(all, (key, value: unknown) => (/^(apply|verify|rules|owners)\./.test(key) ? undefined : value)));
 }

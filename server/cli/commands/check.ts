@@ -1,4 +1,4 @@
-/** `check`: what an apply of these files would be refused for, and where. */
+/** The `check` command: reports why and where applying these files would fail. */
 
 import path from "node:path";
 import { codeOf } from "../../files/regularFile.ts";

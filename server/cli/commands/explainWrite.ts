@@ -1,4 +1,4 @@
-/** `explain-write`: what a request that somebody may send would do to a live object, and to who sets what in it. */
+/** The `explain-write` command: predicts how a write request would change a live object and its field ownership. */
 
 import { managerOfUserAgent, type WriteRequest } from "../../../shared/ownership/predictWrite.ts";
 import { bodyIn } from "../../queries/writes.ts";
@@ -12,13 +12,13 @@ import { openNamedObjects, stubUri } from "../namedObjects.ts";
 import { printLine } from "../printable.ts";
 import { writeReport } from "../writeReport.ts";
 
-/** What `explain-write` was asked for: a request that somebody may send. */
+/** The options of `explain-write`, which describe the request. */
 interface WriteOptions extends ClusterOptions, Pick<CheckOptions, "output">, Omit<WriteRequest, "body" | "manager"> {
-  /** "deployment/web"; undefined: the body names it. */
+  /** The target, such as "deployment/web"; undefined if the body names it. */
   readonly object: string | undefined;
   /** The text of the body, or the name of the file that holds it. */
   readonly body: { readonly text: string } | { readonly file: string };
-  /** Undefined: that of the kubectl command that does it. */
+  /** The field manager; defaults to that of the equivalent kubectl command. */
   readonly manager: string | undefined;
 }
 

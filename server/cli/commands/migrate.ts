@@ -1,4 +1,4 @@
-/** `migrate`: what the move to server-side apply will do to the objects of these files, and the commands that move them. */
+/** The `migrate` command: previews the migration to server-side apply and prints the commands that perform it. */
 
 import { keyName } from "../../../shared/ownership/words.ts";
 import { writeUndo } from "../../migrate/commands.ts";
@@ -37,7 +37,7 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
   run: migrate,
 };
 
-/** Tells, and returns the exit code. */
+/** Prints the migration plan and returns the exit code. */
 async function migrate(options: MigrateOptions, environment: Environment): Promise<number> {
   const migrations: MigrationPlan[] = [];
   // A migration starts from how the objects are applied now.
@@ -69,12 +69,12 @@ async function migrate(options: MigrateOptions, environment: Environment): Promi
   );
 }
 
-/** The JSON document. */
+/** The JSON output of `migrate`. */
 interface MigrationReport {
   readonly objects: readonly MovingObject[];
-  /** The file with the commands that undo it. */
+  /** The path of the undo script. */
   readonly undo: string | null;
-  /** Lines for a shell, in their order. */
+  /** Shell commands in execution order. */
   readonly commands: readonly string[];
 }
 
@@ -87,7 +87,7 @@ function withoutMigrated(plan: Plan, { objects }: MigrationPlan): Plan {
   };
 }
 
-/** The answer first, then what to do. */
+/** Formats the plan: the verdict first, then the steps. */
 function textOf(plan: MigrationPlan, undo: string | undefined): string {
   const steps = undo === undefined ? [] : [undoText(plan, undo), ["To do it, run in this order:", ...plan.commands].join("\n")];
   const lines = [planText(plan), ...steps].join("\n\n").split("\n");

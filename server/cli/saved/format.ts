@@ -6,7 +6,7 @@ import type { Capabilities, ClusterAnswer, ClusterKind, ReleaseObjects } from ".
 
 export interface SavedCluster {
   context: string;
-  /** Of objects that name none. */
+  /** The default namespace for objects without one. */
   namespace: string;
   capabilities: Capabilities;
   /** The live objects that hold no Secret value. Other readers of the file see only these. */
