@@ -7,6 +7,8 @@ import { defaultSettings, settings } from "../../shared/settings.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import type { FilesOptions } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
+import { findProgramOutside } from "../files/findProgram.ts";
+import { toolVariables } from "../files/findTool.ts";
 import type { WorkspaceOptions } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { createCliResolver } from "./fetchFlags.ts";
@@ -18,7 +20,8 @@ export function toWorkspaceOptions(
   options: Omit<
     CheckOptions,
     "inputs" | "kustomize" | "chart" | "output" | "color" | "crds" | "verify" | "strict" | "released" | "readRelease"
-  >,
+  > &
+    Partial<Pick<CheckOptions, "chart">>,
   saved: FilesOptions,
   environment: Pick<Environment, "cluster" | "now" | "variables">,
 ): WorkspaceOptions {
@@ -27,6 +30,8 @@ export function toWorkspaceOptions(
     return options.useFileContext ? whole : ownContextsOnly(whole);
   };
   const env = { ...process.env, ...environment.variables };
+  // `--helm` asks for the user's helm, wherever their PATH has it. A chart that is merely found never runs one from the repository.
+  if (options.chart !== undefined) env[toolVariables.helm] ||= findProgramOutside("helm", [], env);
   return {
     settings: {
       ...defaultSettings,

@@ -9,8 +9,9 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createTargets } from "../documents/targets.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusters } from "../live/clusters.ts";
-import type { NamedText, OwnershipService } from "../model/plan.ts";
+import type { NamedText, OwnershipService, Plan } from "../model/plan.ts";
 import type { SessionOptions } from "../model/session.ts";
+import { excuseOtherEnvironment } from "../plan/otherEnvironment.ts";
 import { createSharedCreationCheck } from "../plan/sharedCreations.ts";
 import { filterUnits } from "./affectedUnits.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
@@ -116,7 +117,8 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
             total++;
           }
           onProgress?.(++done, total);
-          yield checkSharedCreations(plan);
+          const isOneOfSeveral = options.together === "found" && sharesBase(workspace, plan);
+          yield checkSharedCreations(isOneOfSeveral ? excuseOtherEnvironment(plan) : plan);
         }
         level = next;
       }
@@ -138,4 +140,10 @@ function createRuleConfig(
 /** The files by whose location `.field-ownership.yaml` configures a unit. */
 function entryFilesOf(unit: ApplyUnit): readonly string[] {
   return [unit.declaredAt.file, entryPathOf(unit)];
+}
+
+/** Whether a failing overlay is one of several variants of a base. */
+function sharesBase({ catalog }: Workspace, { unit, objects }: Plan): boolean {
+  const isShared = (file: string): boolean => catalog.findUnitsUsing(file).some(({ id }) => id !== unit.id);
+  return unit.source.kind === "kustomization" && objects.some(({ action, file }) => action === "fail" && isShared(file));
 }

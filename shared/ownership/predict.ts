@@ -157,8 +157,10 @@ function isFilledInAgain(snapshot: Snapshot, { object }: NonNullable<Prediction[
   if (live.state !== "live") return false;
   const before = withoutManagedFields(live.live.object);
   const after = withDefaults(snapshot, [], object, before).value;
-  // Ignore the last-applied annotation: a client-side apply always writes it, and a replace removes it.
-  const isNoted = snapshot.applier.decided && ["client-side", "replace"].includes(snapshot.applier.with);
+  // Ignore the last-applied annotation: a client-side apply always writes it, and a replace or a deployer's adoption may remove it.
+  const isNoted =
+    snapshot.policy?.adoption?.includesLastAppliedOwners === true ||
+    (snapshot.applier.decided && ["client-side", "replace"].includes(snapshot.applier.with));
   return isNoted ? equalValues(withoutLastApplied(after), withoutLastApplied(before)) : equalValues(after, before);
 }
 

@@ -67,7 +67,9 @@ test.each(["kubectl-client-side-apply", "argocd-controller"])("it takes over wha
   await programs.must("kubectl", ["apply", `--field-manager=${manager}`, "-f", "-"], { input: text("{a: x, b: x, c: x, gone: x}") });
   const now = text("{a: x, b: x, c: x}");
   expect(await findings(`# field-manager: argocd-controller\n${now}`, ["ServerSideApply=true"])).toEqual([
-    expect.stringMatching(/Apply will delete data.gone .*Argo CD/),
+    expect.stringMatching(
+      manager === "argocd-controller" ? /Apply will delete data.gone .*no longer in the file/ : /Apply will delete data.gone .*Argo CD/,
+    ),
   ]);
   await sync(now, "ServerSideApply=true");
   expect(((await live(now)) as { readonly data?: object }).data).toEqual({ a: "x", b: "x", c: "x" });
@@ -93,5 +95,6 @@ test("it prunes what the files no longer have, unless that has Prune=false", asy
   );
   expect(predicted.map(({ keptBecause }) => keptBecause === undefined)).toEqual([true, false]);
   await programs.must("argo", [application], { input: text("stays") });
-  expect((await readAll()).map((one) => one === undefined)).toEqual([true, false]);
+  // The engine deletes in the foreground, which only a garbage collector would finish.
+  expect((await readAll()).map((one) => one === undefined || one.includes("deletionTimestamp"))).toEqual([true, false]);
 });

@@ -1,11 +1,11 @@
 /** Asks our own code about a manifest: a session in this process, or the language server in its own. */
+
 import path from "node:path";
 import type { CodeAction, Diagnostic } from "vscode-languageserver/node";
 import { createCluster } from "../../server/cluster/cluster.ts";
-import { createFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { LocatedFinding, Session } from "../../server/model/session.ts";
-import { createSession } from "../../server/service/session.ts";
+import { openSession } from "../../server/service/factory.ts";
 import { pathFromData } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Status } from "../../shared/messages.ts";
@@ -102,10 +102,10 @@ async function asked<T>(
   tree: Readonly<Record<string, string>> = {},
 ): Promise<T> {
   const { root } = folderWith({ "manifest.yaml": text, ...tree });
-  const session = createSession({
+  const session = openSession({
     settings: readSettings({ cluster: { connect: "auto", kubeconfig }, ...settings }),
     trusted: true,
-    files: createFiles({ roots: [root], liveGlobs: [] }),
+    disk: { roots: [root], liveGlobs: [] },
     cluster: async () => createCluster(),
     now: Date.now,
     debounceMs: 0,

@@ -2,7 +2,7 @@
  * A chart as the real Helm installs it: right after that nothing is found, and after an edit by hand the finding stands at the line that sets the field:
  * of the values, or of a template.
  */
-import { cpSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, test } from "vitest";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
@@ -19,7 +19,8 @@ const deployers = inject("deployers");
 describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   const { root } = folderWith();
   cpSync(path.join(import.meta.dirname, "../data/charts"), root, { recursive: true });
-  const { root: bin } = folderWith();
+  const bin = path.join(root, "bin");
+  mkdirSync(bin);
   symlinkSync(path.join(deployers, helm), path.join(bin, "helm"));
   const programs = programsIn(root, cluster, deployers);
   const namespace = `charts-${helm}`;

@@ -76,7 +76,7 @@ test("a proxy that says nothing holds the shell no longer than the answer takes"
   const { port } = proxy.address() as AddressInfo;
   const away = { server: "https://10.1.2.3:6443", "proxy-url": `socks5://127.0.0.1:${port}` };
   writeFileSync(join(folder, "away"), JSON.stringify(kubeconfigOf(away, {})));
-  const { code, seconds } = await check("-f", "clean.yaml", "--kubeconfig", "away");
+  const { code, seconds } = await check("-f", "clean.yaml", "--kubeconfig", "away", "--request-timeout", "2s");
   proxy.close();
   expect(code).toBe(3);
   expect(seconds).toBeLessThan(20);

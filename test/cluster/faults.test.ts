@@ -79,7 +79,7 @@ const cases: readonly Case[] = [
 ];
 
 /** The real limits, but smaller ones for time and bodies, so that the test is quick. */
-const limits: Partial<Limits> = { answerMs: 5_000, object: { bytes: 4 * 1024 * 1024, values: 150_000 } };
+const limits: Partial<Limits> = { answerMs: 5_000, retryMs: 500, object: { bytes: 4 * 1024 * 1024, values: 150_000 } };
 
 async function withEditor(use: (editor: TroubledEditor) => Promise<void>, changed: Partial<Limits> = {}): Promise<void> {
   const editor = await createTroubledEditor(cluster, { ...limits, ...changed });

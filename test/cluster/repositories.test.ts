@@ -112,7 +112,7 @@ describe.each(names)("%s", (name) => {
     for (const { file } of expected.inFiles) await editor.change(file, () => readFileSync(join(folder, file), "utf8"));
   });
 
-  test("edits in the files since the last commit", async () => {
+  test("edits in the files on disk", async () => {
     const { expected, folder, programs } = it;
     for (const edit of expected.inFiles) {
       const file = join(folder, edit.file);
@@ -120,7 +120,9 @@ describe.each(names)("%s", (name) => {
     }
     const { findings } = await check(programs);
     await programs.must("git", ["checkout", "--quiet", "."]);
-    expect(sorted(findings.map(({ file, code, path }) => ({ file, code, path })))).toEqual(sorted(expected.afterInFiles));
+    expect(sorted(findings.map(({ file, code, path }) => ({ file, code, path })))).toEqual(
+      sorted(expected.afterInFilesOnDisk ?? expected.afterInFiles),
+    );
   });
 
   test("edits by hand", async () => {

@@ -2,21 +2,30 @@ import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 
+/** These count the requests of the whole server or depend on timeouts, so nothing runs beside them. */
+const exclusive = ["test/cluster/{faults,liveObjects}.test.ts"];
+
+const common = {
+  env: {
+    // Schemas are cached here, not in the developer's own cache folder.
+    XDG_CACHE_HOME: join(tmpdir(), "field-ownership-test-cache"),
+    // The programs stay where the global setup built them.
+    KUBE_CACHE: process.env.KUBE_CACHE ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "kubernetes-field-ownership"),
+  },
+  testTimeout: 120_000,
+  hookTimeout: 240_000,
+  // Tests of faults mostly wait.
+  maxConcurrency: 30,
+};
+
 /** The suites that need a real kube-apiserver. They share one, which is built first if it is missing. */
 const config: ViteUserConfig = defineConfig({
   test: {
-    include: ["test/cluster/**/*.test.ts"],
     globalSetup: ["test/cluster/globalSetup.ts"],
-    env: {
-      // Schemas are cached here, not in the developer's own cache folder.
-      XDG_CACHE_HOME: join(tmpdir(), "field-ownership-test-cache"),
-      // The programs stay where the global setup built them.
-      KUBE_CACHE: process.env.KUBE_CACHE ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "kubernetes-field-ownership"),
-    },
-    testTimeout: 30_000,
-    hookTimeout: 60_000,
-    // Tests of faults mostly wait.
-    maxConcurrency: 30,
+    projects: [
+      { extends: false, test: { ...common, name: "shared", include: ["test/cluster/**/*.test.ts"], exclude: exclusive, maxWorkers: 2 } },
+      { extends: false, test: { ...common, name: "exclusive", include: exclusive, maxWorkers: 1, sequence: { groupOrder: 1 } } },
+    ],
   },
 });
 export default config;

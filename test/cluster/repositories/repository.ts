@@ -32,6 +32,8 @@ export interface Expected {
   readonly afterwards: readonly { readonly kubectl: readonly string[]; readonly says: string }[];
   readonly inFiles: readonly { readonly file: string; readonly from: string; readonly to: string }[];
   readonly afterInFiles: readonly Said[];
+  /** The same where the earlier text is unknown, so that a changed list key is part of the note on removals. */
+  readonly afterInFilesOnDisk?: readonly Said[];
 }
 
 /** Arguments of kubectl. `edit`: a sed script that takes the part of the editor that `kubectl edit` opens. */

@@ -83,7 +83,7 @@ const filesOfOthers = {
   "skaffold.yaml": "apiVersion: skaffold/v4beta13\nkind: Config\nmetadata:\n  name: shop\n",
   "docker-compose.yaml": "services:\n  web:\n    image: web\n",
   ".github/workflows/ci.yaml": "on: push\njobs:\n  test:\n    runs-on: ubuntu-latest\n",
-  "chart/values.yaml": "extraObjects:\n  - apiVersion: v1\n    kind: ConfigMap\n",
+  "settings.yaml": "extraObjects:\n  - apiVersion: v1\n    kind: ConfigMap\n",
   "overlay/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [../shop/settings.yaml]\n",
 };
 
