@@ -39,7 +39,7 @@ export function toWorkspaceOptions(
       "apply.with": options.applyWith ?? settings["apply.with"].default,
       "apply.force": options.forceConflicts ? "on" : settings["apply.force"].default,
       "live.files": saved.liveGlobs,
-      // Calling the command line is the permission to ask the cluster.
+      // Running the CLI counts as consent to contact the cluster.
       "cluster.connect": options.live === undefined ? "auto" : "off",
       "cluster.kubeconfig": options.kubeconfig ?? "",
       "cluster.context": options.context ?? "",
@@ -60,7 +60,7 @@ export function toWorkspaceOptions(
   };
 }
 
-/** Credentials go to a context that a repository names only where the user said so. */
+/** Refuses contexts chosen by the repository, so that credentials are sent there only with the user's consent. */
 function ownContextsOnly(cluster: Cluster): Cluster {
   const describe: Cluster["describe"] = (target) => {
     const { context = "", chosenBy } = target;
@@ -82,8 +82,8 @@ export async function savedFiles({ live, recursive }: Pick<CheckOptions, "live" 
 }
 
 /**
- * How far up a `.field-ownership.yaml` is looked for: to the top of the repository, so that it does not matter where one stands in it.
- * Without a repository: to the current folder for files below it, else no further than the file's own.
+ * Finds where the upward search for `.field-ownership.yaml` stops: the repository root, so that the working directory doesn't
+ * matter. Outside a repository it stops at the working directory for files below it, otherwise at the file's folder.
  */
 export function findRepositoryRoots(files: readonly (string | undefined)[], cwd: string): readonly string[] {
   const folders = new Set(files.flatMap((file) => (file === undefined ? [] : [path.dirname(file)])));
