@@ -113,7 +113,8 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
         for (const unit of await findConfiguredUnits(file, text, texts)) {
           const { rendering, ...rendered } = await render(unit, texts);
           const objects = rendering.objects.filter((object) => rendered.release !== undefined || setsContent(object, file));
-          if (objects.length > 0) cached(found, file, () => []).push({ ...rendered, rendering: { ...rendering, objects } });
+          const omittedObjects = rendering.objects.length - objects.length;
+          cached(found, file, () => []).push({ ...rendered, omittedObjects, rendering: { ...rendering, objects } });
         }
       }
       return found;

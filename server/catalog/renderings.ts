@@ -25,7 +25,7 @@ export interface Renderings extends Partial<ChartTargetConsumer> {
   isPart(file: string, role: FileRole["kind"]): boolean;
   /** By path, for each of these files that is applied as part of something; their texts are read as they are here. */
   of(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, PartOf>>;
-  /** What the Flux and Argo CD objects in each of these files apply, with the objects only for which they set something. */
+  /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
   setIn?(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
   /** All that a Flux Kustomization or Argo CD Application applies, with these texts; undefined where not all of it is known. */
   appliedBy?(deployer: DeployerObject, files: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
@@ -52,6 +52,8 @@ export interface RenderedUnit {
   /** The release, where it renders a chart. */
   readonly release?: Release;
   readonly rendering: Rendering;
+  /** How many of the unit's objects `Renderings.setIn` removed from the rendering. */
+  readonly omittedObjects?: number;
   /** The names of the other units that take one of its files. */
   findOtherUnits(file: string): readonly string[];
   /** All that the file may be applied as part of: folders, or files of Flux and Argo CD objects that apply the same folder. */

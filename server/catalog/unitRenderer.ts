@@ -15,7 +15,7 @@ import { createChartRenderer } from "../render/helm/renderer.ts";
 import { createRenderer } from "../render/kustomize/renderer.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import { Refused } from "../render/model.ts";
-import { throwRefusal, toRefusal } from "../render/refusals.ts";
+import { describeCrash, throwRefusal } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { type BuiltObject, listBuiltObjects } from "./builtObjects.ts";
 import type { ChartTargets, RenderedUnit } from "./renderings.ts";
@@ -143,7 +143,7 @@ export function createUnitRenderer(
   async function render(requested: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
     const texts = new Map<string, string>();
     const { unit, release, rendering } = await renderSource(requested, context, texts).catch(
-      (error: unknown): Outcome => ({ unit: requested, rendering: { objects: [], files: new Map(), refusal: toRefusal(error) } }),
+      (error: unknown): Outcome => ({ unit: requested, rendering: { objects: [], files: new Map(), refusal: error instanceof Refused ? error.refusal : describeCrash(error, requested.declaredAt) } }),
     );
     const outside = new Set([...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)));
     // A patch that sets a release's values is where the user changes them.

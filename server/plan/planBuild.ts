@@ -1,4 +1,5 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
+import { counted } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
@@ -25,7 +26,14 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
     },
   });
   const notes = [...(build.rendering.notes ?? []), ...noteReusedValues(build, fragment)];
-  return { ...fragment, notes, gaps: [...(fragment.gaps ?? []), ...listRenderGaps(build)] };
+  return { ...fragment, notes, gaps: [...(fragment.gaps ?? []), ...listRenderGaps(build), ...listOmitted(build)] };
+}
+
+const openOthers = "Open them, or run Check Workspace";
+
+function listOmitted({ unit, omittedObjects = 0 }: Build): Plan["gaps"] {
+  if (omittedObjects === 0) return [];
+  return [{ reason: `${unit.name} also applies ${counted(omittedObjects, "object")} from other files`, nextStep: openOthers, ...unit.declaredAt }];
 }
 
 /** `helm upgrade` without any values reuses those of the last release, which only its Secret holds. */
@@ -51,7 +59,7 @@ export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] 
 /** The gap of a unit that is declared and was not rendered. */
 export function describeUnrendered({ source, declaredAt, name }: ApplyUnit): Plan["gaps"][number] {
   if (source.kind !== "unavailable")
-    return { reason: `the objects that ${name} applies are in other files`, nextStep: "Open them, or run Check Workspace", ...declaredAt };
+    return { reason: `the objects that ${name} applies are in other files`, nextStep: openOthers, ...declaredAt };
   return { reason: source.reason, nextStep: source.nextStep ?? renderYourself, ...declaredAt };
 }
 

@@ -16,7 +16,7 @@ import type { FileRules } from "../files/projectConfig.ts";
 import type { Clusters } from "../live/clusters.ts";
 import { isReadOnlyView } from "../live/dumps.ts";
 import type { LiveStore } from "../live/liveStore.ts";
-import { decidingRelease } from "../live/releases.ts";
+import { findReadableRelease } from "../live/releases.ts";
 import type { LocatedMenu } from "../model/session.ts";
 import { notChecked, skippedIn } from "../plan/skipping.ts";
 import type { Builds } from "../units/builds.ts";
@@ -73,7 +73,8 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
       const { target, path } = file;
       const rules = path === undefined ? undefined : files.rulesOf(path);
       const { live } = snapshot ?? {};
-      const release = snapshot && decidingRelease(snapshot);
+      const readable = snapshot && findReadableRelease(snapshot);
+      const release = readable && { name: readable.name, namespace: readable.namespace, isKnown: readable.isKnown };
       const isFresh = live?.state === "absent" || (live?.state === "live" && live.stale === undefined);
       return {
         ...(status?.icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),

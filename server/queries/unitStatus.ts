@@ -27,8 +27,10 @@ const maxOverlaysInText = 2;
 export function createUnitStatuses(context: QueryContext, items: StatusItems): UnitStatuses {
   const { builds } = context;
 
-  function listOverlays(file: OpenFile): readonly OverlayStatus[] {
-    const overlays = builds.candidatesOf(file).flatMap((build) => {
+  const listOverlays = (file: OpenFile): readonly OverlayStatus[] => listByUrgency(builds.candidatesOf(file));
+
+  function listByUrgency(all: readonly Build[]): readonly OverlayStatus[] {
+    const overlays = all.flatMap((build) => {
       const status = items.of(build.file);
       return status === undefined ? [] : { ...status, build };
     });
@@ -36,9 +38,16 @@ export function createUnitStatuses(context: QueryContext, items: StatusItems): U
   }
 
   function describe(file: OpenFile): FileStatus | undefined {
+    const status = withConfiguredUnits(describeOwn(file), listByUrgency(builds.setIn(file)));
+    const configuresUnits = builds.setIn(file).length + builds.declaredIn(file).length + builds.refusedIn(file).length > 0;
+    // Typing in a plain file must not assemble a plan.
+    return status?.icon === "unchanged" || (status?.icon === "changes" && configuresUnits) ? withGaps(status, file) : status;
+  }
+
+  function describeOwn(file: OpenFile): FileStatus | undefined {
     const build = builds.of(file);
     const status = combineOverlays(listOverlays(file), builds.foldersOf(file).length) ?? items.of(build?.file ?? file);
-    if (status?.icon === "unchanged") return withGaps(status, file);
+    if (status?.icon === "unchanged") return status;
     // The counts are those of the unit, which may be more than this file.
     return build && status?.verdict !== undefined ? { ...status, text: oneLine(`${build.name}: ${status.text}`) } : status;
   }
@@ -47,11 +56,13 @@ export function createUnitStatuses(context: QueryContext, items: StatusItems): U
   function withGaps(status: FileStatus, file: OpenFile): FileStatus {
     const plans = planOpenFile(context, file);
     const { notChecked, fail } = countActions(plans);
-    if (fail > 0) return { ...status, icon: "fails", text: "apply will fail", verdict: "apply will fail" };
+    if (fail > 0 && status.icon === "unchanged") return { ...status, icon: "fails", text: "apply will fail", verdict: "apply will fail" };
     if (notChecked === 0) return status;
     const [reason = "a document does not parse"] = listReasonsNotChecked(plans);
+    const tooltip = `${status.tooltip}\nNot checked: ${oneLine(reason)}`;
+    if (status.icon === "changes") return { ...status, text: `${status.text} · ${notChecked} not checked`, tooltip };
     const verdict = `${notChecked} not checked, no other change`;
-    return { ...status, icon: "information", verdict, text: verdict, tooltip: `${status.tooltip}\nNot checked: ${oneLine(reason)}` };
+    return { ...status, icon: "information", verdict, text: verdict, tooltip };
   }
 
   return {
@@ -65,6 +76,21 @@ export function createUnitStatuses(context: QueryContext, items: StatusItems): U
       const [note] = builds.of(file)?.release === undefined ? [] : planOpenFile(context, file).flatMap(({ notes = [] }) => notes);
       return note === undefined ? status : { ...status, tooltip: `${status.tooltip}\nNote: ${oneLine(note)}` };
     },
+  };
+}
+
+/** What a HelmRelease or Application does to its objects matters more than the change to itself. `units`: most urgent first. */
+function withConfiguredUnits(own: FileStatus | undefined, units: readonly OverlayStatus[]): FileStatus | undefined {
+  const affected = units.filter(({ icon }) => icon === "fails" || icon === "changes");
+  const [first, ...others] = affected;
+  if (first === undefined || own?.icon === "fails" || (own?.icon === "question" && first.icon !== "fails")) return own;
+  const label = ({ build, text }: OverlayStatus): string => oneLine(`${build.name}: ${text}`);
+  return {
+    ...own,
+    icon: first.icon,
+    verdict: first.verdict ?? first.text,
+    text: others.length === 0 ? label(first) : `${label(first)} · ${others.length} more`,
+    tooltip: others.length === 0 ? first.tooltip : affected.map(label).join("\n"),
   };
 }
 

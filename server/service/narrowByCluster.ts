@@ -22,7 +22,9 @@ export async function narrowByCluster(planner: Planner, selections: readonly Sel
         isElsewhere: objects.every(({ action }) => action === "notChecked"),
       })),
     );
-    if (chosen !== undefined) for (const other of candidates.toSpliced(chosen, 1)) dropped.add(other);
+    if (chosen === undefined) continue;
+    // An overlay that could not be rendered may be the one that this cluster runs, so its gap stays in the result.
+    for (const [index, other] of candidates.entries()) if (index !== chosen && planned[index]?.plan.objects.length !== 0) dropped.add(other);
   }
   return selections.filter((selection) => !dropped.has(selection));
 }

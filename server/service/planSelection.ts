@@ -13,6 +13,7 @@ import { listFindings, listSentObjects } from "../plan/summary.ts";
 import { isSetIn, type RenderedObject } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { Selection, Workspace } from "./selectUnits.ts";
+import { planCrashed, planMisconfigured, withUnusedInputs } from "./unplannedInputs.ts";
 
 export interface Planner extends Workspace {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal">): Promise<RenderedUnit>;
@@ -26,6 +27,12 @@ export interface PlannedSelection {
 }
 
 export async function planSelection(planner: Planner, selection: Selection, options: PlanOptions): Promise<PlannedSelection> {
+  const misconfigured = planMisconfigured(planner.files, selection);
+  if (misconfigured !== undefined) return { plan: misconfigured, children: [] };
+  return renderAndPlan(planner, selection, options).catch((error: unknown) => ({ plan: planCrashed(selection, error), children: [] }));
+}
+
+async function renderAndPlan(planner: Planner, selection: Selection, options: PlanOptions): Promise<PlannedSelection> {
   const { unit, inputs, isWhole } = selection;
   if (unit.source.kind === "files") return planAsWritten(planner, selection, options);
 
@@ -44,7 +51,7 @@ export async function planSelection(planner: Planner, selection: Selection, opti
   const writtenPaths = new Set(written.map(({ path }) => path));
   const isRendered = (object: RenderedObject): boolean => isCovered(object) && !writtenPaths.has(object.sources.get("")?.file);
 
-  const plan = await withSession(planner.openSession(rendered), written, options, async (session, uris) => {
+  const planned = await withSession(planner.openSession(rendered), written, options, async (session, uris) => {
     const planWith = (one: RenderedUnit, how: PlanOptions): Promise<Plan> =>
       settleAndPlan(session, unit, [...uris, session.openRendered(one, isRendered)], how);
     if (needsFields) return planWith(rendered, options);
@@ -55,6 +62,7 @@ export async function planSelection(planner: Planner, selection: Selection, opti
     const traced = await render("fields");
     return planWith(traced.rendering.refusal === undefined ? traced : rendered, options);
   });
+  const plan = withUnusedInputs(planned, rendered, inputs.filter(({ path }) => !writtenPaths.has(path)));
   const covered = { ...rendered, rendering: { ...rendered.rendering, objects: rendered.rendering.objects.filter(isCovered) } };
   return {
     plan: options.snapshots && rendered.release !== undefined ? { ...plan, release: rendered.release } : plan,

@@ -46,6 +46,8 @@ export interface Builds {
   candidatesOf(file: OpenFile): readonly Build[];
   /** The builds in which the file's Flux and Argo CD objects set fields. */
   setIn(file: OpenFile): readonly Build[];
+  /** The units that the file configures and that could not be rendered. */
+  refusedIn(file: OpenFile): readonly RenderedUnit[];
   /** Like `Renderings.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed. */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
   /** Whether an outdated build is kept because a line is half typed. No edit, command or dry run may be based on it. */
@@ -100,6 +102,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
 
   const declared = graph.table<readonly ApplyUnit[]>(isSameText);
   const declaredIn = ({ uri }: OpenFile): readonly ApplyUnit[] => declared.get(uri) ?? noUnits;
+  const refused = graph.table<readonly RenderedUnit[]>((before, after) => isSameText(before.map(refusalOf), after.map(refusalOf)));
   let pinned: { readonly build: Build; readonly complete: RenderedUnit } | undefined;
 
   const allOf = (file: OpenFile): readonly Build[] => [...buildsIn(knownOf(file)), ...setIn(file)];
@@ -160,6 +163,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
   return {
     partsOf,
     declaredIn,
+    refusedIn: ({ uri }) => refused.get(uri) ?? noUnits,
     pin(complete, isWanted) {
       const wanted = { ...complete, rendering: { ...complete.rendering, objects: complete.rendering.objects.filter(isWanted) } };
       const file = openBuilt(`${prefix}${complete.unit.id}`, wanted);
@@ -232,8 +236,12 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
             : part && { build: built(part, `${prefix}${part.unit.id}`) };
         if (now === undefined) known.delete(path);
         else if (!holds(buildsIn(knownOf(file)), buildsIn(now))) known.set(path, now);
-        const below = (setBelow?.get(path) ?? []).map(apart);
+        const configured = setBelow?.get(path) ?? [];
+        const below = configured.filter(needsBuild).map(apart);
         if (holds(setIn(file), below)) continue;
+        const unrendered = configured.filter(({ rendering }) => rendering.refusal !== undefined);
+        if (unrendered.length === 0) refused.delete(file.uri);
+        else refused.set(file.uri, unrendered);
         if (below.length === 0) set.delete(path);
         else set.set(path, below);
       }
@@ -276,9 +284,18 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
   };
 }
 
-const noUnits: readonly ApplyUnit[] = [];
+const noUnits: readonly never[] = [];
 
-/** Whether a rendering has all objects that its deployer applies: an Application with several sources has one unit for each. */
+function refusalOf({ unit, rendering }: RenderedUnit): unknown {
+  return [unit.id, rendering.refusal];
+}
+
+/** A chart without objects needs a build too: its upgrade deletes the objects of the last release. */
+function needsBuild({ rendering, release }: RenderedUnit): boolean {
+  return rendering.refusal === undefined && (rendering.objects.length > 0 || release !== undefined);
+}
+
+/** Whether a rendering has all objects that its deployer applies, except for the kinds that its gaps name. */
 function isComplete({ rendering: { leftOut = [], isUnsure } }: RenderedUnit): boolean {
   return leftOut.every(({ kinds }) => kinds !== undefined) && isUnsure !== true;
 }
@@ -346,6 +363,7 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): An
         analysis.dependencies(file),
         builds.problemOf(file),
         builds.declaredIn(file),
+        builds.refusedIn(file),
         ...all.flatMap((build) => [build.rendering, analysis.dependencies(build.file)]),
       ];
     }, areSame),
@@ -381,7 +399,7 @@ function isSameBuild(before: Build, after: Build): boolean {
   // The same files render differently for another cluster or chart version.
   if (textOf(before.rendering) !== textOf(after.rendering) || !isSameText(before.rendering.leftOut, after.rendering.leftOut)) return false;
   // Other units that use the file may be discovered later.
-  const around = ({ name, folders, chosen }: Build): unknown => [name, folders, chosen];
+  const around = ({ name, folders, chosen, omittedObjects }: Build): unknown => [name, folders, chosen, omittedObjects];
   if (!isSameText(around(before), around(after))) return false;
   return before.file === after.file && one.size === other.size && [...one].every(([file, text]) => other.get(file) === text);
 }

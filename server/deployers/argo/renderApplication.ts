@@ -37,7 +37,7 @@ export async function renderApplication(application: LocatedValue, workspace: Un
   }
   if (rendered.length === 0)
     return gaps[0] ? throwRefusal(gaps[0]) : refuseAt(application, "it has no source with a path or chart", "Add spec.source");
-  const rendering = withGaps(rendered.map((one) => one.rendering).reduce(joinRenderings), gaps);
+  const rendering = withGaps(joinSources(rendered.map((one) => one.rendering)), gaps);
   const release = rendered.find((one) => one.release !== undefined)?.release;
   const objects = withDestination(rendering.objects, fieldAt(application, "spec", "destination", "namespace"));
   return { rendering: { ...rendering, objects }, ...(release && { release }) };
@@ -70,6 +70,12 @@ async function applyOverrideFiles({ source, application, workspace }: SourceRequ
   return merged;
 }
 
+/** A source that cannot be rendered is a gap, and the others are still checked. */
+function joinSources(renderings: readonly Rendering[]): Rendering {
+  if (renderings.every(({ refusal }) => refusal !== undefined)) return renderings.reduce(joinRenderings);
+  return renderings.map(({ refusal, ...rest }) => withGaps(rest, refusal === undefined ? [] : [refusal])).reduce(joinRenderings);
+}
+
 function joinRenderings(a: Rendering, b: Rendering): Rendering {
   return {
     ...a,
@@ -78,6 +84,7 @@ function joinRenderings(a: Rendering, b: Rendering): Rendering {
     files: new Map([...a.files, ...b.files]),
     ...(a.leftOut && b.leftOut && { leftOut: [...a.leftOut, ...b.leftOut] }),
     ...(a.errors && b.errors && { errors: [...a.errors, ...b.errors] }),
+    ...(a.crds && b.crds && { crds: [...a.crds, ...b.crds] }),
     ...(a.notes && b.notes && { notes: [...a.notes, ...b.notes] }),
   };
 }

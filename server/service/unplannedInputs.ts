@@ -1,0 +1,40 @@
+/** Accounts for the units and files that yield no planned object, so that none of them passes in silence. */
+import path from "node:path";
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import { entryPathOf } from "../catalog/units.ts";
+import { startOf } from "../deployers/applyUnit.ts";
+import type { Files } from "../files/files.ts";
+import type { NamedText, Plan } from "../model/plan.ts";
+import { assemblePlan } from "../plan/fragment.ts";
+import { describeCrash } from "../render/refusals.ts";
+import type { Selection } from "./selectUnits.ts";
+
+/** A broken `.field-ownership.yaml` could name any cluster or release, so the unit is not rendered. Plain files report it themselves. */
+export function planMisconfigured(files: Files, { unit }: Selection): Plan | undefined {
+  if (unit.source.kind === "files") return undefined;
+  for (const file of [entryPathOf(unit), unit.declaredAt.file]) {
+    const reason = path.isAbsolute(file) ? files.rulesOf(file)?.error : undefined;
+    if (reason !== undefined) return assemblePlan(unit, [{ leftOut: [{ ...startOf(file), reason, broken: true }] }]);
+  }
+  return undefined;
+}
+
+export function planCrashed({ unit }: Selection, error: unknown): Plan {
+  const { message, nextStep, file, range } = describeCrash(error, startOf(unit.declaredAt.file));
+  return assemblePlan(unit, [{ gaps: [{ reason: message, nextStep, file, range }] }]);
+}
+
+/** Adds the named files that a kustomization does not read, and says so if it renders nothing. */
+export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, inputs: readonly NamedText[]): Plan {
+  if (unit.source.kind !== "kustomization") return plan;
+  const unused = inputs.flatMap(({ name, path: file = name, isNamed }) =>
+    isNamed && !rendering.files.has(file) ? { ...startOf(file), reason: `${unit.name} does not apply this file`, broken: false } : [],
+  );
+  const leftOut = [...plan.leftOut, ...unused];
+  if (inputs.length === 0 || rendering.objects.length + plan.objects.length + plan.gaps.length > 0) return { ...plan, leftOut };
+  const reason = `${unit.name} renders no objects`;
+  // kubectl refuses an empty apply, whereas an empty folder is a common placeholder for a controller.
+  return unit.deployer === undefined
+    ? { ...plan, leftOut, gaps: [{ ...unit.declaredAt, reason, nextStep: "List its manifests under resources" }] }
+    : { ...plan, leftOut, notes: [...(plan.notes ?? []), reason] };
+}
