@@ -42,6 +42,7 @@ export function locateFix(file: OpenFile, part: YamlDocument, offer: Offer, amon
     title: offer.title,
     ...(offer.link !== undefined && { link: offer.link }),
     ...(offer.remarks !== undefined && { remarks: offer.remarks }),
+    ...(offer.shortTitle !== undefined && { shortTitle: offer.shortTitle }),
     preferred: offer.preferred,
     findings,
     edits: offer.edits.map(({ range, newText }) => ({ range: moved(range, part.start), newText })),

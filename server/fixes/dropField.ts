@@ -29,9 +29,10 @@ export const dropField: Fix = {
       ...afterwards(snapshot, contested),
       ...(start === undefined ? [] : [isReset ? `${start} at first` : `${start} in a new cluster`]),
     ];
-    const title = withField(path, (name) => `Remove ${name} from the file`, remarks);
+    const describe = (name: string): string => `Remove ${name} from the file`;
+    const [title, shortTitle] = [withField(path, describe, remarks), withField(path, describe)];
     const preferred = isFilled || (start !== undefined && !isReset);
-    return { title, remarks, link: "Remove from file", preferred, onlyWhenAsked: start !== undefined, removes: [{ path }] };
+    return { title, shortTitle, remarks, link: "Remove from file", preferred, onlyWhenAsked: start !== undefined, removes: [{ path }] };
   },
 };
 

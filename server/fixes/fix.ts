@@ -32,6 +32,8 @@ export interface Proposal {
   readonly title: string;
   /** The consequences that the title names in brackets, as far as they fit. */
   readonly remarks?: readonly string[];
+  /** The title without its remarks. */
+  readonly shortTitle?: string;
   /** The link text in the field's hover; absent if the fix belongs only in menus. */
   readonly link?: string;
   /** Marks the recommended fix. At most one per finding is preferred. */

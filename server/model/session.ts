@@ -164,6 +164,8 @@ export interface LocatedFix {
   readonly findings: readonly LocatedFinding[];
   /** The consequences that the title names in brackets, as far as they fit. */
   readonly remarks?: readonly string[];
+  /** The title without its remarks. */
+  readonly shortTitle?: string;
   /** The file that `edits` change, unless it is the one that was asked about. `uri` is set if it is open. */
   readonly otherFile?: { readonly path: string; readonly uri: string | undefined; readonly text: string };
   readonly edits: readonly TextEdit[];

@@ -53,7 +53,7 @@ function translateFix(analysis: Analysis, build: Build, file: OpenFile, finding:
   const overrides = override === undefined || (inPlace && override.file === file.path) ? [] : [locateOverride(build, file, fix, override)];
   if (inPlace === undefined) return overrides;
   const preferred = fix.preferred && others.length + overrides.length === 0;
-  return [...overrides, { ...inPlace, title: nameOtherUsers(inPlace.title, others), preferred }];
+  return [...overrides, { ...inPlace, title: nameOtherUsers(inPlace, others), preferred }];
 }
 
 function fixInPlace(rendered: RenderedFix, file: OpenFile, { path }: LocatedFinding, fix: LocatedFix): LocatedFix | undefined {
@@ -63,7 +63,7 @@ function fixInPlace(rendered: RenderedFix, file: OpenFile, { path }: LocatedFind
   if (!isNull) return { ...fix, edits };
   // A null in a patch is only worth it for a field that somebody sets on every cluster.
   return fix.preferred
-    ? { ...fix, edits, link: "Write null", title: withField(path, (name) => `Write null for ${name}`, fix.remarks) }
+    ? { ...fix, edits, link: "Write null", title: withField(path, describeNull, fix.remarks), shortTitle: withField(path, describeNull) }
     : undefined;
 }
 
@@ -85,11 +85,14 @@ function locateOverride({ rendering, uriOf }: Build, file: OpenFile, fix: Locate
   return { ...fix, title, link: title, edits: [editBetween(before, text)], ...(otherFile && { otherFile }) };
 }
 
-function nameOtherUsers(title: string, others: readonly string[]): string {
+function describeNull(name: string): string {
+  return `Write null for ${name}`;
+}
+
+function nameOtherUsers({ title, shortTitle = title }: LocatedFix, others: readonly string[]): string {
   if (others.length === 0) return title;
   const suffix = `, also for ${others.length === 1 ? others.join() : counted(others.length, "other")}`;
-  // The remark in brackets makes room for it.
-  return (title.length + suffix.length <= maxTitle ? title : title.replace(/ \([^()]*\)$/, "")) + suffix;
+  return (title.length + suffix.length <= maxTitle ? title : shortTitle) + suffix;
 }
 
 /** The safe fixes that an edit of this file makes, one per object. None if other units are made from the file too. */
