@@ -24,7 +24,7 @@ export interface Plan {
   /** In apply order, deletions last. */
   readonly objects: readonly PlannedObject[];
   /** What the apply does beyond `objects` and was not looked at: the whole unit, a remote base, its deletions. */
-  readonly gaps: readonly (NotChecked & SourceLocation)[];
+  readonly gaps: readonly Gap[];
   /** Documents among the inputs that the apply does not send. `broken`: the text is invalid. */
   readonly leftOut: readonly (SourceLocation & { readonly reason: string; readonly broken: boolean })[];
   /** Settings and entries of `.field-ownership.yaml` that have no effect. */
@@ -38,6 +38,11 @@ export interface Plan {
   readonly isPartial?: boolean;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */
   readonly release?: NonNullable<RenderedUnit["release"]>;
+}
+
+interface Gap extends NotChecked, SourceLocation {
+  /** Only the plan of an open file has this gap: a workspace check closes it. */
+  readonly isOutsideOpenFile?: true;
 }
 
 /** The texts that a plan's offsets refer to. */

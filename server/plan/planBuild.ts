@@ -31,9 +31,9 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
 
 const openOthers = "Open them, or run Check Workspace";
 
-function listOmitted({ unit, omittedObjects = 0 }: Build): Plan["gaps"] {
+export function listOmitted({ unit, omittedObjects = 0 }: RenderedUnit): Plan["gaps"] {
   if (omittedObjects === 0) return [];
-  return [{ reason: `${unit.name} also applies ${counted(omittedObjects, "object")} from other files`, nextStep: openOthers, ...unit.declaredAt }];
+  return [{ reason: `${unit.name} also applies ${counted(omittedObjects, "object")} from other files`, isOutsideOpenFile: true, nextStep: openOthers, ...unit.declaredAt }];
 }
 
 /** `helm upgrade` without any values reuses those of the last release, which only its Secret holds. */

@@ -7,7 +7,7 @@ import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlanOptions, VerifyReport } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan, locationOf, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
-import { describeUnrendered, listRenderGaps, planBuild } from "../plan/planBuild.ts";
+import { describeUnrendered, listOmitted, listRenderGaps, planBuild } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import type { Build } from "../units/builds.ts";
@@ -65,7 +65,7 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
   }
 
   const own = [builds.of(file) ?? builds.candidatesOf(file)].flat().map(planOf);
-  const refused = builds.refusedIn(file).map((one) => assemblePlan(one.unit, [{ gaps: listRenderGaps(one), texts: one.rendering.files }, { texts }]));
+  const refused = builds.refusedIn(file).map((one) => assemblePlan(one.unit, [{ gaps: [...listRenderGaps(one), ...listOmitted(one)], texts: one.rendering.files }, { texts }]));
   const plans = [...(own.length > 0 ? own : [planAsWritten()]), ...builds.setIn(file).map(planOf), ...refused];
   const unrendered = builds.declaredIn(file).filter(({ id }) => !plans.some(({ unit }) => unit.id === id));
   return [...plans, ...unrendered.map((unit) => assemblePlan(unit, [{ gaps: [describeUnrendered(unit)], texts }]))];

@@ -46,7 +46,7 @@ export interface Builds {
   candidatesOf(file: OpenFile): readonly Build[];
   /** The builds in which the file's Flux and Argo CD objects set fields. */
   setIn(file: OpenFile): readonly Build[];
-  /** The units that the file configures and that could not be rendered. */
+  /** The units that the file configures and that have no build because all or a part of them could not be rendered. */
   refusedIn(file: OpenFile): readonly RenderedUnit[];
   /** Like `Renderings.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed. */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
@@ -239,7 +239,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
         const configured = setBelow?.get(path) ?? [];
         const below = configured.filter(needsBuild).map(apart);
         if (holds(setIn(file), below)) continue;
-        const unrendered = configured.filter(({ rendering }) => rendering.refusal !== undefined);
+        const unrendered = configured.filter((one) => !needsBuild(one) && (one.rendering.refusal ?? one.rendering.leftOut) !== undefined);
         if (unrendered.length === 0) refused.delete(file.uri);
         else refused.set(file.uri, unrendered);
         if (below.length === 0) set.delete(path);
@@ -286,8 +286,8 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
 
 const noUnits: readonly never[] = [];
 
-function refusalOf({ unit, rendering }: RenderedUnit): unknown {
-  return [unit.id, rendering.refusal];
+function refusalOf({ unit, rendering, omittedObjects }: RenderedUnit): unknown {
+  return [unit.id, rendering.refusal, rendering.leftOut, omittedObjects];
 }
 
 /** A chart without objects needs a build too: its upgrade deletes the objects of the last release. */

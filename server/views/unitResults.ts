@@ -34,7 +34,8 @@ export function mergeResults(
     if (earlier === undefined && plan.objects.length === 0 && known.length > 0) continue;
     const isWhole = unit.id === plan.unit.id && plan.unit.source.kind !== "files" && !plan.isPartial;
     const kept = isWhole ? [] : known.map((part) => ({ ...part, plan: subtract(part.plan, plan) }));
-    results.set(unit.id, { unit, parts: [...kept, newer] });
+    const gaps = plan.gaps.filter(({ isOutsideOpenFile }) => !isOutsideOpenFile || earlier === undefined || isWhole);
+    results.set(unit.id, { unit, parts: [...kept, gaps.length === plan.gaps.length ? newer : { ...newer, plan: { ...plan, gaps } }] });
   }
   return [...results.values()];
 }

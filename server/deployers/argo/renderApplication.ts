@@ -37,7 +37,7 @@ export async function renderApplication(application: LocatedValue, workspace: Un
   }
   if (rendered.length === 0)
     return gaps[0] ? throwRefusal(gaps[0]) : refuseAt(application, "it has no source with a path or chart", "Add spec.source");
-  const rendering = withGaps(joinSources(rendered.map((one) => one.rendering)), gaps);
+  const rendering = withGaps(rendered.map((one) => one.rendering).reduce(joinRenderings), gaps);
   const release = rendered.find((one) => one.release !== undefined)?.release;
   const objects = withDestination(rendering.objects, fieldAt(application, "spec", "destination", "namespace"));
   return { rendering: { ...rendering, objects }, ...(release && { release }) };
@@ -68,12 +68,6 @@ async function applyOverrideFiles({ source, application, workspace }: SourceRequ
     if (patch !== undefined) merged = mergeLocated(merged, patch);
   }
   return merged;
-}
-
-/** A source that cannot be rendered is a gap, and the others are still checked. */
-function joinSources(renderings: readonly Rendering[]): Rendering {
-  if (renderings.every(({ refusal }) => refusal !== undefined)) return renderings.reduce(joinRenderings);
-  return renderings.map(({ refusal, ...rest }) => withGaps(rest, refusal === undefined ? [] : [refusal])).reduce(joinRenderings);
 }
 
 function joinRenderings(a: Rendering, b: Rendering): Rendering {

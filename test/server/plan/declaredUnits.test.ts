@@ -1,6 +1,7 @@
 /** The units that a HelmRelease, an Application or a Flux Kustomization declares, in the editor and on the command line. */
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import { mergeResults } from "../../../server/views/unitResults.ts";
 import { cli } from "../../support/cli.ts";
 import { liveCluster } from "../../support/cluster.ts";
 import { pathWithHelm } from "../../support/helm.ts";
@@ -81,11 +82,10 @@ describe("chart deletions", () => {
 
   test("are not inferred from a source that fails to render, and the other source is checked", async () => {
     const { root, plans, gaps } = await openDeployer(application("shop", "extra"), byArgo("web") + byArgo("extra"), invalidValues);
-    expect(gaps.map(({ reason }) => reason)).toEqual([expect.stringContaining("no such dns"), expect.stringMatching(/^deletions were not/)]);
-    for (const units of [plans, (await check(root)).units]) {
-      expect(namesOf(units, "delete")).toEqual([]);
-      expect(namesOf(units, "unchanged")).toContain("extra");
-    }
+    expect(gaps.map(({ reason }) => reason)).toEqual([expect.stringContaining("no such dns"), "shop also applies 1 object from other files"]);
+    const { units } = await check(root);
+    expect(namesOf([...plans, ...units], "delete")).toEqual([]);
+    expect(namesOf(units, "unchanged")).toContain("extra");
   });
 });
 
@@ -106,18 +106,21 @@ test("a chart that cannot be rendered gives its reason", async () => {
   expect(status?.text).toMatch(/would change.* · 1 not checked$/);
 });
 
-test("the objects that a Flux Kustomization's file does not affect are a gap", async () => {
+test("the objects that a Flux Kustomization's file does not affect are a gap until the workspace is checked", async () => {
   const text = `apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata: {name: extra, namespace: flux}
 spec: {path: ./extra, postBuild: {substitute: {color: red}}}
 `;
-  const { gaps } = await openDeployer(text, "", { "extra/web.yaml": configMap("web", `\${color}`) });
+  const { gaps, plans } = await openDeployer(text, "", { "extra/web.yaml": configMap("web", `\${color}`) });
   expect(gaps.map(({ reason }) => reason)).toEqual(["extra also applies 1 object from other files"]);
+  const checked = plans.map((plan) => ({ ...plan, gaps: [] }));
+  const merged = mergeResults(checked, plans.map((plan) => ({ plan })), () => true);
+  expect(merged.flatMap(({ parts }) => parts.flatMap(({ plan }) => plan.gaps))).toEqual([]);
 });
 
 test("the menu offers to read a release that Helm applies server-side", async () => {
-  const live = objectOf(configMap("web", "grey", ofHelm("helm"))).value;
+  const live = objectOf(configMap("web", "grey", ofHelm("helm")));
   const { cluster } = liveCluster(({ name }) => (name === "web" ? live : undefined), () => undefined, 0);
   const { session, open } = startSession({}, { cluster });
   onTestFinished(() => session.dispose());
