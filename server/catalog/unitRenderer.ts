@@ -143,7 +143,14 @@ export function createUnitRenderer(
   async function render(requested: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
     const texts = new Map<string, string>();
     const { unit, release, rendering } = await renderSource(requested, context, texts).catch(
-      (error: unknown): Outcome => ({ unit: requested, rendering: { objects: [], files: new Map(), refusal: error instanceof Refused ? error.refusal : describeCrash(error, requested.declaredAt) } }),
+      (error: unknown): Outcome => ({
+        unit: requested,
+        rendering: {
+          objects: [],
+          files: new Map(),
+          refusal: error instanceof Refused ? error.refusal : describeCrash(error, requested.declaredAt),
+        },
+      }),
     );
     const outside = new Set([...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)));
     // A patch that sets a release's values is where the user changes them.

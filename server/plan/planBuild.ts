@@ -33,7 +33,14 @@ const openOthers = "Open them, or run Check Workspace";
 
 export function listOmitted({ unit, omittedObjects = 0 }: RenderedUnit): Plan["gaps"] {
   if (omittedObjects === 0) return [];
-  return [{ reason: `${unit.name} also applies ${counted(omittedObjects, "object")} from other files`, isOutsideOpenFile: true, nextStep: openOthers, ...unit.declaredAt }];
+  return [
+    {
+      reason: `${unit.name} also applies ${counted(omittedObjects, "object")} from other files`,
+      isOutsideOpenFile: true,
+      nextStep: openOthers,
+      ...unit.declaredAt,
+    },
+  ];
 }
 
 /** `helm upgrade` without any values reuses those of the last release, which only its Secret holds. */

@@ -65,7 +65,9 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
   }
 
   const own = [builds.of(file) ?? builds.candidatesOf(file)].flat().map(planOf);
-  const refused = builds.refusedIn(file).map((one) => assemblePlan(one.unit, [{ gaps: [...listRenderGaps(one), ...listOmitted(one)], texts: one.rendering.files }, { texts }]));
+  const refused = builds
+    .refusedIn(file)
+    .map((one) => assemblePlan(one.unit, [{ gaps: [...listRenderGaps(one), ...listOmitted(one)], texts: one.rendering.files }, { texts }]));
   const plans = [...(own.length > 0 ? own : [planAsWritten()]), ...builds.setIn(file).map(planOf), ...refused];
   const unrendered = builds.declaredIn(file).filter(({ id }) => !plans.some(({ unit }) => unit.id === id));
   return [...plans, ...unrendered.map((unit) => assemblePlan(unit, [{ gaps: [describeUnrendered(unit)], texts }]))];

@@ -24,7 +24,13 @@ export function toRefusal(error: unknown): Refusal {
 /** Describes an unexpected exception. Its message is left out, since it may quote a Secret or name a temporary file. */
 export function describeCrash(error: unknown, { file, range }: Pick<Refusal, "file" | "range">): Refusal & { readonly nextStep: string } {
   const name = error instanceof Error ? ("code" in error ? String(error.code) : error.name) : "unknown";
-  return { code: "failed", message: `an unexpected error occurred (${name})`, nextStep: "If it happens again, report it as a bug", file, range };
+  return {
+    code: "failed",
+    message: `an unexpected error occurred (${name})`,
+    nextStep: "If it happens again, report it as a bug",
+    file,
+    range,
+  };
 }
 
 export function withGaps(rendering: Rendering, gaps: readonly Refusal[]): Rendering {

@@ -24,7 +24,8 @@ export async function narrowByCluster(planner: Planner, selections: readonly Sel
     );
     if (chosen === undefined) continue;
     // An overlay that could not be rendered may be the one that this cluster runs, so its gap stays in the result.
-    for (const [index, other] of candidates.entries()) if (index !== chosen && planned[index]?.plan.objects.length !== 0) dropped.add(other);
+    for (const [index, other] of candidates.entries())
+      if (index !== chosen && planned[index]?.plan.objects.length !== 0) dropped.add(other);
   }
   return selections.filter((selection) => !dropped.has(selection));
 }

@@ -62,7 +62,11 @@ async function renderAndPlan(planner: Planner, selection: Selection, options: Pl
     const traced = await render("fields");
     return planWith(traced.rendering.refusal === undefined ? traced : rendered, options);
   });
-  const plan = withUnusedInputs(planned, rendered, inputs.filter(({ path }) => !writtenPaths.has(path)));
+  const plan = withUnusedInputs(
+    planned,
+    rendered,
+    inputs.filter(({ path }) => !writtenPaths.has(path)),
+  );
   const covered = { ...rendered, rendering: { ...rendered.rendering, objects: rendered.rendering.objects.filter(isCovered) } };
   return {
     plan: options.snapshots && rendered.release !== undefined ? { ...plan, release: rendered.release } : plan,

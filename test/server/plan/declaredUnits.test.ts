@@ -21,7 +21,11 @@ const ofHelm = (manager: string): string =>
   `, labels: {app.kubernetes.io/managed-by: Helm, helm.toolkit.fluxcd.io/name: shop, helm.toolkit.fluxcd.io/namespace: shop}, annotations: {meta.helm.sh/release-name: shop, meta.helm.sh/release-namespace: shop}${managedBy(manager)}`;
 const byFlux = (name: string): string => configMap(name, "grey", ofHelm("helm-controller"));
 const byArgo = (name: string): string =>
-  configMap(name, "grey", `, annotations: {argocd.argoproj.io/tracking-id: "shop:/ConfigMap:shop/${name}"}${managedBy("argocd-controller")}`);
+  configMap(
+    name,
+    "grey",
+    `, annotations: {argocd.argoproj.io/tracking-id: "shop:/ConfigMap:shop/${name}"}${managedBy("argocd-controller")}`,
+  );
 
 const helmRelease = `apiVersion: helm.toolkit.fluxcd.io/v2
 kind: HelmRelease
@@ -82,7 +86,10 @@ describe("chart deletions", () => {
 
   test("are not inferred from a source that fails to render, and the other source is checked", async () => {
     const { root, plans, gaps } = await openDeployer(application("shop", "extra"), byArgo("web") + byArgo("extra"), invalidValues);
-    expect(gaps.map(({ reason }) => reason)).toEqual([expect.stringContaining("no such dns"), "shop also applies 1 object from other files"]);
+    expect(gaps.map(({ reason }) => reason)).toEqual([
+      expect.stringContaining("no such dns"),
+      "shop also applies 1 object from other files",
+    ]);
     const { units } = await check(root);
     expect(namesOf([...plans, ...units], "delete")).toEqual([]);
     expect(namesOf(units, "unchanged")).toContain("extra");
@@ -95,7 +102,12 @@ test("an unchanged HelmRelease shows that its chart changes an object", async ()
 });
 
 test("a changed HelmRelease shows that its chart fails", async () => {
-  const { status } = await openDeployer(`${helmRelease}  interval: 1m\n`, `${byFlux("web").replace("grey", "red")}immutable: true\n`, {}, helmRelease);
+  const { status } = await openDeployer(
+    `${helmRelease}  interval: 1m\n`,
+    `${byFlux("web").replace("grey", "red")}immutable: true\n`,
+    {},
+    helmRelease,
+  );
   expect(status).toMatchObject({ icon: "fails", text: expect.stringMatching(/^shop: /) });
 });
 
@@ -115,13 +127,21 @@ spec: {path: ./extra, postBuild: {substitute: {color: red}}}
   const { gaps, plans } = await openDeployer(text, "", { "extra/web.yaml": configMap("web", `\${color}`) });
   expect(gaps.map(({ reason }) => reason)).toEqual(["extra also applies 1 object from other files"]);
   const checked = plans.map((plan) => ({ ...plan, gaps: [] }));
-  const merged = mergeResults(checked, plans.map((plan) => ({ plan })), () => true);
+  const merged = mergeResults(
+    checked,
+    plans.map((plan) => ({ plan })),
+    () => true,
+  );
   expect(merged.flatMap(({ parts }) => parts.flatMap(({ plan }) => plan.gaps))).toEqual([]);
 });
 
 test("the menu offers to read a release that Helm applies server-side", async () => {
   const live = objectOf(configMap("web", "grey", ofHelm("helm")));
-  const { cluster } = liveCluster(({ name }) => (name === "web" ? live : undefined), () => undefined, 0);
+  const { cluster } = liveCluster(
+    ({ name }) => (name === "web" ? live : undefined),
+    () => undefined,
+    0,
+  );
   const { session, open } = startSession({}, { cluster });
   onTestFinished(() => session.dispose());
   open("web.yaml", `# field-manager: helm\n# apply-with: server-side\n${configMap("web").slice(4)}`);

@@ -43,7 +43,10 @@ test.each(["-k prod", "-f prod", "-f base/web.yaml", "--helm shop", "--helm shop
 );
 
 test.each(["-k empty", "-f empty"])("a kustomization without objects fails --strict with %s", async (flags) => {
-  const { code, stderr } = await check(`${flags} --strict`, { "empty/kustomization.yaml": "resources: [none.yaml]\n", "empty/none.yaml": "" });
+  const { code, stderr } = await check(`${flags} --strict`, {
+    "empty/kustomization.yaml": "resources: [none.yaml]\n",
+    "empty/none.yaml": "",
+  });
   expect(stderr).toContain("empty renders no objects");
   expect(code).toBe(1);
 });
