@@ -21,13 +21,13 @@ export interface ChartTargetConsumer {
 }
 
 export interface Renderings extends Partial<ChartTargetConsumer> {
-  /** Whether a file may be a part of something that is rendered. */
+  /** Whether a file may be a source of a rendered unit. */
   isPart(file: string, role: FileRole["kind"]): boolean;
-  /** By path, for each of these files that is applied as part of something; their texts are read as they are here. */
+  /** Returns the unit of each file that belongs to one, keyed by path. The given texts override the disk. */
   of(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, PartOf>>;
   /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
   setIn?(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
-  /** All that a Flux Kustomization or Argo CD Application applies, with these texts; undefined where not all of it is known. */
+  /** Renders everything that a deployer object applies, using these texts; undefined if the result is incomplete. */
   appliedBy?(deployer: DeployerObject, files: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
 }
 
@@ -43,9 +43,9 @@ interface UnresolvedPart {
 
 export interface RenderedUnit {
   readonly unit: ApplyUnit;
-  /** "overlays/prod"; the name of the Flux or Argo CD object, where that is not that of another too. */
+  /** The display name, such as "overlays/prod", or the Flux or Argo CD object's name if it is unique. */
   readonly name: string;
-  /** Path of its kustomization, which need not be there where Flux or Argo CD apply the folder. */
+  /** The path of the kustomization file. It need not exist if Flux or Argo CD applies the folder. */
   readonly path: string;
   /** The deployer's object as it is built. */
   readonly by: DeployerObject | undefined;
@@ -56,13 +56,13 @@ export interface RenderedUnit {
   readonly omittedObjects?: number;
   /** The names of the other units that take one of its files. */
   findOtherUnits(file: string): readonly string[];
-  /** All that the file may be applied as part of: folders, or files of Flux and Argo CD objects that apply the same folder. */
+  /** The file's candidate units: folders, or the files of Flux and Argo CD objects that apply the same folder. */
   readonly folders: readonly string[];
-  /** The one of them that this is. */
+  /** The entry of `folders` that identifies this unit. */
   readonly chosen?: string;
 }
 
-/** All files that a kustomization reaches, itself included; or why it can't be read. */
+/** Lists a kustomization's file and all files that it references, or returns why it can't be read. */
 export async function filesOfKustomization(
   folder: string,
   top: string,
