@@ -126,8 +126,11 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
     const deployer = findDeployer(config);
     if (deployer === undefined) return undefined;
     const release = deployer.inventory === undefined ? config.release : undefined;
-    const id = controller === undefined ? file.uri : [controller.file, deployer.kind, controller.namespace, controller.name].join("\n");
-    const [cache, key] = [comparisonsOf(controller ?? file), [targetId(target), release?.namespace, release?.name].join("\n")];
+    // Overlays can give one HelmRelease or Application different values, so each rendered chart is compared by itself.
+    const chart = unit?.source.kind === "chart" ? unit.id : "";
+    const id =
+      controller === undefined ? file.uri : [controller.file, deployer.kind, controller.namespace, controller.name, chart].join("\n");
+    const [cache, key] = [comparisonsOf(controller ?? file), [targetId(target), release?.namespace, release?.name, chart].join("\n")];
     const comparison = cache.get(key) ?? compare({ id, target, unit, deployer, controller, release });
     cache.set(key, comparison);
     return comparison;

@@ -148,3 +148,25 @@ test("the menu offers to read a release that Helm applies server-side", async ()
   await session.settled("web.yaml");
   expect((await session.menuAt("web.yaml", 0))?.release).toEqual({ name: "shop", namespace: "shop", isKnown: false });
 });
+
+test("each overlay of a HelmRelease has its own deletions", async () => {
+  const release = `${helmRelease}  valuesFrom: [{kind: ConfigMap, name: settings, valuesKey: color}]\n`;
+  const overlay = (name: string, color: string): Tree => ({
+    [`${name}/kustomization.yaml`]: "namespace: shop\nresources: [../base, settings.yaml]\n",
+    [`${name}/settings.yaml`]: configMap("settings", `'{"color": "${color}"}'`),
+  });
+  const { session, open } = startSession({
+    ...chart,
+    "shop/templates/web.yaml": configMap("{{ .Values.color }}").slice(4),
+    "base/release.yaml": release,
+    "base/kustomization.yaml": "resources: [release.yaml]\n",
+    ...overlay("dev", "green"),
+    ...overlay("prod", "blue"),
+    "live/all.yaml": byFlux("green") + byFlux("blue"),
+  });
+  onTestFinished(() => session.dispose());
+  open("base/release.yaml", release);
+  await session.settled("base/release.yaml");
+  const plans = await session.plansOf("base/release.yaml");
+  expect(namesOf(plans, "delete").sort()).toEqual(["blue", "green"]);
+});
