@@ -93,7 +93,7 @@ describe("parseCommandLine", () => {
     ["check -f a.yaml --undo=undo.sh", '--undo is a flag of "migrate"'],
     ["migrate -f a.yaml --verify", '--verify is a flag of "check"'],
     ["check -f a.yaml --live=", "flag needs an argument: --live"],
-    ["check -f a.yaml -o yaml", 'invalid value "yaml" for --output: text or json'],
+    ["check -f a.yaml -o yaml", 'invalid value "yaml" for --output: text, json, markdown, github, gitlab, sarif'],
     ["check -f a.yaml --color=red", 'invalid value "red" for --color: auto, always, never'],
     ["check -f a.yaml --force-conflicts=maybe", 'invalid value "maybe" for --force-conflicts: true or false'],
   ])("%s is wrong: %s", (line, message) => {
