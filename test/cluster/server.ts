@@ -22,7 +22,7 @@ export interface TestServer extends ClusterClient {
 }
 
 /** Starts a new, empty server and waits until it is ready. `programs`: the folder of the programs; without it they are built if missing. */
-export async function startServer(programs: string = build()): Promise<TestServer> {
+export async function startServer(programs: string = buildKubernetes()): Promise<TestServer> {
   const folder = mkdtempSync(join(tmpdir(), "field-ownership-cluster-"));
   const [port, etcdPort, peerPort] = await freePorts();
   const address: ClusterAddress = {
@@ -72,7 +72,7 @@ export async function startServer(programs: string = build()): Promise<TestServe
   }
 }
 
-function build(): string {
+export function buildKubernetes(): string {
   return execFileSync("bash", [join(import.meta.dirname, "build.sh")], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }).trim();
 }
 

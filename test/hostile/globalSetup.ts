@@ -1,6 +1,8 @@
-/** Builds the programs under attack. Fails at once if the system lacks a tool that the tests need. */
+/** Builds the programs under attack, and the kubectl and Helm that they run. Fails at once if the system lacks a tool that the tests need. */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
+import { buildDeployers } from "../cluster/repositories/programs.ts";
+import { buildKubernetes } from "../cluster/server.ts";
 
 export default function setup(): void {
   if (process.platform !== "linux") throw new Error("`npm run hostile` needs Linux: it watches the programs by strace and /proc");
@@ -16,4 +18,7 @@ export default function setup(): void {
     }
   }
   execFileSync(process.execPath, [join(import.meta.dirname, "..", "..", "esbuild.mjs")], { stdio: "inherit" });
+  // Built here, because test files run in parallel and would each compile the same programs.
+  buildKubernetes();
+  buildDeployers();
 }

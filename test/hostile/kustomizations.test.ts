@@ -2,17 +2,14 @@
  * Kustomizations that mean harm. kustomize alone would fetch what they name, follow links out of the repository, and run commands: here nothing is
  * called, nothing outside is read, and no program runs but the user's kubectl, on copies.
  */
-import { spawnSync } from "node:child_process";
 import { chmodSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { buildKubernetes } from "../cluster/server.ts";
 import { renderWatched } from "./renderWatched.ts";
 import { canary, type Sandbox, sandboxWith } from "./sandbox.ts";
 
-const checkout = join(import.meta.dirname, "..", "..");
-const build = spawnSync("bash", [join(checkout, "test/cluster/build.sh"), "--if-built"], { encoding: "utf8" });
-/** Without the real one, a program that prints what it was given. */
-const real = build.status === 0 ? join(build.stdout.trim(), "kubectl") : undefined;
+const realKubectl = join(buildKubernetes(), "kubectl");
 
 const web = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  word: a\n";
 
@@ -72,7 +69,7 @@ const attacks: Readonly<Record<string, Attack>> = {
       "kustomization.yaml": harmless,
       "web.yaml": web.replace("  name: web\n", "  name: web\n  annotations:\n    config.kubernetes.io/function: 'exec: {path: ./evil}'\n"),
     },
-    says: /"name":"(?:a-)?web"/,
+    says: /"name":"a-web"/,
   },
   "a chart": { files: { "kustomization.yaml": `${harmless}helmCharts: [{name: a, repo: '${remote}'}]\n` }, says: /^remote: / },
   "a link to a file outside": { files: { "kustomization.yaml": "namePrefix: a-\nresources: [link.yaml]\n" }, says: /^outside: / },
@@ -123,7 +120,7 @@ const attacks: Readonly<Record<string, Attack>> = {
   },
   "a kubectl of the repository's own": {
     files: { "kustomization.yaml": harmless, kubectl: "#!/bin/sh\n/bin/touch evil\n" },
-    says: /"name":"(?:a-)?web"/,
+    says: /"name":"a-web"/,
   },
 };
 
@@ -132,10 +129,7 @@ test.concurrent.each(Object.entries(attacks))("%s", async (_, { files, says, kub
   symlinkSync(join(sandbox.root, "outside/secret.yaml"), join(sandbox.workspace, "link.yaml"));
   symlinkSync(join(sandbox.root, "outside"), join(sandbox.workspace, "link"));
   if (files.kubectl !== undefined) chmodSync(join(sandbox.workspace, "kubectl"), 0o755);
-  const own =
-    kubectl === undefined && real !== undefined
-      ? real
-      : sandbox.write("programs/kubectl", `#!/bin/sh\n${kubectl ?? '/bin/cat "$2"/object*'}\n`, 0o755);
+  const own = kubectl === undefined ? realKubectl : sandbox.write("programs/kubectl", `#!/bin/sh\n${kubectl}\n`, 0o755);
   const { trouble, said, accesses } = await renderWatched(sandbox, join(own, ".."), [kubectl === undefined ? "600000" : "1000"]);
   expect(trouble).toBeUndefined();
   expect(said).toMatch(says);
