@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { columns, printable } from "../server/cli/printable.ts";
 import { code, escaped } from "../server/features/markdown.ts";
 import { unreadableValues } from "../shared/apply/goValues.ts";
-import { nearestName } from "../shared/ownership/schemaProblems.ts";
+import { nearestName } from "../shared/ownership/nearestName.ts";
 import { maskSecret } from "../shared/ownership/secrets.ts";
 import { bundledType } from "../shared/schema/bundled.ts";
 import type { SchemaType } from "../shared/schema/model.ts";

@@ -3,7 +3,8 @@ import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
-import { keyName } from "../../shared/ownership/words.ts";
+import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import { keyName, sourceName } from "../../shared/ownership/words.ts";
 import type { KnownLiveObject } from "../features/liveObject.ts";
 import { processDigest } from "../files/processDigest.ts";
 import { savedAnswer } from "../live/liveAnswers.ts";
@@ -96,12 +97,14 @@ function collect(plans: readonly Plan[], options: ObjectOptions, { stderr }: Env
       objects.push({ ...snapshot, live });
       continue;
     }
-    const name = keyName(object);
-    printLine(
-      stderr,
-      `error: ${"live" in live ? `${name} was saved without --show-managed-fields` : explainNoLiveObject(live, name).problem}`,
-    );
+    printLine(stderr, `error: ${describeUnavailable(live, keyName(object))}`);
     exitCode = Math.max(exitCode, live.state === "absent" || options.live !== undefined ? exitCodes.findings : exitCodes.unreachable);
   }
   return { objects, exitCode };
+}
+
+function describeUnavailable(live: LiveAnswer, name: string): string {
+  if ("live" in live) return `${name} was saved without --show-managed-fields`;
+  if (live.state === "absent") return `${name} was not found in ${sourceName(live.source)}. Check its name, -n and --context`;
+  return explainNoLiveObject(live, name).problem;
 }

@@ -1,5 +1,6 @@
 /** Builds the commander program from the list of commands, and parses a command line with it. */
 import { Command, CommanderError, Option } from "commander";
+import { nearestName } from "../../shared/ownership/nearestName.ts";
 import type { CliCommand } from "./command.ts";
 import { type Flag, ParsedFlags, UsageError } from "./flags.ts";
 import { findPositionals, normalizeFlags } from "./kubectlSyntax.ts";
@@ -22,8 +23,10 @@ export function parseCommandLine(args: readonly string[], commands: readonly Cli
   const [name, topic] = findPositionals(args, allFlags);
   const command = commands.find((candidate) => candidate.name === (name === "help" ? topic : name));
   try {
-    const available = commands.map((candidate) => candidate.name).join(", ");
-    if (command === undefined && name !== undefined && name !== "help") throw new UsageError(`unknown command "${name}": try ${available}`);
+    const names = commands.map((candidate) => candidate.name);
+    const available = names.join(", ");
+    if (command === undefined && name !== undefined && name !== "help")
+      throw new UsageError(`unknown command "${name}": try ${nearestName(name, names) ?? available}`);
     const given = parseFlags(args, command === undefined ? allFlags : [...command.flags, ...globalFlags], commands);
     if (given.boolean("version")) return { kind: "version" };
     if (given.boolean("help") || name === "help" || args.length === 0)

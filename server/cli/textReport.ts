@@ -32,7 +32,8 @@ export function textReport(run: PlanRun, colored: boolean): string {
   const byFirst = new Map([...groups.values()].map((group) => [group[0].finding, group]));
   const answers = new Set<string>();
   const blocks: string[] = [];
-  for (const { findings, object, serverMessage, verified } of run.plans.flatMap(({ objects }) => objects)) {
+  const planned = run.plans.flatMap(({ unit, objects }) => objects.map((one) => ({ ...one, tool: unit.tool })));
+  for (const { findings, object, serverMessage, verified, tool } of planned) {
     const own = findings.flatMap((finding) => {
       const group = byFirst.get(finding);
       return group === undefined ? [] : formatGroup(run, group, paint);
@@ -40,7 +41,7 @@ export function textReport(run: PlanRun, colored: boolean): string {
     blocks.push(...own);
     if (serverMessage !== undefined && (own.length > 0 || !answers.has(serverMessage))) {
       answers.add(serverMessage);
-      blocks.push(formatAnswer(object, "kubectl will answer:", serverMessage.split("\n")));
+      blocks.push(formatAnswer(object, `${tool === "kubectl" ? tool : "the API server"} will answer:`, serverMessage.split("\n")));
     }
     if (verified !== undefined) blocks.push(formatAnswer(object, verified.summary, verified.details));
   }

@@ -75,7 +75,8 @@ function wayOut(snapshot: Snapshot, group: Group<RemovedField>): string | undefi
   if (!group.some(isSerious)) return undefined;
   const them = plural(group.length, "it", "them");
   const restore = `To keep ${them}, add ${them} to the file`;
-  if (applier.decided && applier.with === "replace") return `${restore}, or sync without Replace=true`;
+  if (applier.decided && applier.with === "replace")
+    return `${restore}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}`;
   if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return restore;
   if (applier.with === "client-side") return `To keep ${shortValue(live, 40)}, first ${describeForgetting(snapshot, path)}`;
   return others.length === 0 ? restore : "This happens once, so upgrade at a quiet time";

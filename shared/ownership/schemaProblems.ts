@@ -15,6 +15,7 @@ import type { Problem } from "../typed/problem.ts";
 import { type ValidationError, validationErrors } from "../typed/validate.ts";
 import type { Finding } from "./finding.ts";
 import { memoize } from "./memoize.ts";
+import { nearestName } from "./nearestName.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A schema violation, or a value that a built-in type cannot parse, such as the quantity `1GiB`. */
@@ -124,45 +125,4 @@ export function misspelledFields(snapshot: Snapshot): readonly FieldPath[] {
     const meant = kind === "undeclared" ? meantField(snapshot, path) : undefined;
     return meant === undefined ? [] : [[...path.slice(0, -1), field(meant)]];
   });
-}
-
-/** The most similar name, if any is close. Ignores case, dashes and underscores. */
-export function nearestName(written: string, names: Iterable<string>): string | undefined {
-  if (written.length > longest) return undefined;
-  const max = Math.max(1, Math.floor(written.length / 3));
-  let best: string | undefined;
-  let min = max + 1;
-  for (const name of names) {
-    if (Math.abs(name.length - written.length) > max + 2) continue;
-    const distance = plain(name) === plain(written) ? 0 : editsBetween(plain(written), plain(name));
-    if (distance >= min) continue;
-    best = name;
-    min = distance;
-  }
-  return best;
-}
-
-const longest = 60;
-
-function plain(name: string): string {
-  return name.toLowerCase().replace(/[-_]/g, "");
-}
-
-/** The edit distance, counting insertions, deletions, substitutions and adjacent transpositions. */
-function editsBetween(a: string, b: string): number {
-  let before: number[] = [];
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const same = a[i - 1] === b[j - 1] ? 0 : 1;
-      let min = Math.min((row[j] as number) + 1, (next[j - 1] as number) + 1, (row[j - 1] as number) + same);
-      const swapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
-      if (swapped) min = Math.min(min, (before[j - 2] as number) + 1);
-      next.push(min);
-    }
-    before = row;
-    row = next;
-  }
-  return row[b.length] as number;
 }

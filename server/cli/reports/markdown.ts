@@ -1,4 +1,5 @@
 /** A pull request comment. Text from files and clusters stands only in code spans and blocks, where it cannot become markup or a mention. */
+import { counted } from "../../../shared/ownership/words.ts";
 import { countActions, describeActions } from "../../plan/summary.ts";
 import type { PlanRun } from "../model.ts";
 import { printable } from "../printable.ts";
@@ -34,8 +35,12 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[]): strin
 
 function printHeadline({ plans, isComplete }: PlanRun): string {
   const counts = countActions(plans);
-  const outcome = describeActions(counts) || "nothing was checked";
-  return `### ${counts.fail > 0 ? "Apply will fail" : "Apply plan"}: ${outcome}${isComplete ? "" : "; some inputs could not be read"}`;
+  const others = describeActions({ ...counts, fail: 0 });
+  const outcome =
+    counts.fail > 0
+      ? `Apply will fail for ${counted(counts.fail, "object")}${others && `; ${others}`}`
+      : `Apply plan: ${others || "nothing was checked"}`;
+  return `### ${outcome}${isComplete ? "" : "; some inputs could not be read"}`;
 }
 
 function chooseSection({ severity, isDeletion, code }: Annotation): string {

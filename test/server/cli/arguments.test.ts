@@ -83,6 +83,7 @@ describe("parseCommandLine", () => {
     ["check -f a.yaml --zzz", "unknown flag: --zzz"],
     ["check -f a.yaml -x", "unknown flag: -x"],
     ["check -f a.yaml --__proto__", "unknown flag: --__proto__"],
+    ["chek -f a.yaml", 'unknown command "chek": try check'],
     ["bogus --any -f a.yaml", `unknown command "bogus": try ${names}`],
     ["check -f a.yaml -k prod", "say -f or -k: each is an apply of its own"],
     ["check -k prod --helm shop", "say -k or --helm: each is an apply of its own"],

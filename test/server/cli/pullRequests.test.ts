@@ -87,7 +87,7 @@ test("a comment fits GitHub's limit, with the errors first", async () => {
   ]);
   const { stdout } = await runOn({ ...conflict, ...Object.fromEntries(files) }, "check -o markdown");
   expect(stdout.length).toBeLessThan(65_536);
-  expect(stdout).toMatch(/^### Apply will fail: 1 will fail, 40 to update\n\n#### Errors\n.*\d+ more did not fit/s);
+  expect(stdout).toMatch(/^### Apply will fail for 1 object; 40 to update\n\n#### Errors\n.*\d+ more did not fit/s);
 });
 
 test("SARIF is valid, and fingerprints survive moved lines and other values", async () => {
