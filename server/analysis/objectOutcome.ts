@@ -1,7 +1,10 @@
 /** What an apply does to one object, in a form small enough to keep for every object after its snapshot is dropped. */
 
+import { difference, intersection, isEmpty } from "../../shared/fieldpath/set.ts";
+import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { perhapsReset, removalTexts } from "../../shared/ownership/droppedFields.ts";
 import { isRecreated, outcomeOf } from "../../shared/ownership/outcome.ts";
+import { ownRecord, recordedLeaves } from "../../shared/ownership/owners.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { needsLastRelease } from "../../shared/ownership/unpatchedFields.ts";
 import type { NotChecked } from "../deployers/applyUnit.ts";
@@ -18,6 +21,7 @@ export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean, hasError
   const verdict = isKnown && isParsed ? outcome.verdict : undefined;
   const action = chooseAction(snapshot, verdict);
   const release = decidingRelease(snapshot);
+  const readableRelease = findReadableRelease(snapshot);
   const [mayReset] = release === undefined ? [] : removalTexts(snapshot, perhapsReset(snapshot));
   return {
     action,
@@ -25,13 +29,25 @@ export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean, hasError
     verdict,
     applier,
     live: toLiveStatus(live),
-    readableRelease: findReadableRelease(snapshot),
+    readableRelease,
+    ...(readableRelease && { otherWrites: findOtherWrites(snapshot) }),
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],
     ...(action === "notChecked" && { notChecked: explainNotChecked(snapshot, outcome.uncertain) }),
     ...(release && { release: { ...release, ...(mayReset !== undefined && { mayReset }) } }),
   };
+}
+
+function findOtherWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"] {
+  const { live, applier, object, kind } = snapshot;
+  const entries = live.state === "live" ? live.live.managedFields : [];
+  const others = entries.filter((entry) => entry.subresource !== "status" && !isHelmManager(entry.manager));
+  if (others.length === 0) return undefined;
+  // Only a server-side apply records every field that it sends.
+  const own = applier.decided && applier.with === "server-side" ? ownRecord(snapshot) : undefined;
+  const lost = own && difference(recordedLeaves([object.value], kind), own.fields);
+  return lost && others.some(({ fields }) => !isEmpty(intersection(lost, fields))) ? "displaced" : "elsewhere";
 }
 
 function toLiveStatus(answer: LiveAnswer): LiveStatus {

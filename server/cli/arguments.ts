@@ -4,6 +4,7 @@ import type { ways } from "../../shared/manifest/pathRules.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Capabilities } from "../cluster/ports.ts";
 import type { UnitFilter } from "../model/plan.ts";
+import type { Release } from "../render/helm/release.ts";
 import type { FetchPolicy } from "../sources/policy.ts";
 
 /** Where live objects and schemas come from. */
@@ -61,7 +62,7 @@ export interface ChartFlags {
   /** A folder, a `.tgz`, `REPO/NAME` or an address. */
   readonly folder: string;
   readonly version?: string | undefined;
-  readonly resetValues?: boolean;
+  readonly valuesPolicy?: Release["valuesPolicy"];
   /** The live objects tell whether Helm applies the chart, or kubectl the output of `helm template`. */
   readonly detectsTool?: boolean;
   readonly values: readonly string[];

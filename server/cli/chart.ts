@@ -41,7 +41,7 @@ export async function readRelease(flags: ChartFlags, options: CheckOptions, envi
     values: given.length > 0 ? given : (configured?.values ?? []),
     flags: flags.passed,
     ...(configured && { rules: configured.rules }),
-    ...(flags.resetValues && { resetsValues: true }),
+    ...(flags.valuesPolicy && { valuesPolicy: flags.valuesPolicy }),
   };
   const unit = createReleaseUnit(release, roots);
   return { inputs, problems, unit: flags.detectsTool ? { ...unit, tool: "kubectl" } : unit, isReleaseGuessed: name === undefined };

@@ -25,6 +25,8 @@ const chartFlags: readonly Flag[] = [
   { name: "values", value: "FILE", description: "a values file of the chart (repeatable)" },
   { name: "release", value: "NAME", description: "the release name (default: detected)" },
   { name: "reset-values", description: "the upgrade uses --reset-values" },
+  { name: "reuse-values", description: "the upgrade uses --reuse-values" },
+  { name: "reset-then-reuse-values", description: "the upgrade uses --reset-then-reuse-values" },
   ...helmFlags,
 ];
 
@@ -57,6 +59,8 @@ export const inputFlags: FlagGroup<
     const misplaced = folder === undefined ? chartFlags.find(({ name }) => given.list(name).length > 0) : undefined;
     if (misplaced !== undefined) throw new UsageError(`--${misplaced.name} is for a chart: say --helm CHART`);
     const passed = helmFlags.flatMap(({ name }) => given.list(name).map((value) => `--${name}=${value}`));
+    // As in Helm, the first of these wins.
+    const valuesPolicy = (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => given.boolean(`${policy}-values`));
     const chart =
       folder === undefined
         ? undefined
@@ -66,7 +70,7 @@ export const inputFlags: FlagGroup<
             release: given.string("release"),
             passed,
             version: given.string("chart-version"),
-            ...(given.boolean("reset-values") && { resetValues: true }),
+            ...(valuesPolicy && { valuesPolicy }),
           };
     const [kubeVersion, apiVersions] = [given.string("kube-version"), given.list("api-versions").flatMap((list) => list.split(","))];
     const capabilities = { ...(kubeVersion !== undefined && { kubeVersion }), ...(apiVersions.length > 0 && { apiVersions }) };
@@ -122,7 +126,7 @@ export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "relea
     { name: "server-side", description: "the apply uses --server-side" },
     { name: "apply-with", value: "METHOD", description: `${ways.join(", ")} (default: detected)` },
     { name: "released", value: "FILE", description: "the manifest of the last Helm release (helm get manifest)" },
-    { name: "read-release", description: "read that manifest from Helm's release Secret" },
+    { name: "read-release", description: "read that manifest, and reused values, from Helm's release Secret" },
     { name: "take-ownership", description: "the Helm upgrade uses --take-ownership" },
   ],
   read(given) {

@@ -142,7 +142,8 @@ function toClusterOptions({ verify, readRelease }: CheckOptions, say: (line: str
     }),
     ...(readRelease && {
       readReleases: {
-        onRead: (release) => say(`reading the Secret of Helm's ${release}: only its manifest is used`),
+        onRead: (release, parts) =>
+          say(`reading the Secret of Helm's ${release}: only its ${parts} ${parts === "manifest" ? "is" : "are"} used`),
         onProblem: (problem) => say(`warning: ${problem}`),
       },
     }),

@@ -1,16 +1,16 @@
 /**
- * Which releases of Helm there are, and what it deployed last with one: the manifest and apply method, from the Secret in which Helm keeps the release.
- * Invariant: nothing else of that Secret leaves this file, neither values nor notes, and no text of a server that may quote them.
+ * Lists Helm releases, and reads the manifest, the apply method and on request the values of one from its Secret.
+ * Invariant: nothing else of that Secret leaves this file, and no text of a server that may quote it.
  * Counterpart in Go: Helm's storage/driver.
  */
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import { parseJson } from "../../shared/fieldpath/json.ts";
-import { isList, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import type { Connection } from "./connection.ts";
 import type { NotOk, Size } from "./model.ts";
 import { withoutDetails } from "./objectPlace.ts";
-import type { HelmRelease, ReleaseAnswer, SeenRelease, StoredRelease } from "./ports.ts";
+import type { HelmRelease, ReleaseAnswer, ReleaseQuery, SeenRelease, StoredRelease } from "./ports.ts";
 
 const maxListed = 500;
 
@@ -45,7 +45,7 @@ const statuses = ["deployed", "failed"];
 
 export async function releasedManifest(
   connection: Pick<Connection, "get">,
-  release: HelmRelease,
+  release: ReleaseQuery,
   max: Size,
   signal: AbortSignal,
 ): Promise<ReleaseAnswer> {
@@ -59,7 +59,9 @@ export async function releasedManifest(
     if (got.state !== "ok") return { problem: whyNot(got, release) };
     const newest = newestOf(got.body);
     if (newest === undefined) continue;
-    return (await decodeRelease(newest, max)) ?? { problem: `the Secret of release ${name} holds nothing that Helm wrote, or too much` };
+    return (
+      (await decodeRelease(newest, max, release)) ?? { problem: `the Secret of release ${name} holds nothing that Helm wrote, or too much` }
+    );
   }
   return { problem: `namespace ${namespace} has no Secret of a release ${name}: Helm may keep it elsewhere (HELM_DRIVER)` };
 }
@@ -80,10 +82,16 @@ function newestOf(list: Value): Value | undefined {
  * Decodes a release Secret: Kubernetes' base64, Helm's base64, gzip, then JSON. The size is bounded, since a few KB can expand to
  * gigabytes.
  */
-async function decodeRelease(secret: Value, { bytes, values }: Size): Promise<StoredRelease | undefined> {
+async function decodeRelease(secret: Value, { bytes, values }: Size, { withValues }: ReleaseQuery): Promise<StoredRelease | undefined> {
   const packed = Buffer.from(Buffer.from(stringAt(secret, "data", "release") ?? "", "base64").toString("latin1"), "base64");
   const text = await promisify(gunzip)(packed, { maxOutputLength: bytes }).catch(() => undefined);
   const release = text && parseJson(text.toString(), "copies", values).value;
   const manifest = stringAt(release, "manifest");
-  return manifest === undefined ? undefined : { manifest, ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }) };
+  if (manifest === undefined) return undefined;
+  const mapAt = (...keys: readonly string[]): ValueMap => [valueAt(release, ...keys)].find(isMap) ?? new Map();
+  return {
+    manifest,
+    ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }),
+    ...(withValues && { values: { supplied: mapAt("config"), chartDefaults: mapAt("chart", "values") } }),
+  };
 }

@@ -1,5 +1,5 @@
 /** The cluster module's public interface. Failures are returned as states with a message. */
-import type { Value } from "../../shared/fieldpath/value.ts";
+import type { Value, ValueMap } from "../../shared/fieldpath/value.ts";
 import type { DryRunOutcome, LiveAnswer, LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 
@@ -147,6 +147,12 @@ export interface StoredRelease {
   readonly manifest: string;
   /** Its `apply_method` is `ssa`. Helm 3 writes none. */
   readonly isServerSide?: true;
+  /** Present only on request. They may be secret. */
+  readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
+}
+
+export interface ReleaseQuery extends HelmRelease {
+  readonly withValues?: boolean;
 }
 
 /** The live objects that carry a release's annotations, and the kinds that could not be searched. */
@@ -196,7 +202,7 @@ export interface Cluster {
   /** Lists metadata only. `namespaces`: those of the release's objects. */
   releaseObjects(target: ClusterTarget, release: HelmRelease, namespaces: readonly string[], signal: AbortSignal): Promise<ReleaseObjects>;
   /** Reads the Secret of a Helm release, in `release.namespace`. Only where a user asks for it. */
-  releasedManifest(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<ReleaseAnswer>;
+  releasedManifest(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<ReleaseAnswer>;
   /** The metadata and spec of all its objects; none where they cannot all be listed. */
   listObjects(target: ClusterTarget, resource: ListedResource, signal: AbortSignal): Promise<readonly Value[]>;
   /** Invalidates cached discovery and schemas. */

@@ -1,13 +1,14 @@
-/** The capabilities and namespace that a unit's charts are rendered with: from flags, else from saved files, else from the unit's cluster. */
+/** What a unit's charts are rendered with: capabilities, namespace and stored values, from flags, saved files or the unit's cluster. */
 import { isList, stringAt, textsAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations, releaseNameAnnotation } from "../../shared/manifest/helmMetadata.ts";
 import type { ChartTargets } from "../catalog/renderings.ts";
 import { entryPathOf } from "../catalog/units.ts";
-import type { Capabilities, ClusterTarget } from "../cluster/ports.ts";
+import type { Capabilities, ClusterTarget, HelmRelease, StoredRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Targets } from "../documents/targets.ts";
 import type { Files } from "../files/files.ts";
 import type { Clusters } from "./clusters.ts";
+import { describeRelease } from "./releases.ts";
 
 interface TargetSources {
   readonly files: Pick<Files, "rulesOf" | "savedMentioning">;
@@ -17,10 +18,15 @@ interface TargetSources {
   readonly given?: Capabilities | undefined;
 }
 
+export interface LastReleaseReader {
+  /** Reads a release's Secret with its values, after announcing it. Undefined where it cannot be read. */
+  readLastRelease(unit: ApplyUnit, release: HelmRelease, announce: (release: string) => void): Promise<StoredRelease | undefined>;
+}
+
 /** A cluster that hangs must not hold up rendering for long. */
 const maxWaitMs = 10_000;
 
-export function createChartTargets({ files, targets, clusters, given }: TargetSources): ChartTargets {
+export function createChartTargets({ files, targets, clusters, given }: TargetSources): ChartTargets & LastReleaseReader {
   function resolveTarget(unit: ApplyUnit): { readonly target: ClusterTarget; loadCluster: Clusters["loadAllowed"] } {
     const entry = entryPathOf(unit);
     const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.rulesOf(entry);
@@ -44,6 +50,16 @@ export function createChartTargets({ files, targets, clusters, given }: TargetSo
       if (only !== undefined && other === undefined) return only;
       const description = (await loadCluster())?.describe(target);
       return description === undefined || "problem" in description ? undefined : description.namespace;
+    },
+    async readLastRelease(unit, { name, namespace }, announce) {
+      const { target, loadCluster } = resolveTarget(unit);
+      const cluster = await loadCluster();
+      const description = cluster?.describe(target);
+      if (cluster === undefined || description === undefined || "problem" in description) return undefined;
+      announce(describeRelease(name, description.context, namespace));
+      const answer = await cluster.releasedManifest(target, { name, namespace, withValues: true }, new AbortController().signal);
+      // The problem is reported when the manifest is read, which happens only if the release has objects.
+      return "problem" in answer ? undefined : answer;
     },
   };
 }

@@ -97,6 +97,10 @@ export function createReleases(graph: Graph, { given, takesOwnership, live, clus
   };
 }
 
+export function describeRelease(name: string, context: string, namespace: string): string {
+  return `release ${name} (context ${context}, namespace ${namespace})`;
+}
+
 /** The release whose last manifest decides what a client-side upgrade does to the object. */
 export function decidingRelease({ applier, live, released }: Snapshot): DecidingRelease | undefined {
   if (!applier.decided || applier.with !== "helm3" || live.state !== "live") return undefined;

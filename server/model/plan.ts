@@ -77,6 +77,8 @@ export interface ObjectOutcome {
   /** The Helm release whose last manifest decides what the apply removes. */
   readonly release?: DecidingRelease;
   readonly readableRelease?: ReadableRelease | undefined;
+  /** For an object of a release, whether others wrote to it. `displaced`: Helm's last apply does not own a field that they own and it sends. */
+  readonly otherWrites?: "elsewhere" | "displaced" | undefined;
   /** Why no live object was looked up: the name is generated or has a placeholder, or the object is a hook. */
   readonly unnamed?: string;
 }
@@ -186,8 +188,8 @@ export interface PlanOptions {
   readonly locations?: boolean;
   /** Asks for a server-side dry run of each object, and is called before each is sent. */
   readonly onDryRun?: (request: PlannedDryRun) => void;
-  /** Allows reading the Secrets in which Helm keeps its releases. `onRead` is called before each read. */
-  readonly readReleases?: { onRead(release: string): void; onProblem(problem: string): void };
+  /** Allows reading the Secrets in which Helm keeps its releases. `onRead` is called before each is read. */
+  readonly readReleases?: { onRead(release: string, parts: "manifest" | "manifest and values"): void; onProblem(problem: string): void };
   /** `total` grows as units turn out to declare others. */
   readonly onProgress?: (done: number, total: number) => void;
   readonly signal?: AbortSignal;

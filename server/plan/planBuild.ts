@@ -1,8 +1,8 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
-import { counted } from "../../shared/ownership/words.ts";
+import { counted, keyName } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import type { Plan, PlanOptions } from "../model/plan.ts";
+import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
 import { type Refusal, sourceAt } from "../render/model.ts";
 import type { Build } from "../units/builds.ts";
 import { locateFinding, locateOrigin } from "../units/sourceLocations.ts";
@@ -25,8 +25,12 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
       return text === undefined ? [] : selectFixes(context.fixesAt(context.fileAt(file, text), range, build), code, file);
     },
   });
-  const notes = [...(build.rendering.notes ?? []), ...noteReusedValues(build, fragment)];
-  return { ...fragment, notes, gaps: [...(fragment.gaps ?? []), ...listRenderGaps(build), ...listOmitted(build)] };
+  const stored = reportStoredValues(build, fragment.objects ?? [], (context.sources.pruning.of(build.file)?.objects.length ?? 0) > 0);
+  return {
+    ...fragment,
+    notes: [...(build.rendering.notes ?? []), ...stored.notes],
+    gaps: [...(fragment.gaps ?? []), ...listRenderGaps(build), ...listOmitted(build), ...stored.gaps],
+  };
 }
 
 const openOthers = "Open them, or run Check Workspace";
@@ -43,14 +47,29 @@ export function listOmitted({ unit, omittedObjects = 0 }: RenderedUnit): Plan["g
   ];
 }
 
-/** `helm upgrade` without any values reuses those of the last release, which only its Secret holds. */
-function noteReusedValues({ unit, release }: Build, { objects = [] }: PlanFragment): readonly string[] {
-  if (unit.tool !== "helm" || release === undefined || release.resetsValues || release.values.length + release.flags.length > 0) return [];
-  if (!objects.some(({ live, applier }) => live?.state === "live" && applier?.decided && applier.manager === "helm")) return [];
-  const command = `helm get values ${release.name} -n ${release.namespace} -o yaml`;
-  return [
-    `checked with the chart's defaults, but an upgrade without values reuses the stored ones: give what "${command}" prints as values`,
-  ];
+/**
+ * `helm upgrade` without any values reuses those of the last release, which only its Secret holds. If the chart's defaults render what
+ * Helm alone wrote, the stored values have no effect and nothing is said.
+ */
+function reportStoredValues(
+  { unit, release, rendering }: Build,
+  objects: readonly PlannedObject[],
+  hasDeletions: boolean,
+): Required<Pick<Plan, "notes" | "gaps">> {
+  const nothing = { notes: [], gaps: [] };
+  if (unit.tool !== "helm" || release === undefined || rendering.storedValues === undefined) return nothing;
+  if (rendering.storedValues === "read") return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
+  if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return nothing;
+  const nextStep = `Use --read-release, or give the output of "helm get values ${release.name} -n ${release.namespace} -o yaml" as values`;
+  // The defaults agree with another manager, so only a stored value can tell whether Helm conflicts with it.
+  const displaced = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
+  if (displaced !== undefined) {
+    const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${keyName(displaced.object)}`;
+    return { notes: [], gaps: [{ reason, nextStep, ...unit.declaredAt }] };
+  }
+  const isSettled = ({ action, otherWrites }: PlannedObject): boolean => action === "unchanged" && otherWrites === undefined;
+  if (!hasDeletions && objects.every(isSettled)) return nothing;
+  return { notes: [`checked with the chart's defaults, but an upgrade without values reuses the stored ones. ${nextStep}`], gaps: [] };
 }
 
 /** What a unit applies that is missing from its rendering: all of it, or the parts that could not be rendered. */

@@ -27,6 +27,8 @@ export interface Rendering {
   readonly notes?: readonly string[];
   /** The texts in a chart's `crds/` folders, which Helm installs once and never upgrades. */
   readonly crds?: readonly string[];
+  /** Set if `helm upgrade` would reuse the values of the last release. `unread`: the chart's defaults were rendered instead. */
+  readonly storedValues?: "read" | "unread";
 }
 
 export interface RenderedObject {

@@ -1,5 +1,5 @@
 /** The interface that kustomize and Helm rendering share. */
-import type { Capabilities } from "../cluster/ports.ts";
+import type { Capabilities, HelmRelease, StoredRelease } from "../cluster/ports.ts";
 import type { SourceResolver } from "../sources/model.ts";
 import type { Rendering } from "./model.ts";
 
@@ -20,4 +20,6 @@ export interface RenderContext {
   readonly sources?: SourceResolver;
   /** Asks the target cluster. It is called only for a chart that depends on the answer. */
   readonly capabilities?: () => Promise<Capabilities>;
+  /** Reads the last release with its values, where the user allows it. It is called only for an upgrade that reuses them. */
+  readonly readLastRelease?: (release: HelmRelease) => Promise<StoredRelease | undefined>;
 }

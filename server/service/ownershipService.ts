@@ -45,11 +45,13 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   const configured = { settings, folders, trusted, contexts: new Map(Object.entries(contexts)) };
   const targets = createTargets(createGraph(), { configured: () => configured, flags, clock });
   const clusters = createClusters({ ...options, files, ...(shareCluster && { cluster: shareCluster }) });
-  catalog.useChartTargets(createChartTargets({ files, targets, clusters, given }));
+  const chartTargets = createChartTargets({ files, targets, clusters, given });
+  catalog.useChartTargets(chartTargets);
 
   const planner: Planner = {
     ...workspace,
     render: (unit, context) => catalog.render(unit, { ...context, open: texts }),
+    readLastRelease: chartTargets.readLastRelease,
     openSession: (rendered) =>
       createSession({
         ...options,

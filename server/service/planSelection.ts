@@ -2,9 +2,12 @@
 
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
+import type { StoredRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
+import type { LastReleaseReader } from "../live/chartTargets.ts";
+import { describeRelease } from "../live/releases.ts";
 import type { NamedText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { listRenderGaps } from "../plan/planBuild.ts";
@@ -15,8 +18,8 @@ import type { RenderContext } from "../render/renderer.ts";
 import type { Selection, Workspace } from "./selectUnits.ts";
 import { planCrashed, planMisconfigured, withUnusedInputs } from "./unplannedInputs.ts";
 
-export interface Planner extends Workspace {
-  render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal">): Promise<RenderedUnit>;
+export interface Planner extends Workspace, LastReleaseReader {
+  render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
   openSession(rendered: RenderedUnit | undefined): Session;
 }
 
@@ -29,7 +32,34 @@ export interface PlannedSelection {
 export async function planSelection(planner: Planner, selection: Selection, options: PlanOptions): Promise<PlannedSelection> {
   const misconfigured = planMisconfigured(planner.files, selection);
   if (misconfigured !== undefined) return { plan: misconfigured, children: [] };
-  return renderAndPlan(planner, selection, options).catch((error: unknown) => ({ plan: planCrashed(selection, error), children: [] }));
+  return renderAndPlan(planner, selection, announceOnce(options)).catch((error: unknown) => ({
+    plan: planCrashed(selection, error),
+    children: [],
+  }));
+}
+
+/** A release's Secret may be read twice: for its values before rendering, and for its manifest after. */
+function announceOnce(options: PlanOptions): PlanOptions {
+  const { readReleases } = options;
+  if (readReleases === undefined) return options;
+  const announced = new Set<string>();
+  const onRead: typeof readReleases.onRead = (release, parts) => {
+    if (!announced.has(release)) readReleases.onRead(release, parts);
+    announced.add(release);
+  };
+  return { ...options, readReleases: { ...readReleases, onRead } };
+}
+
+/** Only the helm command reuses stored values: Flux, Argo CD and helmfile send all of theirs. */
+function allowStoredValues(planner: Planner, unit: ApplyUnit, { readReleases }: PlanOptions): Pick<RenderContext, "readLastRelease"> {
+  if (readReleases === undefined || unit.tool !== "helm") return {};
+  let reading: Promise<StoredRelease | undefined> | undefined;
+  return {
+    readLastRelease(release) {
+      reading ??= planner.readLastRelease(unit, release, (name) => readReleases.onRead(name, "manifest and values"));
+      return reading;
+    },
+  };
 }
 
 async function renderAndPlan(planner: Planner, selection: Selection, options: PlanOptions): Promise<PlannedSelection> {
@@ -38,8 +68,9 @@ async function renderAndPlan(planner: Planner, selection: Selection, options: Pl
 
   // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
   const written = unit.source.kind === "kustomization" ? inputs.filter((input) => isPassedOn(planner, input)) : [];
+  const stored = allowStoredValues(planner, unit, options);
   const render = (trace: "objects" | "fields"): Promise<RenderedUnit> =>
-    planner.render(unit, { trace, ...(options.signal && { signal: options.signal }) });
+    planner.render(unit, { trace, ...stored, ...(options.signal && { signal: options.signal }) });
   const needsFields = options.locations === true || (!isWhole && written.length < inputs.length);
   const rendered = await render(needsFields ? "fields" : "objects");
   if (rendered.rendering.refusal !== undefined) return planRefused(planner, selection, rendered, options);
@@ -162,10 +193,10 @@ async function readReleases(
   for (const uri of uris) {
     for (const { readableRelease: release, live } of listSentObjects([await session.planUnit(unit, [uri], {})])) {
       if (release === undefined || release.isKnown || live.state !== "live" || live.source.from !== "cluster") continue;
-      const name = `release ${release.name} (context ${live.source.context}, namespace ${release.storageNamespace})`;
+      const name = describeRelease(release.name, live.source.context, release.storageNamespace);
       if (asked.has(name)) continue;
       asked.add(name);
-      report.onRead(name);
+      report.onRead(name, "manifest");
       const problem = await session.readRelease(uri, release);
       if (problem !== undefined) report.onProblem(problem);
     }

@@ -161,7 +161,7 @@ describe("with saved live objects", { timeout: 120_000 }, () => {
     ["lookup-required", "", { code: 0, findings: [], actions: { "Deployment web": "unchanged" } }],
     ["lookup-volume-helm3", " --released released.yaml", { code: 0, findings: [] }],
     ["schema", " --values prod.yaml", { code: 1, findings: ["prod.yaml:1 error invalid-values"] }],
-    ["values-reused", "", { stderr: expect.stringContaining("helm get values shop") }],
+    ["values-reused", "", { gaps: expect.arrayContaining([expect.stringContaining("reuses the stored ones")]) }],
   ])("%s%s", async (fixture, flags, expected) => {
     expect(await check(fixture, flags)).toMatchObject(expected);
   });

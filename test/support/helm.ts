@@ -5,7 +5,7 @@ import { folderWith } from "./folder.ts";
 export const helmText = `const { readdirSync, readFileSync } = require("node:fs");
 if (process.argv.at(-1).endsWith(".tgz")) require("node:child_process").execSync("tar xzf chart.tgz", { env: { PATH: "/usr/bin:/bin" } });
 const read = (name) => JSON.parse(readFileSync(name, "utf8"));
-const given = process.argv.filter((one) => one.startsWith("--values=")).map((one) => read(one.slice(9)));
+const given = process.argv.filter((one) => one.startsWith("--values=")).map((one) => read(one === "--values=-" ? 0 : one.slice(9)));
 const values = Object.assign(read("chart/values.yaml"), ...given);
 if (!["Default", "None"].includes(values.dns)) {
   console.error("Error: execution error at (shop/templates/web.yaml:12:9): no such dns: " + values.dns);

@@ -21,6 +21,8 @@ export function describeFailure(stderr: string, { layers }: HelmInputs): string 
   const [, missing] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
   if (missing !== undefined) return `charts/ lacks ${missing}, and nothing is fetched: run "helm dependency build" first`;
   if (stderr.includes("unknown flag: --skip-schema-validation")) return "this needs Helm 3.16 or newer";
+  if (layers.some(({ storedIn }) => storedIn !== undefined) && !stderr.includes("Error: chart requires kubeVersion"))
+    return "helm fails with the stored values; its message may quote them, so see it with helm upgrade --dry-run=server";
   // The warnings before the error can quote values.
   const start = stderr.search(/^Error: /m);
   const message = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))

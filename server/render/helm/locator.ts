@@ -30,16 +30,19 @@ export function createLocator({ chart }: HelmInputs): (template: string) => Loca
     const { name = "", scope } = findTemplate(chart, template) ?? {};
     const file = chart.files.get(name);
     const start = file && findStart(file);
+    const locateLine: Locator["locateLine"] = (line = start) => {
+      if (line !== undefined && !files.get(line.file)?.isReadOnly) return { ...line, isText: false, around: undefined };
+      // The user's own template may include a read-only library.
+      if (start !== undefined && !scope?.isReadOnly)
+        return { ...start, isText: false, around: undefined, isDeclaration: true, ...relate(line) };
+      return { ...locateDeclaration((scope ?? chart).declaredAt), ...relate(line) };
+    };
     return {
       scope,
-      locateLine(line = start) {
-        if (line !== undefined && !files.get(line.file)?.isReadOnly) return { ...line, isText: false, around: undefined };
-        // The user's own template may include a read-only library.
-        if (start !== undefined && !scope?.isReadOnly)
-          return { ...start, isText: false, around: undefined, isDeclaration: true, ...relate(line) };
-        return { ...locateDeclaration((scope ?? chart).declaredAt), ...relate(line) };
-      },
+      locateLine,
       locateValue({ written, around }, rendered, line = start) {
+        // A stored value is in no file, and it would win over an edit of the chart's default.
+        if (written.layer.storedIn !== undefined) return { ...locateLine(line), isDeclaration: true };
         const { scope: own } = written.layer;
         // Aliases share their chart's values.yaml: the template tells which of them is meant.
         const owner = chart.scopes.find((one) => one.folder === own?.folder && startsWith(scope?.valuesPath ?? [], one.valuesPath)) ?? own;

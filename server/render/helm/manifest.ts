@@ -6,6 +6,7 @@ import { createRefusal, describeFailure } from "./failures.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { type ProbedObject, probeObjects } from "./probe.ts";
 import type { Declaration } from "./release.ts";
+import { hideStoredValues } from "./storedValues.ts";
 import {
   describeValues,
   disableChecks,
@@ -42,7 +43,7 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRun): Prom
   const trap = isCostly ? trapLookups(inputs) : undefined;
   if (trap !== undefined && "output" in (await run({ edits: trap }))) unknown = unknown.filter((input) => input !== lookup);
 
-  const probed = await probeObjects(objects, unknown, inputs, run);
+  const probed = hideStoredValues(await probeObjects(objects, unknown, inputs, run), inputs.layers);
   const { declaredAt } = inputs.chart;
   return {
     ...rendered,
@@ -107,7 +108,7 @@ function findConditionalObjects(
   const renderedScopes = new Set(objects.map(({ template }) => findTemplate(chart, template)?.scope));
   const opaque = layers.flatMap(({ unknown: values }) => (values && values.paths === undefined ? describeValues(values.unknown) : []));
   return unknown.flatMap(({ name, nextStep, bodies }) => {
-    if (opaque.includes(name)) return createGap(chart.declaredAt, `${name} are not read, and may change what the chart renders`);
+    if (opaque.includes(name)) return createGap(chart.declaredAt, `${name} are not read, and may change what the chart renders`, nextStep);
     const conditional = bodies.flatMap(({ name: template, isTopLevel, objectLine: line }) => {
       if (!isTopLevel || line === undefined || !isManifest(template)) return [];
       const scope = findScopes(chart, template).find((one) => !one.isOptional || renderedScopes.has(one));

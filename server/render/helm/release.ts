@@ -14,8 +14,8 @@ export interface Release {
   readonly values: readonly ValuesSource[];
   /** `--set` and similar flags, passed to Helm unchanged. They win over `values`. */
   readonly flags: readonly string[];
-  /** `--reset-values`: an upgrade without values does not reuse those of the last release. */
-  readonly resetsValues?: boolean;
+  /** Helm's `--reset-values`, `--reuse-values` or `--reset-then-reuse-values`. By default, only an upgrade without values reuses the last. */
+  readonly valuesPolicy?: "reset" | "reuse" | "reset-then-reuse";
   readonly name: string;
   readonly namespace: string;
   /** The default is `upgrade`. Argo CD and kustomize run `template`, where `.Release.IsInstall` holds and `lookup` finds nothing. */
@@ -75,4 +75,6 @@ export interface UnknownValues {
   readonly unknown: string;
   /** The keys that they set; absent where they may set any. */
   readonly paths?: readonly (readonly string[])[];
+  /** How to make them known. */
+  readonly nextStep?: string;
 }

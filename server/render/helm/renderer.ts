@@ -14,6 +14,7 @@ import { type Manifest, renderManifest, withEdits } from "./manifest.ts";
 import type { HelmInputs, HelmRun } from "./model.ts";
 import type { Release } from "./release.ts";
 import { runHelm } from "./runHelm.ts";
+import { addStoredValues } from "./storedValues.ts";
 import { traceFields } from "./trace.ts";
 import { readValues } from "./values.ts";
 
@@ -67,13 +68,15 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       try {
         const loading = { ...options, fetched, reader: createChartReader(options.open) };
         const chart = await loadChart(release, loading);
-        const read = { release, chart, templates: listFiles(chart, "templates/"), layers: await readValues(release, chart, loading) };
+        const { layers, storedValues } = await addStoredValues(release, await readValues(release, chart, loading), options.readLastRelease);
+        const read = { release, chart, templates: listFiles(chart, "templates/"), layers };
         files = collectTexts(read);
         const { file, range } = chart.declaredAt;
         if (!options.trusted) throw new Refused("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
         return {
           ...(await renderInputs({ ...read, capabilities: await resolveCapabilities(read, options.capabilities) }, options)),
           files,
+          ...(storedValues && { storedValues }),
         };
       } catch (error) {
         if (options.signal?.aborted)

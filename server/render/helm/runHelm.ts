@@ -10,6 +10,7 @@ import { type IsolationOptions, inPrivateFolder, runIsolated, whatHappened } fro
 import { createCapabilityFlags, hideUnservedVersions } from "./capabilities.ts";
 import { packSubcharts, textOf } from "./chartFiles.ts";
 import type { HelmInputs, HelmResult, RunChanges } from "./model.ts";
+import { stdinLayer } from "./storedValues.ts";
 import { editTemplate } from "./templateSyntax.ts";
 import { isSchemaFile, makeOfflineSchema } from "./valuesSchema.ts";
 
@@ -19,7 +20,8 @@ export async function runHelm(inputs: HelmInputs, changes: RunChanges, options: 
   const tool = await findTool("helm", options);
   if ("problem" in tool) return { stderr: "", notRun: tool.problem };
   const args = createArguments(inputs, changes);
-  const result = await inPrivateFolder(createCopies(inputs, changes), (folder) => runIsolated(tool, args, folder, options));
+  const input = changes.values?.get(stdinLayer) ?? inputs.layers.find(({ name }) => name === stdinLayer)?.content;
+  const result = await inPrivateFolder(createCopies(inputs, changes), (folder) => runIsolated(tool, args, folder, { ...options, input }));
   signal?.throwIfAborted();
   if ("unusable" in result) return { stderr: "", notRun: result.unusable };
   if (result.failure !== undefined) return { stderr: "", notRun: `helm ${whatHappened(result.failure, maxMs)}` };
@@ -50,7 +52,7 @@ function createCopies(inputs: HelmInputs, { edits = [], values, validate }: RunC
     if (!isSchemaFile(name)) copies.set(`chart/${name}`, own === undefined ? file.content : editTemplate(textOf(file), own));
     else if (validate) copies.set(`chart/${name}`, makeOfflineSchema(file).text);
   }
-  for (const { name, content } of inputs.layers) copies.set(name, values?.get(name) ?? content);
+  for (const { name, content } of inputs.layers) if (name !== stdinLayer) copies.set(name, values?.get(name) ?? content);
   const files = [...packSubcharts(copies)];
   if (!isPackaged(inputs)) return new Map(files);
   const archive = writeArchive(new Map(files.filter(([name]) => name.startsWith("chart/"))));

@@ -12,7 +12,7 @@ export interface TaintedInput {
   readonly kind: "lookup" | "capabilities" | "time" | "chartVersion" | "values";
   /** Completes "depends on …". */
   readonly name: string;
-  readonly nextStep?: string;
+  readonly nextStep?: string | undefined;
   readonly bodies: readonly TaintedBody[];
 }
 
@@ -71,7 +71,12 @@ export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
     const reads = readsValues((keys) => (unknown.paths ?? [[]]).some((one) => overlaps(one, keys)) && !isOverridden(keys));
     // A template that is computed may read any value.
     const isSource: ActionTest = (action, name) => reads(action, name) || (/\btpl\b/.test(action.code) && unknown.paths === undefined);
-    found.push({ kind: "values", name: describeValues(unknown.unknown), bodies: analyzeTaint(templates, isSource) });
+    found.push({
+      kind: "values",
+      name: describeValues(unknown.unknown),
+      nextStep: unknown.nextStep,
+      bodies: analyzeTaint(templates, isSource),
+    });
   }
   return found;
 }

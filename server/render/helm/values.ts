@@ -3,6 +3,7 @@ import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
+import type { StoredRelease } from "../../cluster/ports.ts";
 import { fieldsOf, type LocatedValue } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import type { Chart, ChartScope, LoadOptions } from "./chart.ts";
@@ -15,12 +16,14 @@ export interface ValuesLayer {
   readonly name: string;
   /** What Helm reads. */
   readonly content: string;
-  /** The file that it is written in, and that file's text. Both are empty for unknown values. */
+  /** The file that it is written in, and that file's text. Both are empty for unknown and stored values. */
   readonly file: string;
   readonly text: string;
   /** The chart that it comes with; undefined for the user's values. */
   readonly scope?: ChartScope | undefined;
   readonly unknown?: UnknownValues;
+  /** For stored values, the release that they come from. */
+  readonly storedIn?: StoredRelease;
   /** Parsed on demand: a check without findings does not need them. */
   documents(): readonly LocatedValue[];
 }

@@ -61,7 +61,7 @@ export function parseViolations(stderr: string, { chart, layers }: HelmInputs): 
     const keys = [...prefix, ...inChart.filter((key) => key !== "(root)"), ...(extra === undefined ? [] : [extra])];
     const editable = layers.filter(({ scope }) => scope?.isReadOnly !== true);
     const nearest = keys.flatMap((_, index) => findValue(editable, keys.slice(0, index + 1)) ?? []).at(-1);
-    const location = nearest && placeOf(nearest.part);
+    const location = nearest === undefined || nearest.layer.storedIn ? undefined : placeOf(nearest.part);
     const { file, range } = location === undefined ? chart.declaredAt : { file: location.file, range: location.key ?? location.value };
     const subject = keys.length === 0 ? "the values" : keys.join(".");
     return {

@@ -97,3 +97,9 @@ test("the releases that Deployments are marked with; where not all may be listed
   );
   expect(asked).toEqual(["", "namespaces/shop/"].flatMap((scope) => wanted.map((one) => `/apis/apps/v1/${scope}${one}`)));
 });
+
+test("the values are returned on request", async () => {
+  const stored = secrets(secret(packed({ manifest: "", config: { a: "b" }, chart: { values: { c: "d" } } })));
+  const query = { name: "web", namespace: "shop", withValues: true };
+  expect(await read([stored], query)).toMatchObject({ values: { supplied: new Map([["a", "b"]]), chartDefaults: new Map([["c", "d"]]) } });
+});

@@ -1,0 +1,149 @@
+/** `check --helm` where the upgrade reuses the values of the last release. */
+import { expect, test } from "vitest";
+import { run } from "../../../server/cli/run.ts";
+import type { Cluster, ReleaseQuery } from "../../../server/cluster/ports.ts";
+import { parseJson } from "../../../shared/fieldpath/json.ts";
+import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
+import { playedCluster } from "../../support/cluster.ts";
+import { folderWith } from "../../support/folder.ts";
+import { helmText, pathWithHelm } from "../../support/helm.ts";
+
+const template = `apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: web
+data:
+  size: {{ .Values.size }}
+`;
+
+/** Also fails if a file or an argument holds the password. */
+const helm = `const fs = require("node:fs");
+const texts = fs.readdirSync(".", { recursive: true }).flatMap((name) => (fs.statSync(name).isFile() ? fs.readFileSync(name, "utf8") : []));
+if ([...texts, ...process.argv].join().includes("hunter2")) process.exit(1);
+${helmText}`;
+
+function toMap(value: object): ValueMap {
+  return [parseJson(JSON.stringify(value)).value].find(isMap) ?? new Map();
+}
+
+interface Situation {
+  readonly stored?: object;
+  readonly files?: Readonly<Record<string, string>>;
+  readonly liveSize?: string;
+  /** The manager of `size`. */
+  readonly owner?: "helm" | "kubectl-edit";
+}
+
+async function check(
+  line: string,
+  { stored = { size: "large", password: "hunter2" }, files, liveSize = "small", owner = "kubectl-edit" }: Situation = {},
+): Promise<{ readonly code: number; readonly said: string; readonly queries: readonly ReleaseQuery[] }> {
+  const { root } = folderWith({
+    "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+    "shop/values.yaml": '{"dns": "Default", "size": "small", "password": ""}',
+    "shop/templates/web.yaml": template,
+    "empty.yaml": "{}",
+    "prod.yaml": '{"dns": "None"}',
+    ...files,
+  });
+  const entry = { apiVersion: "v1", fieldsType: "FieldsV1" };
+  const size = { "f:data": { "f:size": {} } };
+  const object = toMap({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: {
+      name: "web",
+      namespace: "shop",
+      labels: { "app.kubernetes.io/managed-by": "Helm" },
+      annotations: { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "shop" },
+      managedFields: [
+        { ...entry, manager: "helm", operation: "Apply", fieldsV1: owner === "helm" ? size : {} },
+        ...(owner === "helm" ? [] : [{ ...entry, manager: owner, operation: "Update", fieldsV1: size }]),
+      ],
+    },
+    data: { size: liveSize },
+  });
+  const queries: ReleaseQuery[] = [];
+  const played = playedCluster().cluster;
+  const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: true } as const;
+  const cluster: Cluster = {
+    ...played,
+    get: async (target, key, signal) =>
+      key.name === "web" ? { state: "live", object, source, readAt: 0 } : played.get(target, key, signal),
+    async releasedManifest(_, query) {
+      queries.push(query);
+      const values = { supplied: toMap(stored), chartDefaults: toMap({ dns: "Default", size: "medium" }) };
+      return { manifest: template.replace("{{ .Values.size }}", "large"), isServerSide: true, ...(query.withValues && { values }) };
+    },
+  };
+  const out: string[] = [];
+  const print = (text: string): void => void out.push(text);
+  const code = await run([...line.split(" "), "--helm", "shop", "--release", "shop"], {
+    cwd: root,
+    variables: { PATH: pathWithHelm(helm) },
+    terminal: false,
+    stdout: print,
+    stderr: print,
+    stdin: async () => Buffer.from(""),
+    now: () => 0,
+    cluster: async () => cluster,
+    version: () => "1.2.3",
+  });
+  return { code, said: out.join(""), queries };
+}
+
+test.each(["", " --values empty.yaml", " --values prod.yaml --reset-then-reuse-values", " --values prod.yaml --reuse-values"])(
+  "a stored value conflicts: --read-release%s",
+  async (flags) => {
+    const { code, said } = await check(`check --read-release${flags}`);
+    expect(said).toMatch(/shop\/templates\/web\.yaml:6:3: error: .*\[apply-conflict\]/);
+    expect(said.match(/reading the Secret.*/g)).toEqual([expect.stringContaining("only its manifest and values are used")]);
+    expect(said).not.toContain("hunter2");
+    expect(code).toBe(1);
+  },
+);
+
+test.each(["--values prod.yaml", "--reset-values", "--set a=b"])("with %s the stored values are not read", async (flags) => {
+  const { code, said, queries } = await check(`check --read-release ${flags}`);
+  expect(queries).toEqual([{ name: "shop", namespace: "shop" }]);
+  expect(said).toContain("only its manifest is used");
+  expect(code).toBe(0);
+});
+
+test("only --reuse-values keeps the defaults of the last chart", async () => {
+  expect((await check("check --read-release --reuse-values", { stored: {} })).said).toContain("medium");
+  expect((await check("check --read-release --reset-then-reuse-values", { stored: {} })).said).toContain("no findings");
+});
+
+test("a changed chart does not reveal a stored password", async () => {
+  const files = { "shop/templates/web.yaml": `${template}  url: db://{{ .Values.password }}@db\n` };
+  const { said } = await check("diff --read-release", { files, liveSize: "large", owner: "helm" });
+  expect(said).toContain("url");
+  expect(said).not.toContain("hunter2");
+});
+
+test("Helm's error is withheld, since it may quote a stored value", async () => {
+  const { code, said } = await check("check --read-release", { stored: { dns: "hunter2" } });
+  expect(said).toContain("helm fails with the stored values");
+  expect(said).not.toContain("hunter2");
+  expect(code).toBe(2);
+});
+
+test("unread values are a gap where another manager took a field from Helm", async () => {
+  const { code, said, queries } = await check("check --strict");
+  expect(said).toContain("reuses the stored ones, which may conflict with a change to ConfigMap");
+  expect(said).not.toContain("no findings");
+  expect({ code, queries }).toEqual({ code: 1, queries: [] });
+});
+
+test("unread values are mentioned where the defaults change something, and not where they match", async () => {
+  expect((await check("check", { owner: "helm", liveSize: "large" })).said).toContain("checked with the chart's defaults");
+  expect((await check("check", { owner: "helm" })).said).not.toContain("stored");
+  expect((await check("check --values empty.yaml")).said).not.toContain("stored");
+});
+
+test("with --reuse-values, unread values are unknown", async () => {
+  const { code, said } = await check("check --reuse-values", { liveSize: "large" });
+  expect(said).toContain("values from the last release are not read");
+  expect(code).toBe(0);
+});
