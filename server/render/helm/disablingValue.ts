@@ -51,15 +51,22 @@ export function createDisablingValueFinder(
   }
 
   const templates = [...files].flatMap(([file, text]) => readTemplateGuards(path.relative(release.chart, file), text));
-  const disabled = [...templates, ...readSubchartGuards(files, release.chart)].slice(0, maxGuards).flatMap((guard) => {
+  const guards = [...readSubchartGuards(files, release.chart), ...templates].slice(0, maxGuards);
+  const disabled = guards.flatMap((guard) => {
     const causes = guard.conditions.flatMap((condition) => locate(condition) ?? []);
     const cause = causes.find(({ isOverride }) => isOverride) ?? causes[0];
     return cause === undefined ? [] : { ...guard, cause };
   });
 
   return ({ kind, name }) => {
+    // A word that many templates have, such as the chart's name, says little.
+    const rivals = guards.filter((guard) => (guard.kind ?? kind) === kind);
+    const weights = [...new Set(splitWords(name))].map((word) => ({
+      word,
+      weight: 1 / rivals.filter(({ words }) => words.includes(word)).length,
+    }));
     const ranked = disabled.flatMap((guard) => {
-      const matches = splitWords(name).filter((word) => guard.words.includes(word)).length;
+      const matches = weights.reduce((sum, { word, weight }) => (guard.words.includes(word) ? sum + weight : sum), 0);
       const fits = guard.kind === undefined ? matches > 0 : guard.kind === kind;
       return fits ? { ...guard.cause, score: 2 * matches + Number(guard.cause.isOverride) } : [];
     });

@@ -13,6 +13,12 @@ test.each([
   ["a comparison", claim('if eq .Values.mode "single"'), "mode: cluster", "prod.yaml mode"],
   ["an else branch", `{{ if .Values.external }}\n${claim("else")}`, "external: true", "prod.yaml external"],
   ["the template with the object's name", claim("if .Values.a", "logs") + claim("if .Values.b"), "{a: false, b: false}", "prod.yaml b"],
+  [
+    "the template with the name's rarest word",
+    claim("if .Values.a", "shop-redis") + claim("if .Values.b") + claim("if true", "shop-redis-x") + claim("if true", "shop-redis-y"),
+    "{a: false, b: false}",
+    "prod.yaml b",
+  ],
   ["a subchart's condition", "", "redis: {install: false}", "prod.yaml install"],
   ["nothing where two are equally likely", claim("if .Values.a") + claim("if .Values.b"), "{a: false, b: false}", undefined],
   ["nothing where all conditions hold", usual, "", undefined],
