@@ -57,8 +57,9 @@ export const completenessOf: (snapshot: Snapshot) => "complete" | "partial" | "u
   if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
   if (!applier.inferred || applier.with !== "server-side") return "complete";
   if (applier.manager === kubectlManager && !holdsPlaceholder(object)) return "complete";
-  if (snapshot.policy?.release !== undefined && forces(applier.manager, applier.with) !== true && !holdsPlaceholder(object))
-    return "complete";
+  // A placeholder in a rendered chart is a generated value, and not a sign of a later templating step.
+  const isFinal = snapshot.rendered !== undefined || !holdsPlaceholder(object);
+  if (snapshot.policy?.release !== undefined && forces(applier.manager, applier.with) !== true && isFinal) return "complete";
   const own = sentBefore(snapshot);
   const unexplained = own === undefined ? [] : droppedPaths(snapshot, own).filter(mayComeFromElsewhere(snapshot));
   if (unexplained.length === 0) return "complete";
