@@ -6,6 +6,7 @@ import { perhapsReset, removalTexts } from "../../shared/ownership/droppedFields
 import { isRecreated, outcomeOf } from "../../shared/ownership/outcome.ts";
 import { ownRecord, recordedLeaves } from "../../shared/ownership/owners.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { findMissingDemandedKey } from "../../shared/ownership/unknownInputs.ts";
 import { needsLastRelease } from "../../shared/ownership/unpatchedFields.ts";
 import type { NotChecked } from "../deployers/applyUnit.ts";
 import { decidingRelease, findReadableRelease } from "../live/releases.ts";
@@ -22,6 +23,7 @@ export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean, hasError
   const action = chooseAction(snapshot, verdict);
   const release = decidingRelease(snapshot);
   const readableRelease = findReadableRelease(snapshot);
+  const missingKey = findMissingDemandedKey(snapshot);
   const [mayReset] = release === undefined ? [] : removalTexts(snapshot, perhapsReset(snapshot));
   return {
     action,
@@ -31,6 +33,7 @@ export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean, hasError
     live: toLiveStatus(live),
     readableRelease,
     ...(readableRelease && { otherWrites: findOtherWrites(snapshot) }),
+    ...(missingKey !== undefined && { missingKey }),
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],
@@ -70,7 +73,7 @@ function chooseAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): Pl
   }
 }
 
-function explainNotChecked({ live, applier, kind, policy }: Snapshot, uncertain: readonly string[]): NotChecked {
+function explainNotChecked({ live, applier, kind, policy, renderFacts }: Snapshot, uncertain: readonly string[]): NotChecked {
   const reason = uncertain[0] ?? "the result cannot be predicted";
   if (live.state === "ownersUnknown") return { reason, nextStep: "Save the live object again with --show-managed-fields" };
   if (live.state === "off" || live.state === "untrusted") return { reason, nextStep: "Connect to its cluster, or save its live object" };
@@ -80,5 +83,7 @@ function explainNotChecked({ live, applier, kind, policy }: Snapshot, uncertain:
   if (!applier.decided) return { reason, nextStep: "Name the field manager that applies it" };
   if (policy?.unmodelled?.[0] !== undefined) return { reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
   if (kind.schemaSource === "deduced") return { reason, nextStep: "Provide its CustomResourceDefinition" };
+  // A dry run of our own would send the same unknown fields.
+  if (policy?.tool === "Helm" && renderFacts?.unknownInputs) return { reason, nextStep: "Compare with helm upgrade --dry-run=server" };
   return { reason, nextStep: "Run a server-side dry run" };
 }

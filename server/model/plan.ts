@@ -79,6 +79,8 @@ export interface ObjectOutcome {
   readonly readableRelease?: ReadableRelease | undefined;
   /** For an object of a release, whether others wrote to it. `displaced`: Helm's last apply does not own a field that they own and it sends. */
   readonly otherWrites?: "elsewhere" | "displaced" | undefined;
+  /** A key of this Secret that is not in the cluster, and without which its chart may refuse to upgrade. */
+  readonly missingKey?: string;
   /** Why no live object was looked up: the name is generated or has a placeholder, or the object is a hook. */
   readonly unnamed?: string;
 }

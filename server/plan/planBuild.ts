@@ -29,7 +29,13 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
   return {
     ...fragment,
     notes: [...(build.rendering.notes ?? []), ...stored.notes],
-    gaps: [...(fragment.gaps ?? []), ...listRenderGaps(build), ...listOmitted(build), ...stored.gaps],
+    gaps: [
+      ...(fragment.gaps ?? []),
+      ...listRenderGaps(build),
+      ...listOmitted(build),
+      ...stored.gaps,
+      ...listMissingKeys(fragment.objects ?? []),
+    ],
   };
 }
 
@@ -67,9 +73,20 @@ function reportStoredValues(
     const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${keyName(displaced.object)}`;
     return { notes: [], gaps: [{ reason, nextStep, ...unit.declaredAt }] };
   }
-  const isSettled = ({ action, otherWrites }: PlannedObject): boolean => action === "unchanged" && otherWrites === undefined;
+  const isSettled = ({ action, otherWrites }: PlannedObject): boolean =>
+    (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
   if (!hasDeletions && objects.every(isSettled)) return nothing;
   return { notes: [`checked with the chart's defaults, but an upgrade without values reuses the stored ones. ${nextStep}`], gaps: [] };
+}
+
+/** Many charts generate passwords on the first install only, and fail an upgrade that would need a new one. */
+function listMissingKeys(objects: readonly PlannedObject[]): Plan["gaps"] {
+  if (!objects.some(({ readableRelease }) => readableRelease !== undefined)) return [];
+  return objects.flatMap(({ missingKey, object, file, range }) => {
+    if (missingKey === undefined) return [];
+    const reason = `the upgrade may fail: the chart looks for ${missingKey} in ${keyName(object)}, and it is not there`;
+    return { reason, nextStep: "Try helm upgrade --dry-run=server", file, range };
+  });
 }
 
 /** What a unit applies that is missing from its rendering: all of it, or the parts that could not be rendered. */

@@ -34,6 +34,8 @@ import type { LiveObject, Snapshot } from "./snapshot.ts";
 import { shortPath, staleText } from "./words.ts";
 
 /** The answer to "what would an apply of this do?" */
+export const differsInPlaceholders = "it differs from the live object only in what is filled in later";
+
 export interface Prediction {
   readonly verdict: "unchanged" | "changes" | "creates" | "conflict" | "refused" | "undecided";
   /** One per path, in the server's order. After a schema error, these are the conflicts that appear once it is fixed. */
@@ -119,7 +121,7 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
       return {
         ...answer("undecided"),
         result,
-        uncertain: [...uncertain, "it differs from the live object only in what is filled in later"],
+        uncertain: [...uncertain, differsInPlaceholders],
       };
     }
     case "refused":

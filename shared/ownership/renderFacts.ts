@@ -17,6 +17,10 @@ export interface UnknownInput {
   readonly fields: readonly string[];
   /** Those of the maps and lists to which it may add keys or items. */
   readonly incomplete: readonly string[];
+  /** The real apply may leave the object out. */
+  readonly decidesExistence?: true;
+  /** The keys of a Secret that the chart may demand to find in the cluster. `isGenerated`: no value provides the key instead. */
+  readonly demandedKeys?: readonly { readonly key: string; readonly isGenerated: boolean }[];
 }
 
 export interface Rejection {

@@ -2,13 +2,14 @@
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import { comparePathElements, equalPaths, type FieldPath } from "../fieldpath/pathElement.ts";
 import { leaves, pathsOf } from "../fieldpath/set.ts";
+import { valueAt } from "../fieldpath/value.ts";
 import { mayBecomeLive } from "../manifest/placeholders.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { partsOf, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { withDefaults } from "./defaults.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
-import { type Prediction, predict } from "./predict.ts";
+import { differsInPlaceholders, type Prediction, predict } from "./predict.ts";
 import { findValidationErrors, validationErrorPath } from "./schemaProblems.ts";
 import type { Level, Snapshot } from "./snapshot.ts";
 import { shortPath } from "./words.ts";
@@ -30,6 +31,13 @@ export function findUnknownInput(snapshot: Snapshot, path: FieldPath): string | 
       fields.some((field) => isAtOrBelow(at, field) || (exists ? isAtOrBelow(field, at) : mayAdd(field))) ||
       incomplete.some((field) => (exists ? isAtOrBelow(field, at) : field === at)),
   )?.name;
+}
+
+/** A key that the chart may demand of the live Secret, which lacks it. A provided value is enough for a new Secret. */
+export function findMissingDemandedKey({ renderFacts, live }: Snapshot): string | undefined {
+  const demanded = renderFacts?.unknownInputs?.flatMap(({ demandedKeys = [] }) => demandedKeys) ?? [];
+  if (live.state === "absent") return demanded.find(({ isGenerated }) => isGenerated)?.key;
+  return live.state === "live" ? demanded.find(({ key }) => valueAt(live.live.object, "data", key) === undefined)?.key : undefined;
 }
 
 /** The JSON pointer of a field, or of its nearest ancestor that the object has. */
@@ -81,12 +89,17 @@ export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefused
   if (snapshot.renderFacts === undefined) return outcome;
   const { unknownInputs = [], rejections } = snapshot.renderFacts;
   if (rejections !== undefined) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
-  if (outcome.verdict === "unchanged" || outcome.verdict === "undecided") return outcome;
   const undecided = (reason: string): Outcome => ({
     verdict: "undecided",
     serverMessage: undefined,
     uncertain: [reason, ...outcome.uncertain],
   });
+  const deciding = unknownInputs.find(({ decidesExistence }) => decidesExistence);
+  if (outcome.verdict === "unchanged") return deciding ? undecided(`whether it is kept depends on ${deciding.name}`) : outcome;
+  if (outcome.verdict === "undecided") {
+    const [input] = outcome.uncertain[0] === differsInPlaceholders ? unknownInputs : [];
+    return input ? { ...outcome, uncertain: [`whether it changes depends on ${input.name}`, ...outcome.uncertain.slice(1)] } : outcome;
+  }
   const paths =
     outcome.verdict === "changes" ? listChanges(snapshot) : [...predict(snapshot).conflicts.map(({ path }) => path), ...findRefused()];
   const inputs = paths.map((path) => findUnknownInput(snapshot, path));

@@ -10,6 +10,60 @@ const release = "--helm chart --release shop";
 const install = "install shop chart --create-namespace";
 const configMap = (name: string, data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  ${data}\n`;
 
+describe("the value that the user would change", { timeout: 120_000 }, () => {
+  test("for a computed key, and for a tag after a defaulted repository", async () => {
+    const project = createHelmProject(cluster, "helm4", "values-reused");
+    project.write(
+      "chart/values.yaml",
+      'replicas: 1\nsettings:\n  debug: false\nimage:\n  repository: ""\n  tag: ""\nfallback:\n  path: web\n',
+    );
+    const data = `{{- range $key, $value := .Values.settings }}
+  {{ $key }}: {{ toString $value | quote }}
+  {{- end }}
+  image: {{ default .Values.fallback.path .Values.image.repository }}:{{ default .Chart.Version .Values.image.tag }}`;
+    project.write("chart/templates/settings.yaml", configMap("settings", data));
+    await project.helm(install);
+    await project.kubectl('patch configmap/settings -p {"data":{"debug":"true","image":"web:2"}}');
+    expect((await project.check(release)).findings).toEqual([
+      "chart/values.yaml:3 error apply-conflict",
+      "chart/values.yaml:6 error apply-conflict",
+    ]);
+  });
+
+  test("for a block that a value switches on", async () => {
+    const project = createHelmProject(cluster, "helm4", "values-reused");
+    project.write(
+      "chart/templates/db.yaml",
+      `apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: db}
+spec:
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec: {containers: [{name: db, image: db}]}
+  {{- if not .Values.persistent }}
+  {{- else }}
+  volumeClaimTemplates:
+  - metadata: {name: data}
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+  {{- end }}
+`,
+    );
+    await project.helm(install);
+    project.write("prod.yaml", "replicas: 2\npersistent: true\n");
+    expect((await project.check(`${release} --values prod.yaml`)).findings).toEqual(["prod.yaml:2 error immutable-field"]);
+  });
+});
+
+test("a generated value does not make the removal of a field uncertain", { timeout: 120_000 }, async () => {
+  const project = createHelmProject(cluster, "helm4", "values-reused");
+  project.write("chart/templates/settings.yaml", configMap("settings", "seed: {{ randAlpha 9 }}\n  old: a"));
+  await project.helm(install);
+  project.write("chart/templates/settings.yaml", configMap("settings", "seed: {{ randAlpha 9 }}"));
+  expect((await project.check(release)).stdout).toContain("will delete data.old");
+});
+
 describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) => {
   /** Helm 4 fails on the conflict, and Helm 3 overwrites the field. */
   async function expectScaleFinding(project: HelmProject, location: string, chart = "chart"): Promise<CheckResult> {
@@ -65,6 +119,62 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     const { actions, gaps } = await expectScaleFinding(project, "chart/values.yaml:1");
     expect(actions["Secret login"]).toBe("notChecked");
     expect(gaps).toEqual([]);
+  });
+
+  test("an upgrade without values reuses the stored ones", async () => {
+    const project = createHelmProject(cluster, helm, "values-reused");
+    await project.helm(`${install} --set replicas=3`);
+    await project.kubectl("scale deployment/web --replicas=2");
+    const { code, actions } = await project.check(`${release} --read-release`);
+    expect(actions).toEqual({ "Deployment web": helm === "helm4" ? "fail" : "update" });
+    expect(code).toBe((await project.tryHelm("upgrade shop chart")).code);
+  });
+
+  test.each([
+    ["--reuse-values", "unchanged"],
+    ["--reset-then-reuse-values", "update"],
+  ])("%s with a changed default", async (flag, action) => {
+    const project = createHelmProject(cluster, helm, "values-reused");
+    await project.helm(`${install} --set a=b`);
+    project.write("chart/values.yaml", "replicas: 5\n");
+    expect((await project.check(`${release} --read-release --set c=d ${flag}`)).actions).toEqual({ "Deployment web": action });
+    await project.helm(`upgrade shop chart --set c=d ${flag}`);
+    expect(await project.kubectl("get deployment/web -o jsonpath={.spec.replicas}")).toBe(action === "update" ? "5" : "2");
+  });
+
+  test("a password that the upgrade demands of the cluster is named", async () => {
+    const project = createHelmProject(cluster, helm, "values-reused");
+    project.write(
+      "chart/templates/login.yaml",
+      `{{- define "password" }}
+{{- $old := get ((lookup "v1" "Secret" .root.Release.Namespace "login").data | default dict) .key }}
+{{- if and (not $old) .root.Release.IsUpgrade }}{{ fail "no password" }}{{ end }}
+{{- $old | default (randAlpha 9 | b64enc) }}
+{{- end }}
+{{- if .Values.login }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: login
+data:
+  admin: {{ include "password" (dict "root" . "key" "admin") }}
+  {{- if .Values.mirror }}
+  mirror: {{ include "password" (dict "root" . "key" "mirror") }}
+  {{- end }}
+{{- end }}
+`,
+    );
+    async function expectDemand(flags: string, key: string | undefined): Promise<void> {
+      const { gaps } = await project.check(`${release} ${flags}`);
+      expect(gaps).toEqual(key === undefined ? [] : [expect.stringContaining(`may fail: the chart looks for ${key} in Secret`)]);
+      expect((await project.tryHelm(`upgrade shop chart --install ${flags}`)).code).toBe(key === undefined ? 0 : 1);
+    }
+    await project.kubectl(`create namespace ${project.namespace}`);
+    await expectDemand("--set login=true", undefined);
+    await expectDemand("--set login=true", undefined);
+    await expectDemand("--set login=true,mirror=true", "mirror");
+    await expectDemand("--set login=false", undefined);
+    await expectDemand("--set login=true", "admin");
   });
 
   test("a field that a lookup keeps is no error", async () => {

@@ -35,6 +35,18 @@ test.each<[name: string, template: string, unknown: readonly string[], release?:
   ["a result that is used untested", `${head}  b: {{ index ${lookup}.data "word" | b64dec }}`, ["/data/b"]],
   ["a whole object", `{{ if not ${lookup} }}\n${head}{{ end }}`, [""]],
   ["a block that the values switch off", `${head}  {{- if and .Values.enabled ${lookup} }}\n  b: c\n  {{- end }}`, []],
+  [
+    "the same with another value set",
+    `${head}  {{- if and .Values.enabled ${lookup} }}\n  b: c\n  {{- end }}`,
+    [],
+    { flags: ["--set=a=b"] },
+  ],
+  [
+    "the same switched on by a flag",
+    `${head}  {{- if and .Values.enabled ${lookup} }}\n  b: c\n  {{- end }}`,
+    ["/data/…"],
+    { flags: ["--set=enabled=true"] },
+  ],
   ["a lookup under Argo CD", `${head}  b: "{{ len ${lookup} }}"`, [], { operation: "template" }],
   ["the time", `${head}  b: {{ now | date "2006" | quote }}`, ["/data/b"]],
   ["the chart's version", `${head}  b: {{ .Chart.Version | replace "+" "_" }}`, ["/data/b"], { hasUnknownVersion: true }],
@@ -47,6 +59,14 @@ test.each<[name: string, template: string, unknown: readonly string[], release?:
   expect(objects).toHaveLength(1);
   const found = objects[0]?.unknownInputs?.flatMap(({ fields, incomplete }) => [...fields, ...incomplete.map((at) => `${at}/…`)]);
   expect([...new Set(found)]).toEqual(unknown);
+});
+
+test("a rendered object that a lookup may drop is no gap, and one that it may add is", async () => {
+  const kept = await render(`{{ if not ${lookup} }}\n${head}{{ end }}`);
+  expect(kept.objects[0]?.unknownInputs).toMatchObject([{ decidesExistence: true }]);
+  expect(kept.leftOut).toBeUndefined();
+  const { leftOut } = await render(`{{ if not ${lookup} }}\n${head}{{ else }}\n${head}{{ end }}`);
+  expect(leftOut).toMatchObject([{ message: expect.stringContaining("objects may be left out") }]);
 });
 
 test("a failure that no unknown input explains stays one, at its line", async () => {

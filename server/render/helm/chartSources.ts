@@ -55,7 +55,7 @@ export function locateFields(
     const { value, name } = field;
     const traced = findSentinel(field);
     if (traced !== undefined) return traced;
-    if (line !== undefined) return asFound(search.findOnLine(line, value, locator.scope), value);
+    if (line !== undefined) return asFound(search.findOnLine(line, name, value, locator.scope), value);
     const written = sibling ?? (isTraceable(value) && typeof value === "string" ? undefined : search.findByName(name, locator.scope));
     return written !== undefined && equalValues(written.part.value, value) ? asFound(written, value) : undefined;
   }
@@ -76,8 +76,13 @@ export function locateFields(
     const origin = isCollection(value) ? findOrigin(field) : undefined;
     const isCopy = origin?.holder !== undefined && equalValues(origin.part.value, value);
     const found = isCollection(value) ? asFound(isCopy ? origin : undefined, value) : findScalar(field, ownLine, sibling);
+    const enabling = found === undefined && isCollection(value) && ownLine ? search.findSwitch(ownLine, locator.scope) : undefined;
     if (found !== undefined) {
       sources.set(at, locator.locateValue(found, value, line));
+    } else if (enabling !== undefined) {
+      // The value only turns the field on, so no fix may write the field's contents there.
+      const { chartValue: _, ...source } = locator.locateValue({ written: enabling, around: undefined }, value, line);
+      sources.set(at, { ...source, isDeclaration: true });
     } else {
       const path = ownLine && !isCollection(value) ? search.findDefaulted(ownLine, locator.scope) : undefined;
       const written =

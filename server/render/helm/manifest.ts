@@ -1,12 +1,13 @@
 /** Renders the objects of a release, and says what about them is unknown. An ordinary chart takes one run of Helm. */
 import { type Refusal, Refused, type Rendering } from "../model.ts";
-import { findScopes, findTemplate } from "./chart.ts";
+import { type ChartScope, findScopes, findTemplate } from "./chart.ts";
 import { type ChartFile, textOf } from "./chartFiles.ts";
 import { createRefusal, describeFailure } from "./failures.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { type ProbedObject, probeObjects } from "./probe.ts";
 import type { Declaration } from "./release.ts";
 import { hideStoredValues } from "./storedValues.ts";
+import type { TaintedBody } from "./taint.ts";
 import {
   describeValues,
   disableChecks,
@@ -39,19 +40,22 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRun): Prom
 
   // Where a lookup would make whole objects unknown, it is worth a run to learn that the chart never reaches it.
   const lookup = unknown.find(({ kind }) => kind === "lookup");
-  const isCostly = lookup?.bodies.some((body) => body.isTopLevel && isManifest(body.name) && (body.objectLine || body.outside === "value"));
+  const isCostly = lookup?.bodies.some(
+    (body) => body.isTopLevel && isManifest(body.name) && (body.objectLines.size > 0 || body.outside === "value"),
+  );
   const trap = isCostly ? trapLookups(inputs) : undefined;
   if (trap !== undefined && "output" in (await run({ edits: trap }))) unknown = unknown.filter((input) => input !== lookup);
 
   const probed = hideStoredValues(await probeObjects(objects, unknown, inputs, run), inputs.layers);
   const { declaredAt } = inputs.chart;
+  const located = probed.map((object, index) => ({ ...object, template: objects[index]?.template ?? "" }));
   return {
     ...rendered,
-    objects: probed.map((object, index) => ({ ...object, template: objects[index]?.template ?? "" })),
+    objects: located,
     leftOut: [
       ...rendered.leftOut,
       ...unreadable.map((template) => createGap(declaredAt, `the output of ${template} cannot be parsed`)),
-      ...findConditionalObjects(inputs, unknown, objects),
+      ...findConditionalObjects(inputs, unknown, located),
     ],
   };
 }
@@ -103,15 +107,31 @@ async function renderOutput(inputs: HelmInputs, unknown: readonly TaintedInput[]
 function findConditionalObjects(
   { chart, layers }: HelmInputs,
   unknown: readonly TaintedInput[],
-  objects: readonly HelmObject[],
+  objects: Manifest["objects"],
 ): readonly Refusal[] {
-  const renderedScopes = new Set(objects.map(({ template }) => findTemplate(chart, template)?.scope));
+  const origins = objects.map(({ template, unknownInputs = [] }) => ({ ...findTemplate(chart, template), unknownInputs }));
+  const renderedScopes = new Set(origins.map(({ scope }) => scope));
+
+  /** Then nothing can be left out, and each of these objects says itself that it may be dropped. */
+  function areAllRendered({ name, objectLines, allActions }: TaintedBody, scope: ChartScope, input: string): boolean {
+    const rendered = origins.filter(
+      (one) => one.name === name && one.scope === scope && one.unknownInputs.some((it) => it.name === input && it.decidesExistence),
+    );
+    const isCountable =
+      [...objectLines].every(({ written }) => written.startsWith("kind:")) && !allActions().some(({ code }) => /\brange\b/.test(code));
+    return isCountable && rendered.length === objectLines.size;
+  }
+
   const opaque = layers.flatMap(({ unknown: values }) => (values && values.paths === undefined ? describeValues(values.unknown) : []));
   return unknown.flatMap(({ name, nextStep, bodies }) => {
     if (opaque.includes(name)) return createGap(chart.declaredAt, `${name} are not read, and may change what the chart renders`, nextStep);
-    const conditional = bodies.flatMap(({ name: template, isTopLevel, objectLine: line }) => {
+    const conditional = bodies.flatMap((body) => {
+      const { name: template, isTopLevel, objectLines } = body;
+      const [line] = objectLines;
       if (!isTopLevel || line === undefined || !isManifest(template)) return [];
-      const scope = findScopes(chart, template).find((one) => !one.isOptional || renderedScopes.has(one));
+      const scope = findScopes(chart, template).find(
+        (one) => (!one.isOptional || renderedScopes.has(one)) && !areAllRendered(body, one, name),
+      );
       const file = chart.files.get(template);
       return scope && file ? { template, line, scope, file } : [];
     });

@@ -3,7 +3,7 @@
  * the template lines that depend on an unknown input carry a comment in the second.
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { UnknownInput } from "../../../shared/ownership/renderFacts.ts";
 import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
 import { pointer, type RenderedObject } from "../model.ts";
@@ -11,7 +11,7 @@ import { findTemplate } from "./chart.ts";
 import { textOf } from "./chartFiles.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { listActions } from "./templateSyntax.ts";
-import { findTemplatedValues, type TaintedInput } from "./unknownInputs.ts";
+import { findDemandingBodies, findTemplatedValues, type TaintedInput } from "./unknownInputs.ts";
 import { unknownValue } from "./values.ts";
 import { type HelmObject, matchObjects, parseOutput, readLineEnd } from "./yaml.ts";
 
@@ -44,6 +44,8 @@ export async function probeObjects(
   const twins = second !== undefined && "output" in second ? matchObjects(objects, parseOutput(second.output, objects).objects) : objects;
   const hasOpaqueValues = inputs.layers.some((layer) => layer.unknown !== undefined && layer.unknown.paths === undefined);
 
+  const demanding = findDemandingBodies(unknown);
+
   return objects.map((object, index) => {
     const [twin, template] = [twins[index], templates[index]];
     const found = unknown.map(({ name, kind }, input): Dependents => {
@@ -55,10 +57,28 @@ export async function probeObjects(
     });
     const value = twin === undefined || twin === object ? object.part.value : compareRuns(object.part.value, twin, found, isRandom);
     const unknownInputs = found
-      .filter(({ fields, incomplete }) => fields.length + incomplete.length > 0)
-      .map((input) => (input.fields.some((at) => at === "" || identity.has(at)) ? { ...input, fields: [""], incomplete: [] } : input));
+      .map((input, at): UnknownInput => {
+        const body = topLevels[at]?.get(template?.name ?? "");
+        const demandedKeys = body && demanding.has(body) ? listSecretKeys(value, input.fields) : [];
+        return {
+          ...input,
+          ...(input.fields.some((field) => field === "" || identity.has(field)) && { fields: [""], incomplete: [] }),
+          ...(input.fields.includes("/kind") && unknown[at]?.kind === "lookup" && { decidesExistence: true }),
+          ...(demandedKeys.length > 0 && { demandedKeys }),
+        };
+      })
+      .filter(({ fields, incomplete }) => fields.length + incomplete.length > 0);
     return { value, ...(unknownInputs.length > 0 && { unknownInputs }) };
   });
+}
+
+function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<UnknownInput["demandedKeys"]> {
+  if (stringAt(object, "kind") !== "Secret") return [];
+  return ["data", "stringData"].flatMap((section) =>
+    [...([valueAt(object, section)].find(isMap) ?? [])].flatMap(([key, value]) =>
+      fields.includes(pointer(`/${section}`, key)) ? { key, isGenerated: value === unknownValue || value === btoa(unknownValue) } : [],
+    ),
+  );
 }
 
 /** Appends build metadata to the chart's version, which is found again like a comment. */

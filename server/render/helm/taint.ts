@@ -6,7 +6,7 @@ import { memoize } from "../../../shared/ownership/memoize.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import type { ChartFile, ChartFiles } from "./chartFiles.ts";
 import { findKeyLines, type KeyLine } from "./templateLines.ts";
-import { type Action, type Line, parseTemplate } from "./templateSyntax.ts";
+import { type Action, type Line, parseTemplate, readKeyword } from "./templateSyntax.ts";
 
 /** `value`: the field and everything below it is unknown. `children`: it may have more keys or items than were rendered. */
 export type Extent = "value" | "children";
@@ -24,8 +24,8 @@ export interface TaintedBody {
   readonly allActions: () => readonly Action[];
   /** The taint of output that has no key line around it in this body. */
   outside?: Extent;
-  /** The line on which the input may decide whether an object exists. */
-  objectLine?: Line;
+  /** The lines on which the input may decide whether an object exists. */
+  readonly objectLines: Set<Line>;
   /** Whether any output depends on the input, that of included templates too. */
   prints: boolean;
 }
@@ -61,6 +61,7 @@ export function analyzeTaint(templates: ChartFiles, isSource: ActionTest, isFals
       lines: new Map(),
       actions: new Set(),
       callees: new Set(),
+      objectLines: new Set(),
       allActions: () => body.tokens.flatMap(({ action }) => action ?? []),
       prints: false,
     };
@@ -86,10 +87,6 @@ export function analyzeTaint(templates: ChartFiles, isSource: ActionTest, isFals
 
 function baseName(name: string): string {
   return name.slice(name.lastIndexOf("/") + 1);
-}
-
-function readKeyword({ code }: Action): string | undefined {
-  return /^\{\{-?\s*(if|with|range|block|define|else|end)\b/.exec(code)?.[1];
 }
 
 const splitBodies: (file: ChartFile) => readonly Body[] = memoize((file) => {
@@ -161,7 +158,7 @@ function propagate(
     taint(keyLine ?? parent?.keyLine, extent);
     const isConditional = blocks.at(-1)?.isTainted === true;
     if (keyLine !== undefined && isConditional) taint(parent?.keyLine, "children");
-    if (isConditional && (line.written.startsWith("kind:") || (result.isTopLevel && !keyLine && !parent))) result.objectLine ??= line;
+    if (isConditional && (line.written.startsWith("kind:") || (result.isTopLevel && !keyLine && !parent))) result.objectLines.add(line);
   }
 
   for (const { line, action } of tokens) {
@@ -189,7 +186,7 @@ function propagate(
     if (keyword !== undefined) blocks.push({ isTainted, isSkipped: false, parent: innermost });
     if (!action.prints || /\bfail\b/.test(action.code)) continue;
     result.prints ||= isTainted;
-    if (included.some(({ objectLine }) => objectLine !== undefined) && !keyLines.has(line)) result.objectLine ??= line;
+    if (included.some(({ objectLines }) => objectLines.size > 0) && !keyLines.has(line)) result.objectLines.add(line);
     const isOpaque = isDirect || (isTainted && !verbatimInclude.test(action.code)) || included.some(({ outside }) => outside === "value");
     visitOutput(line, isOpaque ? "value" : included.find(({ outside }) => outside !== undefined)?.outside);
   }

@@ -73,6 +73,10 @@ function readAction(text: string, start: number): Action {
   return { start, end, text: text.slice(start, end), code, prints: !silent.test(code.slice(0, 120)) };
 }
 
+export function readKeyword({ code }: Action): string | undefined {
+  return /^\{\{-?\s*(if|with|range|block|define|else|end)\b/.exec(code)?.[1];
+}
+
 /** The keys after each `.Values` in a text. */
 export function findValueReferences(code: string): readonly (readonly string[])[] {
   return [...code.matchAll(/\.Values\b([.\w]*)/g)].map(([, keys = ""]) => keys.split(".").slice(1));

@@ -1,12 +1,23 @@
 /** The inputs that a chart gets at apply time and that an offline render lacks, each with the template lines that depend on it. */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
+import { groupBy } from "../../common/groupBy.ts";
 import { findScopes } from "./chart.ts";
 import { textOf } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 import { type ActionTest, analyzeTaint, type TaintedBody } from "./taint.ts";
 import { type Action, findValueReferences, listActions, type Replacement, replaceInAction } from "./templateSyntax.ts";
-import { findValue, listChildren, listKeys, listRoots, qualifyKeys, startsWith, unknownValue, type WrittenValue } from "./values.ts";
+import {
+  findValue,
+  listChildren,
+  listKeys,
+  listRoots,
+  mayBeSetByFlag,
+  qualifyKeys,
+  startsWith,
+  unknownValue,
+  type WrittenValue,
+} from "./values.ts";
 
 export interface TaintedInput {
   readonly kind: "lookup" | "capabilities" | "time" | "chartVersion" | "values";
@@ -28,11 +39,13 @@ export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
       findValueReferences(code).some((keys) => findScopes(chart, name).some((scope) => test(qualifyKeys(scope, keys))));
   }
 
-  const areValuesKnown = release.flags.length === 0 && layers.every((layer) => layer.unknown === undefined);
+  const areValuesKnown = layers.every((layer) => layer.unknown === undefined);
   const isFalse: ActionTest = (action, name) =>
     areValuesKnown &&
-    findRequiredValues(action).some((keys) =>
-      findScopes(chart, name).every((scope) => findValue(layers, qualifyKeys(scope, keys))?.part.value === false),
+    findRequiredValues(action).some(
+      (keys) =>
+        !mayBeSetByFlag(release, keys) &&
+        findScopes(chart, name).every((scope) => findValue(layers, qualifyKeys(scope, keys))?.part.value === false),
     );
 
   function addCalls(pattern: RegExp, input: Omit<TaintedInput, "bodies">): void {
@@ -122,11 +135,30 @@ export function disableChecks(bodies: readonly { readonly name: string; readonly
 
 /** Disables the checks next to a `lookup`, which only fail because it finds nothing offline. */
 export function disableLookupChecks(unknown: readonly TaintedInput[]): TemplateEdits {
-  const bodies = unknown.find(({ kind }) => kind === "lookup")?.bodies ?? [];
-  const lookingUp = bodies.filter(({ actions }) => [...actions].some(({ code }) => code.search(lookupCall) >= 0));
-  const callees = lookingUp.flatMap((body) => [...body.callees]).map(({ name, allActions }) => ({ name, actions: allActions() }));
+  return listLookupBodies(unknown).flatMap(disableOwnLookupChecks);
+}
+
+function listLookupBodies(unknown: readonly TaintedInput[]): readonly TaintedBody[] {
+  return unknown.find(({ kind }) => kind === "lookup")?.bodies ?? [];
+}
+
+function disableOwnLookupChecks(body: TaintedBody): TemplateEdits {
+  if (![...body.actions].some(({ code }) => code.search(lookupCall) >= 0)) return [];
+  const callees = [...body.callees].map(({ name, allActions }) => ({ name, actions: allActions() }));
   // A helper that others use too must keep failing for them, unless it exists for upgrades.
-  return disableChecks([...lookingUp, ...callees.filter(({ actions }) => actions.some(({ code }) => code.includes(".IsUpgrade")))]);
+  return disableChecks([body, ...callees.filter(({ actions }) => actions.some(({ code }) => code.includes(".IsUpgrade")))]);
+}
+
+/** The templates that reach one of the checks next to a `lookup`. The real upgrade makes them, and may fail there. */
+export function findDemandingBodies(unknown: readonly TaintedInput[]): ReadonlySet<TaintedBody> {
+  const bodies = listLookupBodies(unknown);
+  const calls = groupBy(
+    bodies.flatMap((caller) => [...caller.callees].map((callee) => ({ caller, callee }))),
+    ({ callee }) => callee,
+  );
+  const found = new Set(bodies.filter((body) => disableOwnLookupChecks(body).length > 0));
+  for (const body of found) for (const { caller } of calls.get(body) ?? []) found.add(caller);
+  return found;
 }
 
 /** Disables the checks that only an upgrade makes. */
@@ -158,8 +190,7 @@ export function trapLookups(inputs: HelmInputs): TemplateEdits | undefined {
 
 /** Makes `lookup` find a stub, for templates that read its result without testing it. */
 export function stubLookups(unknown: readonly TaintedInput[]): TemplateEdits {
-  const bodies = unknown.find(({ kind }) => kind === "lookup")?.bodies ?? [];
-  return bodies.flatMap(({ name, actions }) =>
+  return listLookupBodies(unknown).flatMap(({ name, actions }) =>
     [...actions].flatMap((action) => replaceInAction(action, lookupCall, stubLookup(actions)).map((edit) => ({ name, ...edit }))),
   );
 }

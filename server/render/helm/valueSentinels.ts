@@ -71,6 +71,12 @@ export function createValueSentinels(): ValueSentinels {
         at = one.end;
       }
       const { written } = last;
+      // An empty value before it, such as an image's repository, stands for its default, which ends at the separator between them.
+      const previous = found.at(-2);
+      if (previous !== undefined && previous.end < last.start && found.slice(0, -1).some((one) => isEmpty(one.written.part.value))) {
+        const separator = text.slice(previous.end, last.start);
+        if (plain.includes(separator)) before = plain.slice(0, plain.lastIndexOf(separator) + separator.length);
+      }
       const after = text.slice(at);
       // Multi-line text is attributed to the template rather than to the value.
       if (`${before}${after}`.includes("\n")) return undefined;

@@ -113,6 +113,11 @@ export function qualifyKeys(scope: ChartScope | undefined, keys: readonly string
   return scope === undefined || keys[0] === "global" ? keys : [...scope.valuesPath, ...keys];
 }
 
+/** Flags such as `--set` are not parsed, but one that sets a value has to spell its keys. */
+export function mayBeSetByFlag({ flags }: Release, keys: readonly string[]): boolean {
+  return flags.some((flag) => keys.every((key) => flag.includes(key)));
+}
+
 export function startsWith(keys: readonly string[], prefix: readonly string[]): boolean {
   return prefix.every((key, index) => key === keys[index]);
 }
