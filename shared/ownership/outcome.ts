@@ -62,8 +62,12 @@ function qualifyByPolicy(snapshot: Snapshot, prediction: Prediction): Outcome {
   const { policy, released } = snapshot;
   const failures = (policy?.warnings ?? []).filter(({ verdict }) => verdict === "mayFail").map(({ detail }) => detail);
   const reasons = [...(policy?.unmodelled ?? []), ...failures];
-  if (prediction.verdict === "unchanged" && released === undefined && findUnpatchedFields(snapshot).length > 0)
-    reasons.push(needsLastRelease);
+  if (released === undefined && findUnpatchedFields(snapshot).length > 0) {
+    // If the last release had only the object's identity, Helm 3 sends every field.
+    const identity = new Map(["apiVersion", "kind", "metadata"].map((key) => [key, valueAt(snapshot.object.value, key) ?? null]));
+    if (prediction.verdict === "unchanged" || computeOutcome({ ...snapshot, released: identity }).verdict === "refused")
+      reasons.push(needsLastRelease);
+  }
   return reasons.length === 0
     ? prediction
     : { verdict: "undecided", serverMessage: undefined, uncertain: [...prediction.uncertain, ...reasons] };

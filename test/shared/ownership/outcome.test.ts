@@ -108,6 +108,20 @@ test("status is reset before it is judged", () => {
   expect(again(custom("spec: { size: 1 }\nstatus: { phase: null }"), custom("spec: { size: 1 }"), { kind })).toBe("unchanged");
 });
 
+test.each([
+  ["2", "changes"],
+  ["10", "undecided"],
+])("without its last release, Helm 3 may or may not send size %s, which another manager has set", (size, expected) => {
+  const entry = (manager: string, field: string): string =>
+    `{ manager: ${manager}, operation: Update, apiVersion: example.dev/v1, fieldsType: FieldsV1, fieldsV1: { "f:spec": { "f:${field}": {} } } }`;
+  const metadata = `name: w, managedFields: [${entry("helm", "mode")}, ${entry("kubectl-edit", "size")}]`;
+  const live = savedLive(objectOf(custom("spec: { size: 5, mode: Fast }").replace("name: w", metadata)));
+  const verdicts = documentsOf(custom(`spec: { size: ${size}, mode: Safe }`)).flatMap((document) =>
+    document.objects.map((object) => outcomeOf(snapshot(document, object, live, applier("helm", { with: "helm3" }), kind)).verdict),
+  );
+  expect(verdicts).toEqual([expected]);
+});
+
 // Each answer is that of a real server to the same definition.
 test.each([
   ["{ mode: Fast }", "spec.size: Required value"],
