@@ -26,16 +26,13 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
     },
   });
   const stored = reportStoredValues(build, fragment.objects ?? [], (context.sources.pruning.of(build.file)?.objects.length ?? 0) > 0);
+  const isFirstInstall = fragment.objects?.every(({ live }) => live === undefined || live.state === "absent") === true;
+  const leftOut = build.rendering.leftOut?.filter(({ isUpgradeOnly }) => !(isUpgradeOnly && isFirstInstall)) ?? [];
+  const renderGaps = listRenderGaps({ ...build, rendering: { ...build.rendering, leftOut } });
   return {
     ...fragment,
     notes: [...(build.rendering.notes ?? []), ...stored.notes],
-    gaps: [
-      ...(fragment.gaps ?? []),
-      ...listRenderGaps(build),
-      ...listOmitted(build),
-      ...stored.gaps,
-      ...listMissingKeys(fragment.objects ?? []),
-    ],
+    gaps: [...(fragment.gaps ?? []), ...renderGaps, ...listOmitted(build), ...stored.gaps, ...listMissingKeys(fragment.objects ?? [])],
   };
 }
 

@@ -115,6 +115,8 @@ export interface Refusal {
   readonly nextStep?: string;
   /** The only kinds of which objects may be missing for this reason, where that is known. Deletions of other kinds stay certain. */
   readonly kinds?: readonly string[];
+  /** It does not concern the first install of a release. */
+  readonly isUpgradeOnly?: true;
 }
 
 /** Thrown within this module, and caught by `render`. */

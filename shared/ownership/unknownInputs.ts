@@ -1,6 +1,6 @@
 /** Nothing is certain about a field that the real apply may render differently, because it depends on an input that we do not have. */
 import { withoutManagedFields } from "../apply/liveObject.ts";
-import { comparePathElements, equalPaths, type FieldPath } from "../fieldpath/pathElement.ts";
+import { comparePathElements, equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { leaves, pathsOf } from "../fieldpath/set.ts";
 import { valueAt } from "../fieldpath/value.ts";
 import { mayBecomeLive } from "../manifest/placeholders.ts";
@@ -41,7 +41,11 @@ export function findMissingDemandedKey({ renderFacts, live }: Snapshot): string 
 }
 
 /** The JSON pointer of a field, or of its nearest ancestor that the object has. */
-function findPointer({ object, kind }: Snapshot, path: FieldPath): { readonly at: string; readonly exists: boolean } {
+function findPointer({ object, kind }: Snapshot, livePath: FieldPath): { readonly at: string; readonly exists: boolean } {
+  // The server moves a Secret's stringData into data.
+  const written = [...fieldPath("stringData"), ...livePath.slice(1)];
+  const isMoved = object.kind === "Secret" && livePath.length === 2 && equalPaths(livePath.slice(0, 1), fieldPath("data"));
+  const path = isMoved && valueAtPath(object.value, written, kind.type) !== undefined ? written : livePath;
   let at = "";
   let value = object.value;
   let type: SchemaType | undefined = kind.type;

@@ -177,6 +177,31 @@ data:
     await expectDemand("--set login=true", "admin");
   });
 
+  test("a check for upgrades that a lookup shares still fails for its other callers", async () => {
+    const project = createHelmProject(cluster, helm, "values-reused");
+    project.write(
+      "chart/templates/_checks.tpl",
+      `{{- define "demand" }}{{ if .Release.IsUpgrade }}{{ fail "give the password" }}{{ end }}{{ end }}
+{{- define "word" }}{{ if not (lookup "v1" "Secret" "a" "b") }}{{ include "demand" . }}{{ end }}{{ end }}`,
+    );
+    project.write("chart/templates/NOTES.txt", '{{ include "demand" . }}');
+    await project.kubectl(`create namespace ${project.namespace}`);
+    expect((await project.check(release)).gaps).toEqual([]);
+    await project.helm(install);
+    expect((await project.check(release)).gaps).toEqual([expect.stringMatching(/^the upgrade may fail.*give the password/)]);
+    expect((await project.tryHelm("upgrade shop chart")).code).toBe(1);
+  });
+
+  test("a lookup in stringData makes the key in data unknown", async () => {
+    const project = createHelmProject(cluster, helm, "values-reused");
+    project.write(
+      "chart/templates/login.yaml",
+      'apiVersion: v1\nkind: Secret\nmetadata:\n  name: login\nstringData:\n  seen: "{{ empty (lookup "v1" "Namespace" "" "default") }}"\n',
+    );
+    await project.helm(install);
+    expect((await project.check(release)).actions["Secret login"]).toBe("notChecked");
+  });
+
   test("a field that a lookup keeps is no error", async () => {
     const project = createHelmProject(cluster, helm, "values-reused");
     const old = '{{- $old := lookup "v1" "ConfigMap" .Release.Namespace "kept" }}\n';

@@ -48,6 +48,7 @@ test.each<[name: string, template: string, unknown: readonly string[], release?:
     { flags: ["--set=enabled=true"] },
   ],
   ["a lookup under Argo CD", `${head}  b: "{{ len ${lookup} }}"`, [], { operation: "template" }],
+  ["a random value", `${head}  b: {{ randAlpha 9 }}`, ["/data/b"]],
   ["the time", `${head}  b: {{ now | date "2006" | quote }}`, ["/data/b"]],
   ["the chart's version", `${head}  b: {{ .Chart.Version | replace "+" "_" }}`, ["/data/b"], { hasUnknownVersion: true }],
   ["one value from a Secret", both, ["/data/size"], { values: [{ unknown: "the Secret a", paths: [["size"]] }] }],

@@ -22,7 +22,7 @@ export function describeFailure(stderr: string, { layers }: HelmInputs): string 
   if (missing !== undefined) return `charts/ lacks ${missing}, and nothing is fetched: run "helm dependency build" first`;
   if (stderr.includes("unknown flag: --skip-schema-validation")) return "this needs Helm 3.16 or newer";
   if (layers.some(({ storedIn }) => storedIn !== undefined) && !stderr.includes("Error: chart requires kubeVersion"))
-    return "helm fails with the stored values; its message may quote them, so see it with helm upgrade --dry-run=server";
+    return `helm fails with the stored values: ${describeWithoutValues(stderr)}`;
   // The warnings before the error can quote values.
   const start = stderr.search(/^Error: /m);
   const message = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))
@@ -36,6 +36,12 @@ export function describeFailure(stderr: string, { layers }: HelmInputs): string 
     .trim();
   if (message === "") return "helm failed without a message";
   return `helm says: ${message.length > maxLength ? `${message.slice(0, maxLength / 2)} … ${message.slice(-maxLength / 2)}` : message}`;
+}
+
+/** A value that the last chart did not have is the usual failure of `--reuse-values`. */
+function describeWithoutValues(stderr: string): string {
+  const [, missing] = /at <\$?\.Values\.([.\w]{1,200})>:\s{1,20}nil pointer/.exec(stderr) ?? [];
+  return missing === undefined ? "its message may quote them, so see it with helm upgrade --dry-run=server" : `they lack ${missing}`;
 }
 
 /** The templates that an error names, with a line where it has one. */

@@ -89,16 +89,27 @@ async function renderOutput(inputs: HelmInputs, unknown: readonly TaintedInput[]
 
   // The failure may come from what is unknown here. Then the objects are checked, and the failure is reported as a gap.
   const demandsPassword = /password|secret|credential/i.test(result.stderr) && (release.operation ?? "upgrade") === "upgrade";
-  const relaxed = [...disableChecks(unknown.flatMap(({ bodies }) => bodies)), ...(demandsPassword ? disableUpgradeChecks(inputs) : [])];
+  const asInstall = [...edits, ...(demandsPassword ? disableUpgradeChecks(inputs) : [])];
+  const unknownChecks = disableChecks(unknown.flatMap(({ bodies }) => bodies));
+  const relaxed = [...asInstall, ...unknownChecks];
   const stubs = stubLookups(unknown);
-  const attempts = [...(relaxed.length > edits.length ? [relaxed] : []), ...(stubs.length > 0 ? [[...relaxed, ...stubs]] : [])];
+  const attempts = [
+    ...(asInstall.length > edits.length ? [asInstall] : []),
+    ...(unknownChecks.length > 0 ? [relaxed] : []),
+    ...(stubs.length > 0 ? [[...relaxed, ...stubs]] : []),
+  ];
   for (const attempt of attempts) {
     const retried = await run({ edits: attempt });
-    const gap = createGap(
-      chart.declaredAt,
-      `the chart demands something that is only known at apply time; ${describeFailure(result.stderr, inputs)}`,
-    );
-    if ("output" in retried) return { ...retried, edits: attempt, errors, notes, leftOut: [{ ...gap, kinds: [] }] };
+    if ("stderr" in retried) continue;
+    const reason = attempt === asInstall ? "the upgrade may fail" : "the chart demands something that is only known at apply time";
+    const gap = createGap(chart.declaredAt, `${reason}; ${describeFailure(result.stderr, inputs)}`);
+    return {
+      ...retried,
+      edits: attempt,
+      errors,
+      notes,
+      leftOut: [{ ...gap, kinds: [], ...(attempt === asInstall && { isUpgradeOnly: true }) }],
+    };
   }
   throw createRefusal(result, inputs);
 }

@@ -55,8 +55,12 @@ export async function probeObjects(
       const isWhole = isUntraced || mayBeDisabled || body?.outside === "value";
       return { name, fields: isWhole ? [""] : [], incomplete: body?.outside === "children" ? [""] : [] };
     });
-    const value = twin === undefined || twin === object ? object.part.value : compareRuns(object.part.value, twin, found, isRandom);
-    const unknownInputs = found
+    const random: Dependents = { name: "a random value", fields: [], incomplete: [] };
+    const value =
+      twin === undefined || twin === object
+        ? object.part.value
+        : compareRuns(object.part.value, twin, found, isRandom ? random : undefined);
+    const unknownInputs = [...found, random]
       .map((input, at): UnknownInput => {
         const body = topLevels[at]?.get(template?.name ?? "");
         const demandedKeys = body && demanding.has(body) ? listSecretKeys(value, input.fields) : [];
@@ -96,8 +100,8 @@ interface Dependents extends UnknownInput {
   readonly incomplete: string[];
 }
 
-/** Returns the value with a placeholder for each random part, and adds the commented fields to `found`. */
-function compareRuns(object: Value, twin: HelmObject, found: readonly Dependents[], isRandom: boolean): Value {
+/** Returns the value with a placeholder for each random part, and adds the commented fields to `found` and the other random ones to `random`. */
+function compareRuns(object: Value, twin: HelmObject, found: readonly Dependents[], random: Dependents | undefined): Value {
   function collect(text: string, at: string): boolean {
     const matches = [...text.matchAll(comment)];
     for (const [, extent, input] of matches) found[Number(input)]?.[extent === "value" ? "fields" : "incomplete"].push(at);
@@ -106,7 +110,7 @@ function compareRuns(object: Value, twin: HelmObject, found: readonly Dependents
 
   function visit(value: Value, other: LocatedValue | undefined, at: string): Value {
     if (other === undefined) return value;
-    if (at !== "") collect(readLineEnd(twin.text, other), at);
+    const isCommented = at !== "" && collect(readLineEnd(twin.text, other), at);
     if (isMap(value) && isMap(other.value)) {
       const fields = fieldsOf(other);
       return new Map([...value].map(([key, child]) => [key, visit(child, fields.get(key), pointer(at, key))]));
@@ -116,7 +120,10 @@ function compareRuns(object: Value, twin: HelmObject, found: readonly Dependents
       return value.map((item, index) => visit(item, items[index], `${at}/${index}`));
     }
     if (equalValues(value, other.value) || collect(String(other.value), at)) return value;
-    if (isRandom) return unknownValue;
+    if (random !== undefined) {
+      if (!isCommented) random.fields.push(at);
+      return unknownValue;
+    }
     // A comment went into a checksum or an encoding.
     found[0]?.fields.push(at);
     return value;

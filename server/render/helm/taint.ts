@@ -16,6 +16,10 @@ export interface TaintedBody {
   /** The file's name in the chart. */
   readonly name: string;
   readonly isTopLevel: boolean;
+  /** The name of a named template. */
+  readonly defines: string | undefined;
+  /** Whether it has literal text. */
+  readonly hasText: boolean;
   readonly lines: Map<KeyLine, Extent>;
   /** Actions that read the input, or run only under a condition that does. */
   readonly actions: Set<Action>;
@@ -58,6 +62,8 @@ export function analyzeTaint(templates: ChartFiles, isSource: ActionTest, isFals
     const result: TaintedBody = {
       name: body.name,
       isTopLevel: body.defines === undefined,
+      defines: body.defines,
+      hasText: body.tokens.some(({ action }) => action === undefined),
       lines: new Map(),
       actions: new Set(),
       callees: new Set(),

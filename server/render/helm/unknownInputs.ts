@@ -144,9 +144,23 @@ function listLookupBodies(unknown: readonly TaintedInput[]): readonly TaintedBod
 
 function disableOwnLookupChecks(body: TaintedBody): TemplateEdits {
   if (![...body.actions].some(({ code }) => code.search(lookupCall) >= 0)) return [];
-  const callees = [...body.callees].map(({ name, allActions }) => ({ name, actions: allActions() }));
-  // A helper that others use too must keep failing for them, unless it exists for upgrades.
-  return disableChecks([body, ...callees.filter(({ actions }) => actions.some(({ code }) => code.includes(".IsUpgrade")))]);
+  // A helper that others use too must keep failing for them. One that exists for upgrades is skipped here, if it prints nothing.
+  const helpers = [...body.callees].filter(({ allActions }) => allActions().some(({ code }) => code.includes(".IsUpgrade")));
+  const skipped = new Set(helpers.filter(isPureCheck).map(({ defines }) => defines));
+  const calls = [...body.actions].filter(({ text }) => skipped.has(/^\{\{-? *include "([^"]*)"/.exec(text)?.[1] ?? ""));
+  return [
+    ...calls
+      .flatMap((action) => replaceInAction(action, /\binclude\b/g, 'and ""').slice(0, 1))
+      .map((edit) => ({ name: body.name, ...edit })),
+    ...disableChecks([
+      body,
+      ...helpers.filter((one) => !isPureCheck(one)).map(({ name, allActions }) => ({ name, actions: allActions() })),
+    ]),
+  ];
+}
+
+function isPureCheck({ allActions, hasText }: TaintedBody): boolean {
+  return !hasText && allActions().every(({ prints, code }) => !prints || code.search(failCall) >= 0);
 }
 
 /** The templates that reach one of the checks next to a `lookup`. The real upgrade makes them, and may fail there. */

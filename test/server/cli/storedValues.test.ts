@@ -16,10 +16,14 @@ data:
   size: {{ .Values.size }}
 `;
 
-/** Also fails if a file or an argument holds the password. */
+/** Also fails if a file or an argument holds the password, and reports a missing value as Helm does. */
 const helm = `const fs = require("node:fs");
 const texts = fs.readdirSync(".", { recursive: true }).flatMap((name) => (fs.statSync(name).isFile() ? fs.readFileSync(name, "utf8") : []));
 if ([...texts, ...process.argv].join().includes("hunter2")) process.exit(1);
+process.on("uncaughtException", () => {
+  console.error("Error: executing web.yaml at <.Values.tls.enabled>: nil pointer evaluating interface {}.enabled");
+  process.exit(1);
+});
 ${helmText}`;
 
 function toMap(value: object): ValueMap {
@@ -127,6 +131,11 @@ test("Helm's error is withheld, since it may quote a stored value", async () => 
   expect(said).toContain("helm fails with the stored values");
   expect(said).not.toContain("hunter2");
   expect(code).toBe(2);
+});
+
+test("a value that the stored ones lack is named", async () => {
+  const files = { "shop/templates/web.yaml": `${template}  tls: {{ .Values.tls.enabled }}\n` };
+  expect((await check("check --read-release", { files })).said).toContain("helm fails with the stored values: they lack tls.enabled");
 });
 
 test("unread values are a gap where another manager took a field from Helm", async () => {
