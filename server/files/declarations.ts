@@ -63,6 +63,8 @@ export interface Declaration extends Declared {
 /** The repository around one file. */
 export interface Repository {
   readonly top: string;
+  /** The folder of that file. */
+  readonly folder: string;
   /** The addresses that it is cloned from; none where that is unknown. */
   readonly remotes: readonly string[];
   /** The absolute path for one that starts at the top; undefined where it lies outside the workspace. */

@@ -7,7 +7,7 @@ import { foldersFrom, isWithin, leadsInto, toSlashes } from "./findFiles.ts";
 import { inTime, readRegularFile } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
-type RepositoryOnDisk = Omit<Repository, "findObjects">;
+type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects">;
 
 const maxBytes = 1024 * 1024;
 

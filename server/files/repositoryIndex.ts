@@ -84,7 +84,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
         .sort((a, b) => a.distance - b.distance)
         .flatMap(({ other }) => objectsIn(other).map(({ value }) => value))
         .filter((value) => stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name));
-    return { ...(await findRepository(file)), findObjects };
+    return { ...(await findRepository(file)), folder: path.dirname(file), findObjects };
   }
 
   const declare: RepositoryIndex["declare"] = async ({ value, key, range }, file) => {

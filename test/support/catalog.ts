@@ -5,6 +5,7 @@ import type { DiscoveryContext, UnitCatalog } from "../../server/catalog/model.t
 import type { RenderedUnit } from "../../server/catalog/renderings.ts";
 import type { ApplyUnit } from "../../server/deployers/applyUnit.ts";
 import { createFiles } from "../../server/files/files.ts";
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import { folderWith } from "./folder.ts";
 
 export interface TestCatalog {
@@ -39,6 +40,10 @@ export async function openCatalog(
       return catalog.render(unit, { open });
     },
   };
+}
+
+export function namesOf({ rendering }: RenderedUnit): readonly (string | undefined)[] {
+  return rendering.objects.map(({ value }) => stringAt(value, "metadata", "name"));
 }
 
 export function configMap(name: string, data = "{}"): string {

@@ -2,29 +2,34 @@
 import path from "node:path";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../files/declarations.ts";
+import { foldersFrom, isWithin } from "../../files/findFiles.ts";
+import { isSameRepository, joinWithin } from "../../files/repository.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt } from "../locatedFields.ts";
 import { mayBeOwnRepository, openGitFolder } from "../sourceFolders.ts";
+import { traceArtifactPath } from "./generatedArtifacts.ts";
 
 export function mentionsFlux(text: string): boolean {
   return /apiVersion["']?:[ \t]?["']?(?:kustomize|source|helm)\.(?:toolkit|extensions)\.fluxcd\.io\//.test(text);
 }
 
 /** The folder of this repository that a path in a source means, going by the objects as they are written. */
-export async function findLocalFolder(reference: Value | undefined, named: string, repository: Repository): Promise<string | undefined> {
+export async function findLocalFolder(written: Value | undefined, inSource: string, repository: Repository): Promise<string | undefined> {
+  const { reference, path: named } = traceArtifactPath({ reference: written, path: inSource }, repository);
   const [kind = "GitRepository", name = ""] = [stringAt(reference, "kind"), stringAt(reference, "name")];
-  if (kind === "HelmRepository") return undefined;
-  if (kind === "GitRepository") {
-    const url = stringAt(repository.findObjects(kind, name)[0], "spec", "url");
-    return mayBeOwnRepository(url, ownUrls(repository)) ? repository.resolve(named) : undefined;
-  }
-  const copied = kind === "ExternalArtifact" ? findCopiedPath(named, name, repository) : undefined;
-  if (copied !== undefined) return repository.resolve(copied);
+  const url = stringAt(repository.findObjects(kind, name)[0], "spec", "url");
+  if (kind === "GitRepository") return mayBeOwnRepository(url, ownUrls(repository)) ? repository.resolve(named) : undefined;
+  const isGenerated = kind === "ExternalArtifact" && repository.findObjects("ArtifactGenerator").length > 0;
+  if (kind === "HelmRepository" || isGenerated || path.posix.join("/", named) === "/") return undefined;
   // An image or bucket is built from some repository. Only a path that names a folder here suggests that it is this one.
-  const folder = path.posix.join("/", named) === "/" ? undefined : await repository.resolve(named);
-  return folder !== undefined && (await repository.exists(folder)) ? folder : undefined;
+  const isOwn = name === "flux-system" || repository.remotes.some((remote) => isSameRepository(url ?? "", remote));
+  // The repository's own image may be built from a subfolder, which then holds the declaring object too.
+  const roots = isOwn ? foldersFrom(repository.folder).filter((folder) => isWithin(folder, repository.top)) : [];
+  for (const folder of [await repository.resolve(named), ...roots.reverse().map((root) => joinWithin(root, named))])
+    if (folder !== undefined && (await repository.exists(folder))) return folder;
+  return undefined;
 }
 
 export function findSource(
@@ -36,15 +41,16 @@ export function findSource(
   return workspace.findObject(field("kind") ?? "", field("name") ?? "", field("namespace") ?? namespace);
 }
 
-/** `settings` holds the `sourceRef`, and the path at `pathKey`. */
+/** `settings` holds the `sourceRef`, and the path at `pathKey`. `namedSource`: the object that the `sourceRef` names. */
 export async function openSourceFolder(
   settings: LocatedValue,
   pathKey: string,
-  source: LocatedValue | undefined,
+  namedSource: LocatedValue | undefined,
   workspace: UnitWorkspace,
 ): Promise<SourceFolder> {
   const { repository } = workspace;
-  const [reference, named] = [valueAt(settings.value, "sourceRef"), stringAt(settings.value, pathKey) ?? ""];
+  const written = { reference: valueAt(settings.value, "sourceRef"), path: stringAt(settings.value, pathKey) ?? "" };
+  const { reference, path: named } = traceArtifactPath(written, repository);
   const at = fieldAt(settings, pathKey) ?? settings;
   const kind = stringAt(reference, "kind") ?? "GitRepository";
   if (kind !== "GitRepository") {
@@ -52,11 +58,15 @@ export async function openSourceFolder(
     if (folder !== undefined) return { folder, top: repository.top };
     refuseAt(
       at,
-      `its files come from the ${kind} ${stringAt(reference, "name")}, which is not fetched`,
+      `its files come from the ${kind} ${stringAt(reference, "name")}, and are not one folder of this repository`,
       "Check the repository that they are built from",
       "remote",
     );
   }
+  const source =
+    reference === written.reference
+      ? namedSource
+      : await workspace.findObject(kind, stringAt(reference, "name") ?? "", stringAt(reference, "namespace"));
   const spec = valueAt(source?.value, "spec");
   const url = stringAt(spec, "url");
   const selector = ["commit", "name", "semver", "tag", "branch"].find((name) => stringAt(spec, "ref", name));
@@ -76,16 +86,4 @@ export async function openSourceFolder(
 /** `flux bootstrap` writes the repository's own address into the GitRepository flux-system. */
 function ownUrls({ remotes, findObjects }: Repository): readonly string[] {
   return [...remotes, ...findObjects("GitRepository", "flux-system").flatMap((source) => stringAt(source, "spec", "url") ?? [])];
-}
-
-/** The path in the repository that an ArtifactGenerator copies to a path in its artifact. */
-function findCopiedPath(named: string, artifactName: string, repository: Repository): string | undefined {
-  const artifacts = repository.findObjects("ArtifactGenerator").flatMap((generator) => listAt(generator, "spec", "artifacts"));
-  const artifact = artifacts.find((one) => stringAt(one, "name") === artifactName);
-  for (const copy of listAt(artifact, "copy")) {
-    const [from = "", to = ""] = ["from", "to"].map((key) => path.posix.join("/", (stringAt(copy, key) ?? "").replace(/^@[^/]*/, "")));
-    const rest = path.posix.relative(to, path.posix.join("/", named));
-    if (from.endsWith("/**") && !rest.startsWith("..")) return path.posix.join(from.slice(0, -2), rest);
-  }
-  return undefined;
 }

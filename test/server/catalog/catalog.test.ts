@@ -2,17 +2,14 @@
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { RenderedUnit } from "../../../server/catalog/renderings.ts";
 import type { RemoteSource, SourceResolver } from "../../../server/sources/model.ts";
 import { plainValue, stringAt } from "../../../shared/fieldpath/value.ts";
-import { configMap, deployerObject, openCatalog } from "../../support/catalog.ts";
+import { configMap, deployerObject, namesOf, openCatalog } from "../../support/catalog.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const flux = (name: string, ...spec: readonly string[]): string => deployerObject("Kustomization", name, ...spec);
 const argo = (...spec: readonly string[]): string => deployerObject("Application", "shop", "destination: {namespace: shop}", ...spec);
-const namesOf = ({ rendering }: RenderedUnit): readonly unknown[] =>
-  rendering.objects.map(({ value }) => stringAt(value, "metadata", "name"));
 
 test("an object that two clusters build is two units, with the same ids however they are found", async () => {
   const it = await openCatalog({
