@@ -24,7 +24,7 @@ export function createCatalog(files: Files, options: CatalogOptions = {}): UnitC
   const finder = createUnitFinder(files, options);
   let chartTargets: ChartTargets | undefined;
   const render = createUnitRenderer(files, finder, options, () => chartTargets);
-  const { discover, findChildUnits, withLiveUnits } = createIndirectUnits(files, finder, render);
+  const { discover, findChildUnits, withLiveUnits, withMissingSource } = createIndirectUnits(files, finder, render);
   const catalog: UnitCatalog = {
     discover,
     findChildUnits,
@@ -32,7 +32,7 @@ export function createCatalog(files: Files, options: CatalogOptions = {}): UnitC
     useChartTargets(targets) {
       chartTargets = targets;
     },
-    findUnitsUsing: finder.findUnitsUsing,
+    findUnitsUsing: (file) => finder.findUnitsUsing(file).map(withMissingSource),
     async findUnitsListedIn(file, text) {
       const units = /^kind:/m.test(text) ? [] : await catalog.findUnitsDeclaredIn(file, text);
       return units.filter(({ declaration }) => declaration?.isManifest === false);

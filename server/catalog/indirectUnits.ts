@@ -1,6 +1,8 @@
 /** Finds the units that the index cannot see: a chart makes their objects, an overlay sets their folders, or only the cluster has them. */
+import { availableParallelism } from "node:os";
 import path from "node:path";
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { discoveries } from "../deployers/registry.ts";
 import type { Declaration } from "../files/declarations.ts";
@@ -8,10 +10,12 @@ import type { Files } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
 import { objectKeyOf } from "../files/indexedFile.ts";
 import { placesOf } from "../files/repositoryIndex.ts";
+import type { Refusal } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
 import type { DiscoveryContext, ListLiveObjects } from "./model.ts";
 import type { RenderedUnit } from "./renderings.ts";
+import { findSelfApplying } from "./selfApplying.ts";
 import type { UnitFinder } from "./unitFinder.ts";
 import type { RenderUnit } from "./unitRenderer.ts";
 import { createDeclaredUnit } from "./units.ts";
@@ -22,7 +26,11 @@ export interface IndirectUnits {
   findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
   /** Replaces the units of objects that generate others by what the cluster shows of them. */
   withLiveUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[];
+  /** For a chart without a known release, names the fetch that may reveal one. */
+  withMissingSource(unit: ApplyUnit): ApplyUnit;
 }
+
+const maxBuildsAtOnce = 2 * availableParallelism();
 
 export function createIndirectUnits(files: Files, finder: UnitFinder, render: RenderUnit): IndirectUnits {
   const { index } = files;
@@ -31,6 +39,8 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   let built: readonly ApplyUnit[] = [];
   let live: readonly ApplyUnit[] = [];
   let published = "";
+  /** By the id of a unit that may apply itself, the source that would tell. */
+  let unfetched: ReadonlyMap<string, Refusal> = new Map();
 
   const writtenOf = ({ declaration }: ApplyUnit): Declaration | undefined => declaration && finder.findWritten(declaration);
 
@@ -65,19 +75,28 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   /** Repeats, since a unit that is found may install the chart that makes the next. */
   async function searchBuilds(context: RenderContext): Promise<void> {
     const [searches, texts, seen] = [index.countSearches(), new Map<string, string>(), new Set<string>()];
+    const waiting = new Map<string, Refusal>();
+    async function renderAndRecord(unit: ApplyUnit): Promise<RenderedUnit> {
+      const rendered = await render(unit, { ...context, trace: unit.isBootstrap ? "fields" : "objects" });
+      for (const [file, text] of rendered.rendering.files) texts.set(file, text);
+      return rendered;
+    }
+    async function searchBelow(parent: ApplyUnit): Promise<readonly ApplyUnit[]> {
+      const isUndeployed = parent.declaration === undefined && parent.source.kind !== "chart";
+      const { unit, missing } = isUndeployed ? await findSelfApplying(parent, { render: renderAndRecord, findChildUnits }) : {};
+      if (unit !== undefined) return [unit];
+      if (missing !== undefined) waiting.set(parent.id, missing);
+      return (await findChildUnits(await renderAndRecord(parent))).filter(differsFromIndex);
+    }
     const found: ApplyUnit[] = [];
     for (let count = -1; count < found.length; ) {
       count = found.length;
-      for (const parent of index.listIndirectFiles().flatMap(finder.findUnitsUsing)) {
-        if (seen.has(parent.id)) continue;
-        seen.add(parent.id);
-        const rendered = await render(parent, context);
-        for (const [file, text] of rendered.rendering.files) texts.set(file, text);
-        found.push(...(await findChildUnits(rendered)).filter(differsFromIndex));
-      }
+      const users = index.listIndirectFiles().flatMap(finder.findUnitsUsing);
+      const parents = users.filter(({ id }) => !seen.has(id) && seen.add(id));
+      for await (const units of mapConcurrently(parents, maxBuildsAtOnce, searchBelow)) found.push(...units);
       if (count < found.length) publish([...found, ...live]);
     }
-    [built, searched] = [found, { searches, texts }];
+    [built, unfetched, searched] = [found, waiting, { searches, texts }];
   }
 
   /** Whether the repository leaves open how a file is deployed. A manifest that names its namespace needs no deployer to be checked. */
@@ -136,6 +155,12 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
 
   return {
     withLiveUnits,
+    withMissingSource(unit) {
+      const missing = unit.source.kind === "unavailable" ? unfetched.get(unit.id) : undefined;
+      if (missing === undefined) return unit;
+      const { message: reason, nextStep } = missing;
+      return { ...unit, source: { kind: "unavailable", reason, ...(nextStep !== undefined && { nextStep }) } };
+    },
     findChildUnits: (parent) => findChildUnits(parent).then(withLiveUnits),
     async discover({ listLiveObjects, ...context }) {
       const isEdited = [...(context.open ?? [])].some(([file, text]) => (searched?.texts.get(file) ?? text) !== text);

@@ -8,7 +8,7 @@ import { type AppliedFolder, findChartDeclarations } from "../files/appliedFolde
 import type { Declaration } from "../files/declarations.ts";
 import type { Files } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
-import { createDeclaredUnit, createKustomizationUnit, isSameDeclaration, withDeclaration } from "./units.ts";
+import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
 
 export interface OverlayChoice {
   /** The folder of the kustomization that is meant for all files, and that no deployer applies. */
@@ -97,7 +97,8 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
         const inflating = chart.flatMap(({ declaredAt }) =>
           files.index.isFragment(declaredAt.file) ? findUsers(declaredAt.file, true) : [],
         );
-        return [users, inflating].find(({ length }) => length > 0) ?? chart;
+        const isReleased = chart.some(({ declaredAt }) => findReleasesUsing(declaredAt.file).length > 0);
+        return [users, inflating].find(({ length }) => length > 0) ?? (isReleased ? [createUnusedValuesUnit(file, roots())] : chart);
       }),
     findAllUnitsUsing: (file) => cached(cachesAt(files.revision()).allUsers, file, () => findUsers(file, false)),
     findReleasesUsing,

@@ -3,8 +3,9 @@ import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { cached } from "../common/maps.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, relativeName } from "../deployers/applyUnit.ts";
 import type { DeployedRendering, UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import { discoveries } from "../deployers/registry.ts";
@@ -53,7 +54,7 @@ export function createUnitRenderer(
     const { deployer, declaredAt } = unit;
     return async (request) => {
       const entry = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
-      const isCommand = unit.declaration === undefined && unit.source.kind === "chart";
+      const isCommand = unit.declaration === undefined && unit.source.kind === "chart" && !unit.isBootstrap;
       const targeted = isCommand ? await chartTargets()?.findNamespace(unit, request.name) : undefined;
       const release = {
         ...request,
@@ -93,6 +94,7 @@ export function createUnitRenderer(
             ...optionsOf(context),
             top,
             overrides,
+            loadsOutsideRoot: overrides.loadsOutsideRoot === true,
             cacheKey: unit.id,
             ...(generated && { open: generated, trace: "fields" }),
           }),
@@ -137,7 +139,8 @@ export function createUnitRenderer(
     if (declaration !== undefined) return renderDeclared(unit, declaration, context, texts);
     if (source.kind === "chart") return { unit, ...(await chartRenderer(unit, context)(source.release)) };
     if (source.kind !== "kustomization") throw new Error(`${unit.id} needs no rendering`);
-    return { unit, rendering: await kustomize.render(source.folder, { ...optionsOf(context), top: topOf(source.folder) }) };
+    const options = { ...optionsOf(context), top: topOf(source.folder), ...(unit.isBootstrap && { loadsOutsideRoot: true }) };
+    return { unit, rendering: await kustomize.render(source.folder, options) };
   }
 
   async function render(requested: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
@@ -162,11 +165,13 @@ export function createUnitRenderer(
       by: unit.deployer,
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside },
-      findOtherUnits: (file) =>
-        finder
-          .findAllUnitsUsing(file)
-          .filter(({ id }) => !listAncestors(unit).some((own) => own.id === id))
-          .map(({ name }) => name),
+      findOtherUnits(file) {
+        const users = finder.findAllUnitsUsing(file);
+        const sameName = groupBy(users, ({ name }) => name);
+        const others = users.filter(({ id }) => !listAncestors(unit).some((own) => own.id === id));
+        const qualify = (one: ApplyUnit): string => qualifyName(one, files.reach().repositoryRoots);
+        return [...new Set(others.map((one) => (sameName.get(one.name)?.length === 1 ? one.name : qualify(one))))];
+      },
       folders: [],
     };
   }
@@ -182,4 +187,10 @@ export function createUnitRenderer(
 
 function refuseUnavailable({ source, declaredAt }: ApplyUnit): void {
   if (source.kind === "unavailable") throw new Refused("remote", source.reason, declaredAt.file, declaredAt.range, source.nextStep);
+}
+
+/** Units of one name belong to different clusters, which the outermost unit tells apart: "apps (clusters/prod)". */
+function qualifyName(unit: ApplyUnit, repositoryRoots: readonly string[]): string {
+  const { declaredAt } = listAncestors(unit).at(-1) ?? unit;
+  return `${unit.name} (${relativeName(path.dirname(declaredAt.file), repositoryRoots)})`;
 }

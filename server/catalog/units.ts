@@ -11,6 +11,17 @@ export function createKustomizationUnit(folder: string, repositoryRoots: readonl
   return { id: `kustomize:${name}`, name, tool: "kubectl", source: { kind: "kustomization", folder }, declaredAt };
 }
 
+/** For a values file that lies in a chart whose known releases all leave it out. */
+export function createUnusedValuesUnit(file: string, repositoryRoots: readonly string[]): ApplyUnit {
+  const name = relativeName(file, repositoryRoots);
+  const source = {
+    kind: "unavailable",
+    reason: "no known release of its chart takes this values file",
+    nextStep: "Check it with --helm and --values, or name its release in .field-ownership.yaml",
+  } as const;
+  return { id: `helm:${name}`, name, tool: "helm", source, declaredAt: startOf(file) };
+}
+
 /** `parent` builds the declaring object. `isShared`: other units build it too, so the id names the parent. */
 export function createDeclaredUnit(
   declaration: Declaration,

@@ -20,6 +20,8 @@ export interface ApplyUnit {
   readonly declaration?: Declaration;
   /** The unit whose build makes or changes the declaring object. */
   readonly parent?: ApplyUnit;
+  /** The first install of a folder or chart that then applies itself. It is only ever a parent, and is not planned. */
+  readonly isBootstrap?: true;
 }
 
 /** Without a namespace, `.field-ownership.yaml` decides. */

@@ -5,7 +5,7 @@ import { cached } from "../common/maps.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
 import { inTime } from "../files/regularFile.ts";
-import { isSameRepository, joinWithin, pathExists } from "../files/repository.ts";
+import { hasOtherOwner, isSameRepository, joinWithin, pathExists } from "../files/repository.ts";
 import { relocateInto } from "../render/kustomize/remoteEntries.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
@@ -36,13 +36,23 @@ export async function openGitFolder(
   const folder = mayBeOwnRepository(git.url, remotes) ? await repository.resolve(git.path) : undefined;
   if (folder !== undefined && ((await pathExists(folder)) || [...open.keys()].some((file) => isWithin(file, folder))))
     return { folder, top: repository.top };
-  if (git.url === undefined || (folder !== undefined && remotes.length > 0))
-    refuseAt(at, `${git.path} is not in this repository`, "Correct the path, or check the repository that holds it");
+  if (git.url === undefined || (folder !== undefined && remotes.length > 0 && followsWorkingTree(git, remotes))) {
+    const isDefault = git.ref === undefined || ["", "HEAD", "main", "master"].includes(git.ref);
+    const elsewhere = isDefault ? "check the repository that holds it" : `run the check on the branch ${git.ref}`;
+    refuseAt(at, `${git.path} is not in this repository`, `Correct the path, or ${elsewhere}`);
+  }
   const remote = { kind: "git", url: git.url, ...(git.ref && git.ref !== "HEAD" && { ref: git.ref }) } as const;
   const top = await workspace.resolveRemote(remote, at);
   if (!(await pathExists(joinWithin(top, git.path))))
     refuseAt(at, `${git.path} is not in the fetched repository`, "Correct the path or the revision");
   return { folder: joinWithin(top, git.path), top, remote };
+}
+
+/** A branch will get the working tree's files, so fetching it would hide a deleted folder. A commit, a version or a namesake will not. */
+function followsWorkingTree({ url = "", ref = "" }: GitFolder, remotes: readonly string[]): boolean {
+  if (url.includes("${")) return true;
+  const isPinned = /^(?:[\da-f]{40}$|v?\d+\.\d+\.\d)/.test(ref);
+  return !isPinned && remotes.some((remote) => isSameRepository(url, remote) && !hasOtherOwner(url, remote));
 }
 
 export async function hasKustomization(folder: string, exists: (file: string) => Promise<boolean> = pathExists): Promise<boolean> {

@@ -7,10 +7,17 @@ import type { GitOpsObject } from "./gitOps.ts";
 export interface DeclarationReader {
   /** A cheap test on a file's or document's text: only what passes it is parsed. */
   mentions(text: string, file: string): boolean;
-  /** Whether a text holds a JSON patch or an inline patch that may change which folder one of the deployer's objects applies. */
-  patchesPath?(text: string): boolean;
+  /** Whether only a build shows what a text means: it patches the folder of a deployer's object, or uses a chart that makes such objects. */
+  needsBuild?(text: string): boolean;
+  /** The deployer's own configuration, where a text holds some that changes how it renders. */
+  readSettings?(text: string): readonly DeployerSetting[];
   /** What an object in a file deploys; nothing for other tools' objects. Runs and fetches nothing. */
   declare(object: Value, file: string, repository: Repository): Promise<readonly Declared[]>;
+}
+
+export interface DeployerSetting {
+  readonly name: string;
+  readonly value: string;
 }
 
 /** One apply that an object asks for. An ApplicationSet or a helmfile declares several. */
@@ -76,4 +83,6 @@ export interface Repository {
   readText(file: string): Promise<string | undefined>;
   /** The deployers' own objects of a kind as they are written, those nearest to the file first. */
   findObjects(kind: string, name?: string): readonly Value[];
+  /** Each value that its files give to a `DeployerSetting`. */
+  findSetting(name: string): readonly string[];
 }

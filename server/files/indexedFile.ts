@@ -5,14 +5,15 @@ import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { createUniqueNames } from "../common/maps.ts";
-import type { DeclarationReader } from "./declarations.ts";
+import type { DeclarationReader, DeployerSetting } from "./declarations.ts";
 import { kustomizationNames } from "./kustomization.ts";
 
 export interface IndexedFile {
   readonly objects: readonly WrittenObject[];
   /** "ConfigMap cluster-settings" for each object that a deployer may refer to. The values of ConfigMaps and Secrets are not kept. */
   readonly names: readonly string[];
-  readonly patchesPath: boolean;
+  readonly needsBuild: boolean;
+  readonly settings: readonly DeployerSetting[];
 }
 
 /** A document that a deployer's reader is interested in. */
@@ -27,7 +28,7 @@ export interface WrittenObject {
 }
 
 /** Stands for a file that matters only by being there: it decides how its folder is read. */
-const marker: IndexedFile = { objects: [], names: [], patchesPath: false };
+const marker: IndexedFile = { objects: [], names: [], needsBuild: false, settings: [] };
 const configKind = /^kind:[ \t]*["']?(ConfigMap|Secret)\b/m;
 
 export function indexFile(text: string, file: string, readers: readonly DeclarationReader[]): IndexedFile | undefined {
@@ -36,8 +37,9 @@ export function indexFile(text: string, file: string, readers: readonly Declarat
     ...objects.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`),
     ...(configKind.test(text) ? splitDocuments(text).flatMap((document) => configNamesIn(document.text)) : []),
   ];
-  const patchesPath = readers.some((reader) => reader.patchesPath?.(text));
-  if (names.length > 0 || patchesPath) return { objects, names, patchesPath };
+  const needsBuild = readers.some((reader) => reader.needsBuild?.(text));
+  const settings = readers.flatMap((reader) => reader.readSettings?.(text) ?? []);
+  if (names.length > 0 || needsBuild || settings.length > 0) return { objects, names, needsBuild, settings };
   return ["Chart.yaml", ...kustomizationNames].includes(path.basename(file)) ? marker : undefined;
 }
 

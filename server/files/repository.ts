@@ -7,13 +7,17 @@ import { foldersFrom, isWithin, leadsInto, toSlashes } from "./findFiles.ts";
 import { inTime, readRegularFile } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
-type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects">;
+type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting">;
 
 const maxBytes = 1024 * 1024;
 
-/** Answers are cached, so a new finder is needed once the disk changes. `listFiles`: the YAML and JSON files below a folder. */
+/**
+ * Answers are cached, so a new finder is needed once the disk changes. `within`: the folders to which an untrusted workspace is confined.
+ * `listFiles`: the YAML and JSON files below a folder.
+ */
 export function createRepositoryFinder(
   repositoryRoots: readonly string[],
+  within: readonly string[] | undefined,
   listFiles: (folder: string) => Promise<readonly string[]>,
 ): (file: string) => Promise<RepositoryOnDisk> {
   const roots = new Set(repositoryRoots);
@@ -24,10 +28,9 @@ export function createRepositoryFinder(
   /** `starts`: where paths may start. Without a `.git`, the top may be any folder above the open one. */
   async function open(top: string, starts: readonly string[]): Promise<RepositoryOnDisk> {
     let files: Promise<readonly string[]> | undefined;
-    const config = await readRegularFile(path.join(top, ".git", "config"), maxBytes).then(String, () => "");
     return {
       top,
-      remotes: [...config.matchAll(/^[ \t]*url[ \t]*=(.*)$/gm)].map(([, url = ""]) => url.trim()),
+      remotes: await readRemotes(top, within),
       exists,
       async resolve(relative) {
         const inside = starts.map((start) => joinWithin(start, relative)).filter((one) => isWithin(one, top));
@@ -54,6 +57,18 @@ export function createRepositoryFinder(
   };
 }
 
+/** In a worktree or a submodule, `.git` is a file that points to the folder with the configuration. */
+async function readRemotes(top: string, within: readonly string[] | undefined): Promise<readonly string[]> {
+  const read = async (folder: string, name: string): Promise<string> => {
+    const isAllowed = !toSlashes(path.relative(top, folder)).startsWith("//") && (within?.some((one) => isWithin(folder, one)) ?? true);
+    return isAllowed ? readRegularFile(path.join(folder, name), maxBytes).then(String, () => "") : "";
+  };
+  const gitFolder = path.resolve(top, /^gitdir: (.*)/.exec(await read(top, ".git"))?.[1]?.trim() ?? ".git");
+  const config = await read(path.resolve(gitFolder, (await read(gitFolder, "commondir")).trim()), "config");
+  const sections = config.split(/^[ \t]*\[/m).filter((section) => !section.startsWith("submodule"));
+  return sections.flatMap((section) => [...section.matchAll(/^[ \t]*url[ \t]*=(.*)$/gm)].map(([, url = ""]) => url.trim()));
+}
+
 /** Joins so that `..` cannot leave the folder. */
 export function joinWithin(folder: string, relative: string): string {
   return path.resolve(folder, `.${path.join(path.sep, relative)}`);
@@ -74,7 +89,25 @@ export function isSameRepository(url: string, other: string): boolean {
   return repositoryName(url) === repositoryName(other);
 }
 
+/** Whether both are on one host and have different owners, as two unrelated repositories named helm-charts do. */
+export function hasOtherOwner(url: string, other: string): boolean {
+  const [one, another] = [splitAddress(url), splitAddress(other)];
+  return one[0] === another[0] && one.at(-2) !== another.at(-2);
+}
+
 function repositoryName(url: string): string {
-  const name = url.split(/[/:]/).findLast((part) => part !== "") ?? "";
-  return name.replace(/\.git$/, "").toLowerCase();
+  return (
+    splitAddress(url)
+      .at(-1)
+      ?.replace(/\.git$/, "") ?? ""
+  );
+}
+
+/** The host, then the names of the path. */
+function splitAddress(url: string): readonly string[] {
+  return url
+    .toLowerCase()
+    .replace(/^(?:\w+:\/\/)?(?:[^/@]*@)?/, "")
+    .split(/[/:]/)
+    .filter(Boolean);
 }

@@ -58,12 +58,13 @@ const maxSameName = 200;
 
 export function createRepositoryIndex({ readers, kustomizations, isSavedLive, onUnread }: IndexOptions): RepositoryIndex {
   const files = createParsedFiles({ parse: (text, file) => indexFile(text, file, readers()), maxBytes, maxInAll, onUnread });
-  let findRepository = createRepositoryFinder([], async () => []);
+  let findRepository = createRepositoryFinder([], undefined, async () => []);
   let written: readonly Declaration[] | undefined;
   let [byFile, byPlace, builtByPlace] = [byPlaces([]), byPlaces([]), byPlaces([])];
   let [byReference, builtByFile] = [byPlaces([]), byPlaces([])];
   let replaced: ReadonlySet<Declaration> = new Set();
   let filesByName: ReadonlyMap<string, readonly string[]> = new Map();
+  let settings: ReadonlyMap<string, readonly { readonly file: string; readonly value: string }[]> = new Map();
   let sameNames = new Map<string, Set<Value>>();
   /** A generator looked at which files there are, so any change on disk may matter. */
   let hasListedFiles = false;
@@ -84,7 +85,10 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
         .sort((a, b) => a.distance - b.distance)
         .flatMap(({ other }) => objectsIn(other).map(({ value }) => value))
         .filter((value) => stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name));
-    return { ...(await findRepository(file)), folder: path.dirname(file), findObjects };
+    const repository = await findRepository(file);
+    const findSetting = (name: string): readonly string[] =>
+      (settings.get(name) ?? []).flatMap((one) => (isWithin(one.file, repository.top) ? one.value : []));
+    return { ...repository, folder: path.dirname(file), findObjects, findSetting };
   }
 
   const declare: RepositoryIndex["declare"] = async ({ value, key, range }, file) => {
@@ -125,11 +129,13 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
       const indexed = [...roots, ...names].join();
       if (!hasChanged && written !== undefined && !hasListedFiles && indexedFiles === indexed) return false;
       [indexedFiles, hasListedFiles] = [indexed, false];
-      findRepository = createRepositoryFinder(roots, (folder) => {
+      findRepository = createRepositoryFinder(roots, within, (folder) => {
         hasListedFiles = true;
         return filesMatching(["**/*.{yaml,yml,json}"], [folder], within, onUnread);
       });
       filesByName = indexBy(names, (file) => (files.get(file)?.names ?? []).flatMap((name) => [name, ...name.split(" ", 1)]));
+      const configured = [...files.all()].flatMap(([file, { parsed }]) => (parsed?.settings ?? []).map((one) => ({ ...one, file })));
+      settings = indexBy(configured, ({ name }) => [name]);
       written = await declareAll(names);
       [byFile, byPlace] = [indexBy(written, ({ file }) => [file]), byPlaces(written)];
       byReference = indexBy(written, ({ references = [] }) => references);
@@ -156,8 +162,9 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
       [...files.all()].flatMap(([file, { parsed }]) => {
         if (parsed === undefined) return [];
         const declared = byFile.get(file) ?? [];
-        const isPatch = parsed.patchesPath || (kustomizations.isFragment(file) && declared.some((one) => placesOf(one).length > 0));
-        return isPatch || declared.some((one) => one.isIncomplete) || (parsed.objects.length > 0 && isTemplate(file)) ? file : [];
+        const isPatch = kustomizations.isFragment(file) && declared.some((one) => placesOf(one).length > 0);
+        const makesObjects = parsed.objects.length > 0 && isTemplate(file);
+        return parsed.needsBuild || isPatch || makesObjects || declared.some((one) => one.isIncomplete) ? file : [];
       }),
     setBuilt(built, corrected) {
       [builtByPlace, builtByFile, replaced] = [byPlaces(built), indexBy(built, ({ file }) => [file]), corrected];

@@ -33,8 +33,10 @@ export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, 
   const leftOut = [...plan.leftOut, ...unused];
   if (inputs.length === 0 || rendering.objects.length + plan.objects.length + plan.gaps.length > 0) return { ...plan, leftOut };
   const reason = `${unit.name} renders no objects`;
+  // A component that only patches has nothing to apply until a kustomization uses it.
+  const isUnusedComponent = inputs.some(({ text, isNamed }) => !isNamed && /^kind: Component\b/m.test(text));
   // kubectl refuses an empty apply, whereas an empty folder is a common placeholder for a controller.
-  return unit.deployer === undefined
+  return unit.deployer === undefined && !isUnusedComponent
     ? { ...plan, leftOut, gaps: [{ ...unit.declaredAt, reason, nextStep: "List its manifests under resources" }] }
     : { ...plan, leftOut, notes: [...(plan.notes ?? []), reason] };
 }

@@ -8,14 +8,17 @@ import type { Discovery } from "../discovery.ts";
 import { fieldAt, isKind, isSet } from "../locatedFields.ts";
 import { mayBeOwnRepository } from "../sourceFolders.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
+import { readBuildSettings } from "./buildSettings.ts";
 import { renderApplication } from "./renderApplication.ts";
 import { detectSourceType, isRegistrySource, sourcesOf } from "./source.ts";
 import { findLocalValueFiles } from "./valueFiles.ts";
 
 export const applicationDiscovery: Discovery = {
   mentions: (text) => /apiVersion["']?:[ \t]?["']?argoproj\.io\//.test(text) && /kind["']?:[ \t]?["']?Application/.test(text),
-  patchesPath: (text) =>
-    /path["']?: ?["']?\/spec\/(?:source|generators|template\/spec\/source)/.test(text) || / apiVersion: argoproj\.io/.test(text),
+  needsBuild: (text) =>
+    /path["']?: ?["']?\/spec\/(?:source|generators|template\/spec\/source)/.test(text) ||
+    / apiVersion: argoproj\.io| name: ["']?argocd-apps\b/.test(text),
+  readSettings: readBuildSettings,
   accepts: ({ tool }) => tool === "argo",
 
   async declare(value, _file, repository) {

@@ -7,6 +7,7 @@ import type { SourceFolder } from "../discovery.ts";
 import { addEntries, appendItems, listComponents, mergeImage, mergeItems, setField } from "../kustomizationEdits.ts";
 import { fieldAt, itemsAt } from "../locatedFields.ts";
 import { markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
+import { findBuildFlags } from "./buildSettings.ts";
 import { expandBuildVariables, type SourceRequest, unknownVariable, unknownVariableOrigin } from "./source.ts";
 
 const knownOptions: readonly string[] = [
@@ -40,7 +41,8 @@ export async function renderKustomizeSource({ application, source, workspace }: 
         : addEntries(fields, "commonLabels", labels)),
       ...addEntries(fields, "commonAnnotations", isOn("commonAnnotationsEnvsubst") ? expandAll(annotations) : annotations),
     ]);
-  const rendering = await workspace.buildKustomization(folder, { at: fieldAt(source, "path") ?? source, edit, inflatesCharts: true });
+  const at = fieldAt(source, "path") ?? source;
+  const rendering = await workspace.buildKustomization(folder, { ...findBuildFlags(workspace.repository), at, edit });
   return options === undefined ? rendering : markUnknownStrings(rendering, unknownVariableOrigin, (text) => text.includes(unknownVariable));
 }
 

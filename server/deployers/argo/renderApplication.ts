@@ -1,6 +1,6 @@
 /** Renders all sources of an Application into the one set of objects that a sync applies. */
 import path from "node:path";
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { bundledKind } from "../../../shared/schema/bundled.ts";
 import { objectKeyOf } from "../../files/indexedFile.ts";
 import { pathExists } from "../../files/repository.ts";
@@ -12,11 +12,24 @@ import { fieldAt, itemsAt, mergeLocated, parseObjects } from "../locatedFields.t
 import { setFields } from "../objectEdits.ts";
 import { relocateFetched } from "../sourceFolders.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
+import { findPluginFlags } from "./buildSettings.ts";
 import { renderDirectorySource } from "./directorySource.ts";
 import { renderHelmSource } from "./helmSource.ts";
 import { renderKustomizeSource } from "./kustomizeSource.ts";
 import { detectSourceType, isRegistrySource, openRepository, revisionLine, type SourceRequest } from "./source.ts";
 
+const sourceOptions: readonly string[] = [
+  "repoURL",
+  "path",
+  "targetRevision",
+  "chart",
+  "ref",
+  "name",
+  "helm",
+  "kustomize",
+  "directory",
+  "plugin",
+];
 const checkOutput = 'Check the output of "argocd app manifests" with -f -';
 
 export async function renderApplication(application: LocatedValue, workspace: UnitWorkspace): Promise<DeployedRendering> {
@@ -46,14 +59,21 @@ export async function renderApplication(application: LocatedValue, workspace: Un
 async function renderSource(written: SourceRequest): Promise<DeployedRendering> {
   const { source, workspace } = written;
   const plugin = fieldAt(source, "plugin");
-  if (plugin?.value) refuseAt(plugin, "config management plugins are never run", checkOutput, "plugin");
-  refuseUnknownOptions(source, "source", ["repoURL", "path", "targetRevision", "chart", "ref", "name", "helm", "kustomize", "directory"]);
+  const pluginFlags = findPluginFlags(plugin?.value, workspace.repository);
+  if (plugin?.value && (pluginFlags === undefined || isRegistrySource(source.value)))
+    refuseAt(plugin, "config management plugins are never run", checkOutput, "plugin");
+  refuseUnknownOptions(source, "source", sourceOptions);
   if (isRegistrySource(source.value)) return renderHelmSource(written, undefined);
   const named = fieldAt(source, "path") ?? refuseAt(source, "its source has no path or chart", "Add one of them");
   const folder = await openRepository(source.value, String(named.value), named, workspace);
   const request = { ...written, source: await applyOverrideFiles(written, folder) };
   const type = await detectSourceType(request.source.value, folder.folder, pathExists);
-  if (type === "plugin") refuseAt(named, "config management plugins are never run", checkOutput, "plugin");
+  if (type === "plugin") {
+    const flags = findPluginFlags(valueAt(request.source.value, "plugin"), workspace.repository);
+    if (flags === undefined) refuseAt(named, "config management plugins are never run", checkOutput, "plugin");
+    const built = await workspace.buildKustomization(folder, { ...flags, at: named, edit: (fields) => fields });
+    return { rendering: relocateFetched(built, folder, revisionLine(source)) };
+  }
   if (type === "helm") return renderHelmSource(request, folder);
   const rendering = await (type === "kustomize" ? renderKustomizeSource : renderDirectorySource)(request, folder);
   return { rendering: relocateFetched(rendering, folder, revisionLine(source)) };

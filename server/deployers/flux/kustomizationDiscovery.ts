@@ -24,7 +24,7 @@ const isKustomization = (object: Value): boolean => isKind(object, "kustomize.to
 
 export const kustomizationDiscovery: Discovery = {
   mentions: mentionsFlux,
-  patchesPath: (text) =>
+  needsBuild: (text) =>
     /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) || (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
   accepts: ({ value }) => isKustomization(value),
 

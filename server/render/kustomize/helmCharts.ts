@@ -50,8 +50,12 @@ export function createChartInflater(
       if (overrides !== undefined && !overrides.inflatesCharts)
         refuseAt(entry, "its deployer does not support helmCharts", "Deploy the chart as a release of its own", "helm");
       if (++count > maxCharts) refuseAt(entry, `it has more than ${maxCharts} helmCharts`, "Check its bases one by one", "tooLarge");
-      const release = await toRelease(chart, overrides !== undefined);
-      const rendering = await helm.render(release, { ...offline, top, ...(overrides && capabilities && { capabilities }) });
+      const release = await toRelease(chart, overrides);
+      const rendering = await helm.render(release, {
+        ...offline,
+        top,
+        ...(overrides?.passesCapabilities && capabilities && { capabilities }),
+      });
       if (rendering.refusal !== undefined) throwRefusal(rendering.refusal);
       const isSkipped = ({ value }: RenderedObject): boolean =>
         valueAt(entry.value, "skipTests") === true && /\btest\b/.test(stringAt(value, "metadata", "annotations", "helm.sh/hook") ?? "");
@@ -81,8 +85,8 @@ function restoreChart(built: Rendering, { rendering: { files, leftOut, errors, n
   };
 }
 
-/** `isDeployed`: a deployer supplies the cluster's capabilities and runs hooks itself. */
-async function toRelease(chart: ChartEntry, isDeployed: boolean): Promise<Release> {
+/** `overrides`: those of the deployer, which runs hooks itself. */
+async function toRelease(chart: ChartEntry, overrides: BuildOverrides | undefined): Promise<Release> {
   const { value } = chart.entry;
   const [kubeVersion, apiVersions] = [stringAt(value, "kubeVersion"), textsAt(value, "apiVersions")];
   const name = stringAt(value, "releaseName") || stringAt(value, "nameTemplate") || "release-name";
@@ -96,8 +100,8 @@ async function toRelease(chart: ChartEntry, isDeployed: boolean): Promise<Releas
     flags: [],
     operation: "template",
     includeCrds: valueAt(value, "includeCRDs") === true,
-    includeHooks: !isDeployed && valueAt(value, "skipHooks") !== true,
-    ...(!isDeployed && { capabilities: { apiVersions, ...(kubeVersion && { kubeVersion }) } }),
+    includeHooks: overrides === undefined && valueAt(value, "skipHooks") !== true,
+    ...(!overrides?.passesCapabilities && { capabilities: { apiVersions, ...(kubeVersion && { kubeVersion }) } }),
   };
 }
 

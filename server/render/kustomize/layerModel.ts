@@ -33,20 +33,22 @@ export interface ReadOptions {
   /** Unsaved texts by absolute path. */
   readonly open?: ReadonlyMap<string, string>;
   readonly overrides?: BuildOverrides;
+  /** A kustomization may name files outside its own folder, as with `--load-restrictor=LoadRestrictionsNone`. */
+  readonly loadsOutsideRoot?: boolean;
 }
 
 /** How a deployer builds a folder differently from `kubectl kustomize`. */
-export interface BuildOverrides {
+export interface BuildOverrides extends Pick<ReadOptions, "loadsOutsideRoot"> {
   /** Where the deployer names the folder. */
   readonly at: LocatedValue;
   /** Edits the folder's own kustomization. */
   edit(fields: KustomizationFields): KustomizationFields;
   /** The resources of the kustomization that it generates where the folder has none. */
   listResources?(): Promise<readonly string[]>;
-  /** A kustomization may name files outside its own folder, as with `--load-restrictor=LoadRestrictionsNone`. */
-  readonly loadsOutsideRoot?: boolean;
   /** It can build with `--enable-helm`. */
   readonly inflatesCharts?: boolean;
+  /** It tells those charts the cluster's version and APIs. */
+  readonly passesCapabilities?: boolean;
 }
 
 export function isLayer(one: Layer | NamedFile): one is Layer {

@@ -140,7 +140,7 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
 
   async function input(one: Named, folder: string): Promise<readonly [string, NamedFile]> {
     const file = await locate(one, folder);
-    if (!options.overrides?.loadsOutsideRoot && !isRemote(one.path) && !isWithin(file, folder))
+    if (!options.loadsOutsideRoot && !isRemote(one.path) && !isWithin(file, folder))
       refuse("outside", `kubectl refuses ${one.path}, which lies outside of the kustomization's folder`, one.part);
     return [one.path, await readOnce(file, one.role !== "raw", one.part)];
   }

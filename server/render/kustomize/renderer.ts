@@ -42,7 +42,8 @@ export function createRenderer(): Renderer<string, RenderOptions> {
     const asApplied = (objects: readonly RenderedObject[], more: readonly Refusal[] = []): Rendering => ({
       objects,
       files,
-      ...(leftOut && { leftOut: [leftOut.refusal, ...more] }),
+      // What brings the missing base also closes the gaps that follow from it.
+      ...(leftOut && { leftOut: [leftOut.refusal, ...more.map((gap) => ({ ...leftOut.refusal, ...gap }))] }),
     });
     const plainly = renderInProcess(root);
     const local = leftOut === undefined || plainly !== undefined ? undefined : localPart(root, layers);

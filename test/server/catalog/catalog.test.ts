@@ -7,6 +7,7 @@ import { plainValue, stringAt } from "../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, namesOf, openCatalog } from "../../support/catalog.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
+import { pathWithKubectl } from "../../support/kubectl.ts";
 
 const flux = (name: string, ...spec: readonly string[]): string => deployerObject("Kustomization", name, ...spec);
 const argo = (...spec: readonly string[]): string => deployerObject("Application", "shop", "destination: {namespace: shop}", ...spec);
@@ -166,4 +167,30 @@ test("a templated helmfile in a folder fails --strict, and --helmfile rejects ot
     code: 2,
     stderr: expect.stringContaining("lists no releases"),
   });
+});
+
+test("other units of the same name are told apart by their clusters", async () => {
+  const clusters = ["prod", "test", "dev"].map((name) => [`clusters/${name}/apps.yaml`, flux("apps", "path: app")]);
+  const it = await openCatalog({ ...Object.fromEntries(clusters), "app/map.yaml": configMap("a") });
+  const rendered = await it.render("clusters/prod/apps.yaml");
+  expect(rendered.findOtherUnits(path.join(it.root, "app/map.yaml"))).toEqual(["apps (clusters/dev)", "apps (clusters/test)"]);
+});
+
+test.skipIf(process.platform === "win32")("an object that depends on an unfetched base has that base's next step", async () => {
+  const sources: SourceResolver = { resolve: async () => ({ state: "missing", reason: "not fetched", nextStep: "Fetch it" }) };
+  const tree = {
+    "app/kustomization.yaml": "resources: [a.yaml, https://git.example.org/vendor/base]\npatches: [{path: b.yaml}]",
+    "app/a.yaml": configMap("a"),
+    "app/b.yaml": configMap("b"),
+    "ks.yaml": flux("apps", "path: app"),
+  };
+  const it = await openCatalog(tree, { sources, env: { PATH: pathWithKubectl() } });
+  expect((await it.render("ks.yaml")).rendering.leftOut?.map(({ nextStep }) => nextStep)).toEqual(["Fetch it", "Fetch it"]);
+});
+
+test("a component that nothing uses and that has no objects does not fail --strict", async () => {
+  const component = "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nnamespace: shop\n";
+  const { root: cwd } = folderWith({ "deploy/shop/kustomization.yaml": component, "live.yaml": configMap("a") });
+  const { stdout } = await cli("check -R -f deploy --live live.yaml -o json", { cwd });
+  expect(JSON.parse(stdout).units).toMatchObject([{ name: "deploy/shop", notChecked: [] }]);
 });

@@ -1,0 +1,68 @@
+/**
+ * How the repository configures Argo CD to build kustomizations: `kustomize.buildOptions`, and plugins that do nothing but call kustomize.
+ * Invariant: a plugin's command is only recognized, never run.
+ */
+import { isList, isMap, listAt, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import type { DeployerSetting, Repository } from "../../files/declarations.ts";
+import type { BuildOverrides } from "../../render/kustomize/layerModel.ts";
+import { parseData } from "../locatedFields.ts";
+
+type BuildFlags = Pick<BuildOverrides, "loadsOutsideRoot" | "inflatesCharts" | "passesCapabilities">;
+
+const buildOptions = "kustomize.buildOptions";
+const mentionsSettings = /kustomize\.buildOptions|[Cc]onfigManagementPlugin|\scmp:/;
+const unrestricted = /--load[-_]restrictor[= ](?:LoadRestrictionsNone|none)\b/;
+/** Deep enough for a ConfigMap in the values of a subchart in a HelmRelease. */
+const maxDepth = 10;
+const maxValues = 100_000;
+
+/** Reads argocd-cm, ConfigManagementPlugins and the values of Argo CD's chart, wherever in a file they are nested. */
+export function readBuildSettings(text: string): readonly DeployerSetting[] {
+  const settings: DeployerSetting[] = [];
+  let left = maxValues;
+  function addPlugin(name: string | undefined, spec: Value | undefined): void {
+    const version = stringAt(spec, "version");
+    settings.push({ name: `plugin ${name}${version ? `-${version}` : ""}`, value: commandOf(spec) });
+  }
+  function visit(value: Value, key: string, depth: number): void {
+    if (depth > maxDepth || left-- <= 0) return;
+    if (typeof value === "string" && key === buildOptions) settings.push({ name: key, value });
+    else if (typeof value === "string" && (key === "configManagementPlugins" || mentionsSettings.test(value))) {
+      left -= value.length / 100;
+      const embedded = parseData(value);
+      if (isMap(embedded) || isList(embedded)) visit(embedded, key, depth + 1);
+    } else if (key === "configManagementPlugins") for (const plugin of listAt(value)) addPlugin(stringAt(plugin, "name"), plugin);
+    else if (stringAt(value, "kind") === "ConfigManagementPlugin") addPlugin(stringAt(value, "metadata", "name"), valueAt(value, "spec"));
+    else if (isMap(value) || isList(value)) {
+      const plugins = key === "cmp" ? valueAt(value, "plugins") : undefined;
+      for (const [name, spec] of isMap(plugins) ? plugins : []) addPlugin(name, spec);
+      for (const [name, below] of value.entries()) visit(below, String(name), depth + 1);
+    }
+  }
+  const documents = mentionsSettings.test(text) ? splitDocuments(text).filter((one) => mentionsSettings.test(one.text)) : [];
+  for (const value of documents.flatMap((one) => documentsAsKubectl(one.text).documents)) visit(value, "", 0);
+  return settings;
+}
+
+/** Empty where the plugin also has an `init` command, which may change any file. */
+function commandOf(spec: Value | undefined): string {
+  const words = ["command", "args"].flatMap((key) => textsAt(spec, "generate", key));
+  return listAt(spec, "init", "command").length > 0 ? "" : words.join(" ").trim();
+}
+
+/** For a Kustomize source. `--enable-helm` is assumed, since no Application with `helmCharts` syncs without it. */
+export function findBuildFlags({ findSetting }: Repository): BuildFlags {
+  const loadsOutsideRoot = findSetting(buildOptions).some((options) => unrestricted.test(options));
+  return { loadsOutsideRoot, inflatesCharts: true, passesCapabilities: true };
+}
+
+/** Undefined unless the repository defines the plugin, and everywhere as the same plain `kustomize build`. */
+export function findPluginFlags(plugin: Value | undefined, { findSetting }: Repository): BuildFlags | undefined {
+  const [command = "", other] = new Set(findSetting(`plugin ${stringAt(plugin, "name")}`));
+  const [, options] = /^(?:(?:\/bin\/)?(?:ba)?sh -c )?(?:kustomize build|kubectl kustomize)($| .*$)/.exec(command) ?? [];
+  const words = options?.replace(unrestricted, "").split(" ");
+  if (other !== undefined || !words?.every((word) => ["", ".", "./", "--enable-helm"].includes(word))) return undefined;
+  return { loadsOutsideRoot: unrestricted.test(command), inflatesCharts: words.includes("--enable-helm") };
+}
