@@ -48,7 +48,12 @@ export function createUnitRenderer(
   }));
 
   const topOf = (place: string): string => files.reach().repositoryRoots.find((root) => isWithin(place, root)) ?? place;
-  const optionsOf = (context: RenderContext) => ({ ...context, roots: files.reach().repositoryRoots, trusted: files.reach().trusted });
+  const optionsOf = (unit: ApplyUnit, context: RenderContext) => ({
+    ...context,
+    roots: files.reach().repositoryRoots,
+    trusted: files.reach().trusted,
+    capabilities: async () => (await chartTargets()?.findCapabilities(unit)) ?? {},
+  });
 
   function chartRenderer(unit: ApplyUnit, context: RenderContext, top?: string): UnitWorkspace["renderChart"] {
     const { deployer, declaredAt } = unit;
@@ -64,8 +69,7 @@ export function createUnitRenderer(
       return {
         release,
         rendering: await helm.render(release, {
-          ...optionsOf(context),
-          capabilities: async () => (await chartTargets()?.findCapabilities(unit)) ?? {},
+          ...optionsOf(unit, context),
           top: top ?? topOf(path.dirname(entry)),
         }),
       };
@@ -91,7 +95,7 @@ export function createUnitRenderer(
         renderChart: chartRenderer(one, context, repository.top),
         buildKustomization: ({ folder, top }, overrides, generated) =>
           kustomize.render(folder, {
-            ...optionsOf(context),
+            ...optionsOf(unit, context),
             top,
             overrides,
             loadsOutsideRoot: overrides.loadsOutsideRoot === true,
@@ -139,7 +143,7 @@ export function createUnitRenderer(
     if (declaration !== undefined) return renderDeclared(unit, declaration, context, texts);
     if (source.kind === "chart") return { unit, ...(await chartRenderer(unit, context)(source.release)) };
     if (source.kind !== "kustomization") throw new Error(`${unit.id} needs no rendering`);
-    const options = { ...optionsOf(context), top: topOf(source.folder), ...(unit.isBootstrap && { loadsOutsideRoot: true }) };
+    const options = { ...optionsOf(unit, context), top: topOf(source.folder), ...(unit.isBootstrap && { loadsOutsideRoot: true }) };
     return { unit, rendering: await kustomize.render(source.folder, options) };
   }
 

@@ -17,12 +17,14 @@ const commonOptions: readonly string[] = [
   ...["reuseValues", "skipSchemaValidation", "kubeContext", "createNamespace", "verify", "keyring", "wait", "waitRetries", "waitForJobs"],
   ...["timeout", "atomic", "rollbackOnFailure", "cleanupOnFail", "historyMax", "skipDeps", "skipRefresh", "skipCRDs", "cascade"],
   ...["deleteWait", "deleteTimeout", "suppressOutputLineRegex", "disableValidation", "disableAutoDetectedKubeVersionForDiff", "diffArgs"],
-  ...["insecureSkipTLSVerify", "plainHttp", "syncReleaseLabels", "trackMode", "recreatePods"],
+  ...["insecureSkipTLSVerify", "plainHttp", "syncReleaseLabels", "trackMode", "recreatePods", "helmStuckGrace"],
 ];
 const releaseOptions: readonly string[] = [
   ...commonOptions,
   ...["name", "namespace", "chart", "chartPath", "version", "values", "secrets", "set", "setString", "installed", "condition", "labels"],
   ...["needs", "hooks", "description", "missingFileHandler", "suppressDiff", "disableValidationOnInstall", "apiVersions", "kubeVersion"],
+  ...["trackTimeout", "trackLogs", "trackFailedLogs", "trackKinds", "skipKinds", "trackResources", "trackFailOnError", "unitTests"],
+  ...["kubedogQPS", "kubedogBurst", "missingFileHandlerConfig"],
 ];
 /** `helmfile build` has applied these, and still prints them. */
 const templateOptions: readonly string[] = [

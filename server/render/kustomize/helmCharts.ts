@@ -41,7 +41,7 @@ export function createChartInflater(
   helm: Renderer<Release, ChartOptions>,
   options: ChartOptions & { readonly overrides?: BuildOverrides },
 ): ChartInflater {
-  const { capabilities, overrides, ...offline } = options;
+  const { overrides, ...helmOptions } = options;
   const charts: InflatedChart[] = [];
   let count = 0;
   return {
@@ -51,11 +51,7 @@ export function createChartInflater(
         refuseAt(entry, "its deployer does not support helmCharts", "Deploy the chart as a release of its own", "helm");
       if (++count > maxCharts) refuseAt(entry, `it has more than ${maxCharts} helmCharts`, "Check its bases one by one", "tooLarge");
       const release = await toRelease(chart, overrides);
-      const rendering = await helm.render(release, {
-        ...offline,
-        top,
-        ...(overrides?.passesCapabilities && capabilities && { capabilities }),
-      });
+      const rendering = await helm.render(release, { ...helmOptions, top });
       if (rendering.refusal !== undefined) throwRefusal(rendering.refusal);
       const isSkipped = ({ value }: RenderedObject): boolean =>
         valueAt(entry.value, "skipTests") === true && /\btest\b/.test(stringAt(value, "metadata", "annotations", "helm.sh/hook") ?? "");
@@ -101,6 +97,7 @@ async function toRelease(chart: ChartEntry, overrides: BuildOverrides | undefine
     operation: "template",
     includeCrds: valueAt(value, "includeCRDs") === true,
     includeHooks: overrides === undefined && valueAt(value, "skipHooks") !== true,
+    // Without a kubeVersion, the cluster's stands in for the default of whichever Helm runs the real build.
     ...(!overrides?.passesCapabilities && { capabilities: { apiVersions, ...(kubeVersion && { kubeVersion }) } }),
   };
 }

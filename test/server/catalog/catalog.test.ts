@@ -119,7 +119,7 @@ test.each([
 
 const registry = { kind: "chart", repository: "oci://registry.example.org/charts", chart: "web", version: "1.2.3" };
 const helmfile =
-  "repositories: [{name: r, url: registry.example.org/charts, oci: true}]\n---\nreleases: [{name: a, chart: r/web, version: ~1.2}]";
+  "repositories: [{name: r, url: registry.example.org/charts, oci: true}]\n---\nreleases: [{name: a, chart: r/web, version: ~1.2, trackLogs: true}]";
 
 test.each([
   [argo("source: {repoURL: registry.example.org/charts, chart: web, targetRevision: 1.2.3}"), registry],
