@@ -12,8 +12,8 @@ import { type NamespaceSetting, withSources } from "./sources.ts";
 export interface KustomizeBuild {
   /** Rejects with `Refused`, whose message names files relative to `repositoryRoot`. */
   runPlain(repositoryRoot: string): Promise<readonly Value[]>;
-  /** Finds where each object begins, as a rule without another run. */
-  locateObjects(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
+  /** Finds where each object begins without another run; undefined where their names do not tell. */
+  locateObjects(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[] | undefined>;
   /** Finds where each field is written, by a copy with sentinels that is built beside the plain one. */
   locateFields(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
 }
@@ -57,7 +57,7 @@ export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
     },
     async locateObjects(plain) {
       const matched = matchOrigins(await plain, layers);
-      return matched === undefined ? locateFields(plain) : [...(crds ?? []), ...matched];
+      return matched && [...(crds ?? []), ...matched];
     },
     locateFields,
   };

@@ -10,6 +10,8 @@ export interface Layer {
   readonly id: number;
   /** With the deployer's edits. */
   readonly fields: KustomizationFields;
+  /** The deployer's edits changed a field. */
+  readonly isEdited: boolean;
   readonly isComponent: boolean;
   /** In the order in which they are listed. */
   readonly resources: readonly (Layer | NamedFile)[];

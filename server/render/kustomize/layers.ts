@@ -216,6 +216,7 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
         layer: {
           ...kustomization,
           fields: withoutCharts,
+          isEdited: [...fields].some(([name, part]) => own.get(name) !== part),
           isComponent,
           resources: [...listed.flat(), ...inflated],
           components,

@@ -52,14 +52,17 @@ export function createRenderer(): Renderer<string, RenderOptions> {
     if (!options.trusted)
       throw new Refused("kubectl", "this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
     const built = local?.root ?? root;
-    const name = [folder, options.cacheKey].join("\n");
+    // Units that build a folder as it is written share one build.
+    const name = root.isEdited ? `${folder}\n${options.cacheKey}` : folder;
     const { trace = "fields", top } = options;
     const digest = digestOf(layers, files);
-    const known = locatedBuilds(`${name}\n${trace}`, digest, () => {
-      const build = createBuild(built, createKustomize(options));
-      const plain = plainBuilds(name, digest, () => build.runPlain(top));
-      return trace === "fields" ? build.locateFields(plain) : build.locateObjects(plain);
-    });
+    const locate = (depth: typeof trace): Promise<readonly RenderedObject[]> =>
+      locatedBuilds(`${name}\n${depth}`, digest, async () => {
+        const build = createBuild(built, createKustomize(options));
+        const plain = plainBuilds(name, digest, () => build.runPlain(top));
+        return depth === "fields" ? build.locateFields(plain) : ((await build.locateObjects(plain)) ?? locate("fields"));
+      });
+    const known = locate(trace);
     if (local === undefined) return asApplied(await known);
     const objects = await known.catch((error: unknown) => {
       throw error instanceof Refused && error.refusal.code === "failed" ? leftOut : error;
