@@ -23,7 +23,9 @@ export function parseAddress(source: RemoteSource): Address {
     const url = parseUrl(scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`, ["https:", "http:", "ssh:", "git:"]);
     return { kind: "git", url, scpForm, chart: "", version };
   }
-  const version = requireMatch(source.version?.trim() ?? "", /^(?:sha256:[\da-f]{64}|[\w*^~<>=!][\w*^~<>=!.,|+ -]*)?$/, "chart version");
+  // helmfile accepts `1.2.3@sha256:…`, in which the digest decides.
+  const written = source.version?.trim().replace(/^[\w.+-]{1,128}@(?=sha256:)/, "") ?? "";
+  const version = requireMatch(written, /^(?:sha256:[\da-f]{64}|[\w*^~<>=!][\w*^~<>=!.,|+ -]*)?$/, "chart version");
   const url = parseUrl(source.repository, ["https:", "http:", "oci:"]);
   if (url.protocol !== "oci:") return { kind: "repository", url, chart: requireMatch(source.chart, /^\w[\w.-]*$/, "chart name"), version };
   const chart = requireMatch(source.chart, /^(?:\w(?:[\w.:@-]|\/\w)*)?$/, "chart name");

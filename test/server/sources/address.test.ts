@@ -71,3 +71,8 @@ test.each(["--fetch=", "--fetch=,", "--fetch=https://a.test", "--mirror=a.test",
     expect(parseCommandLine(["check", "x", flag], commands)).toMatchObject({ kind: "usageError" });
   },
 );
+
+test("a version with a digest means the digest", () => {
+  const digest = `sha256:${"0".repeat(64)}`;
+  expect(parseAddress(chart("oci://a.test", "web", `1.2.3@${digest}`)).version).toBe(digest);
+});
