@@ -1,12 +1,13 @@
 /** The editor's view of the catalog: for each open file, the one unit that it is shown as a part of, and the units that it configures. */
 
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { cached, indexBy } from "../common/maps.ts";
 import { type ApplyUnit, relativeName } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
+import { kindAndName } from "../files/indexedFile.ts";
 import type { RenderedObject } from "../render/model.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
 import type { UnitCatalog } from "./model.ts";
@@ -124,10 +125,6 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
 
 function uniqueById(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
   return [...new Map(units.map((unit) => [unit.id, unit])).values()];
-}
-
-function kindAndName(object: Value | undefined): string {
-  return `${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`;
 }
 
 function setsContent({ sources }: RenderedObject, file: string): boolean {

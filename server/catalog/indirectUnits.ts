@@ -1,6 +1,7 @@
 /** Finds the units that the index cannot see: a chart makes their objects, an overlay sets their folders, or only the cluster has them. */
 import { availableParallelism } from "node:os";
 import path from "node:path";
+import { printJson } from "../../shared/fieldpath/json.ts";
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -8,7 +9,7 @@ import { discoveries } from "../deployers/registry.ts";
 import type { Declaration } from "../files/declarations.ts";
 import type { Files } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
-import { objectKeyOf } from "../files/indexedFile.ts";
+import { kindAndName, objectKeyOf } from "../files/indexedFile.ts";
 import { placesOf } from "../files/repositoryIndex.ts";
 import type { Refusal } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
@@ -16,7 +17,7 @@ import { listBuiltObjects } from "./builtObjects.ts";
 import type { DiscoveryContext, ListLiveObjects } from "./model.ts";
 import type { RenderedUnit } from "./renderings.ts";
 import { findSelfApplying } from "./selfApplying.ts";
-import type { UnitFinder } from "./unitFinder.ts";
+import { listAncestors, type UnitFinder } from "./unitFinder.ts";
 import type { RenderUnit } from "./unitRenderer.ts";
 import { createDeclaredUnit } from "./units.ts";
 
@@ -72,6 +73,12 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     files.setBuiltDeclarations(declarations, replaced);
   }
 
+  /** The releases in a file whose chart is known to make a deployer's objects. */
+  function findMakersIn(file: string): readonly ApplyUnit[] {
+    const releases = index.findDeclaredIn(file).filter(({ sources }) => sources.some(({ reads }) => reads === "chart"));
+    return releases.filter(({ value }) => discoveries.some((one) => one.needsBuild?.(printJson(value)))).flatMap(finder.findInstances);
+  }
+
   /** Repeats, since a unit that is found may install the chart that makes the next. */
   async function searchBuilds(context: RenderContext): Promise<void> {
     const [searches, texts, seen] = [index.countSearches(), new Map<string, string>(), new Set<string>()];
@@ -91,7 +98,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     const found: ApplyUnit[] = [];
     for (let count = -1; count < found.length; ) {
       count = found.length;
-      const users = index.listIndirectFiles().flatMap(finder.findUnitsUsing);
+      const users = index.listIndirectFiles().flatMap((file) => [...finder.findUnitsUsing(file), ...findMakersIn(file)]);
       const parents = users.filter(({ id }) => !seen.has(id) && seen.add(id));
       for await (const units of mapConcurrently(parents, maxBuildsAtOnce, searchBelow)) found.push(...units);
       if (count < found.length) publish([...found, ...live]);
@@ -99,21 +106,27 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     [built, unfetched, searched] = [found, waiting, { searches, texts }];
   }
 
+  /** An object of the cluster may install a chart that makes others. Those then come from the repository, which has the user's edits. */
+  async function searchBelowLive(context: RenderContext): Promise<void> {
+    publish(live);
+    await searchBuilds(context);
+    const made = new Set(built.map(({ declaration }) => kindAndName(declaration?.value)));
+    live = live.filter(({ declaration }) => !made.has(kindAndName(declaration?.value)));
+  }
+
   /** Whether the repository leaves open how a file is deployed. A manifest that names its namespace needs no deployer to be checked. */
   function isUnexplained([file, text]: readonly [string, string]): boolean {
     if (index.findDeclaredIn(file).some(({ unavailable }) => unavailable !== undefined)) return true;
     const isComplete = files.roleOf(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
-    const isKnown = ({ tool, source, declaration }: ApplyUnit): boolean =>
-      tool !== "kubectl" && source.kind !== "unavailable" && !declaration?.isLive;
+    const isKnown = (unit: ApplyUnit): boolean =>
+      unit.tool !== "kubectl" && unit.source.kind !== "unavailable" && !listAncestors(unit).some(({ declaration }) => declaration?.isLive);
     return !isComplete && !finder.findUnitsUsing(file).some(isKnown);
   }
 
   async function searchCluster(list: ListLiveObjects, open: RenderContext["open"]): Promise<readonly ApplyUnit[]> {
     const { repositoryRoots } = files.reach();
     const declared = [...index.listWritten(), ...built.flatMap(({ declaration }) => declaration ?? [])];
-    const names = new Set(
-      declared.filter(({ unavailable }) => unavailable === undefined).map(({ value, name }) => `${stringAt(value, "kind")} ${name}`),
-    );
+    const names = new Set(declared.filter(({ unavailable }) => unavailable === undefined).map(({ value }) => kindAndName(value)));
     const units: ApplyUnit[] = [];
     for (const root of repositoryRoots) {
       const repository = await index.repositoryOf(path.join(root, ".git"));
@@ -165,9 +178,11 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     async discover({ listLiveObjects, ...context }) {
       const isEdited = [...(context.open ?? [])].some(([file, text]) => (searched?.texts.get(file) ?? text) !== text);
       if (searched?.searches !== index.countSearches() || isEdited) await searchBuilds(context);
+      const liveBefore = describeAll(live);
       live = listLiveObjects === undefined ? [] : await searchCluster(listLiveObjects, context.open);
+      if (describeAll(live) !== liveBefore) await searchBelowLive(context);
       const before = published;
-      published = [...built, ...live].map(({ id, declaration }) => `${id} ${describe(declaration)}`).join("\n");
+      published = describeAll([...built, ...live]);
       if (published !== "" || before !== "") publish([...built, ...live]);
       return published !== before;
     },
@@ -176,6 +191,10 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
 
 function describe(declaration: Declaration | undefined): string {
   return JSON.stringify(declaration?.sources);
+}
+
+function describeAll(units: readonly ApplyUnit[]): string {
+  return units.map(({ id, declaration }) => `${id} ${describe(declaration)}`).join("\n");
 }
 
 function isOwnedBy(object: Value | undefined, owner: Value): boolean {

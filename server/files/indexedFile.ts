@@ -34,7 +34,7 @@ const configKind = /^kind:[ \t]*["']?(ConfigMap|Secret)\b/m;
 export function indexFile(text: string, file: string, readers: readonly DeclarationReader[]): IndexedFile | undefined {
   const objects = findWrittenObjects(text, file, readers);
   const names = [
-    ...objects.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`),
+    ...objects.map(({ value }) => kindAndName(value)),
     ...(configKind.test(text) ? splitDocuments(text).flatMap((document) => configNamesIn(document.text)) : []),
   ];
   const needsBuild = readers.some((reader) => reader.needsBuild?.(text));
@@ -55,6 +55,10 @@ export function findWrittenObjects(text: string, file: string, readers: readonly
     const range = { start: offset, end: offset + (line?.[0].length ?? 0) };
     return (documents.length > 0 ? documents : [null]).map((value) => ({ value, key: unique(objectKeyOf(value)), start, range }));
   });
+}
+
+export function kindAndName(object: Value | undefined): string {
+  return `${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`;
 }
 
 export function objectKeyOf(object: Value): string {

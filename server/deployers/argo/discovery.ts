@@ -17,7 +17,7 @@ export const applicationDiscovery: Discovery = {
   mentions: (text) => /apiVersion["']?:[ \t]?["']?argoproj\.io\//.test(text) && /kind["']?:[ \t]?["']?Application/.test(text),
   needsBuild: (text) =>
     /path["']?: ?["']?\/spec\/(?:source|generators|template\/spec\/source)/.test(text) ||
-    / apiVersion: argoproj\.io| name: ["']?argocd-apps\b/.test(text),
+    / apiVersion: argoproj\.io|\b(?:name|chart)"?: ?["']?(?:[\w-]{1,63}\/)?argocd-apps\b/.test(text),
   readSettings: readBuildSettings,
   accepts: ({ tool }) => tool === "argo",
 

@@ -152,7 +152,7 @@ function refuseMissingSource(reference: LocatedValue): never {
   const source = `${stringAt(reference.value, "kind")} ${stringAt(reference.value, "name")}`;
   return refuseAt(
     reference,
-    `its chart comes from the ${source}, which the repository does not define unambiguously`,
+    `its chart comes from the ${source}, which the repository lacks or defines in several ways`,
     "Add that object to the repository, or check the chart with --helm",
     "remote",
   );

@@ -1,14 +1,16 @@
 /** Folders and charts whose only deployer is one of their own objects. */
+import path from "node:path";
 import { expect, test } from "vitest";
 import type { SourceResolver } from "../../../server/sources/model.ts";
-import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { plainValue, stringAt } from "../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, openCatalog } from "../../support/catalog.ts";
+import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 import { pathWithKubectl } from "../../support/kubectl.ts";
 
-const clusterTree = (path: string): Readonly<Record<string, string>> => ({
+const clusterTree = (rootPath: string): Readonly<Record<string, string>> => ({
   "clusters/prod/kustomization.yaml": "resources: [../../base/root.yaml, ../../base/apps.yaml]\nnamespace: default\n",
-  "base/root.yaml": deployerObject("Kustomization", "root", path, "postBuild: {substitute: {STAGE: prod}}"),
+  "base/root.yaml": deployerObject("Kustomization", "root", rootPath, "postBuild: {substitute: {STAGE: prod}}"),
   "base/apps.yaml": deployerObject("Kustomization", "apps", `path: apps/\${STAGE}`),
   "apps/prod/map.yaml": configMap("a"),
 });
@@ -69,4 +71,27 @@ test("a chart that may deploy itself through argocd-apps asks for that dependenc
   const tree = { "argocd/Chart.yaml": `apiVersion: v2\nname: argocd\nversion: 1.0.0\n${dependency}` };
   const it = await openCatalog(tree, { sources, env: { PATH: pathWithHelm() } });
   expect(it.using("argocd/Chart.yaml")).toMatchObject([{ source: { nextStep: "Fetch it" } }]);
+});
+
+test("below an Application that only the cluster has, the repository's Applications replace the cluster's", async () => {
+  const application = (name: string, folder: string) =>
+    plainValue({
+      ...{ apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata: { name } },
+      spec: { destination: { name: "in-cluster" }, source: { repoURL: "https://git.example.org/ops/platform", path: folder } },
+    });
+  const live = [application("root", "system/argocd"), application("shop", "apps/shop")];
+  const it = await openCatalog(charts("apps/*"), { env: { PATH: pathWithHelm() }, listLiveObjects: async () => live });
+  expect(it.using("apps/shop/Chart.yaml")).toMatchObject([{ name: "shop", parent: { name: "root" } }]);
+});
+
+test("a release of argocd-apps gives the repository's charts their releases", async () => {
+  const cached = path.join(folderWith(chart("shop", applicationSet("apps/*"))).root, "shop");
+  const sources: SourceResolver = { resolve: async () => ({ state: "cached", path: cached, resolved: "2.0.0", fetchedAt: 0 }) };
+  const root = deployerObject(
+    "Application",
+    "root",
+    "source: {repoURL: https://charts.example.org, chart: argocd-apps, targetRevision: 2.0.0}",
+  );
+  const it = await openCatalog({ ...chart("apps/shop", configMap("a")), "root.yaml": root }, { sources, env: { PATH: pathWithHelm() } });
+  expect(it.using("apps/shop/Chart.yaml")).toMatchObject([{ name: "shop", parent: { name: "root" } }]);
 });
