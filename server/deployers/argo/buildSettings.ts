@@ -2,7 +2,7 @@
  * How the repository configures Argo CD to build kustomizations: `kustomize.buildOptions`, and plugins that do nothing but call kustomize.
  * Invariant: a plugin's command is only recognized, never run.
  */
-import { isList, isMap, listAt, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { DeployerSetting, Repository } from "../../files/declarations.ts";
@@ -17,18 +17,19 @@ const unrestricted = /--load[-_]restrictor[= ](?:LoadRestrictionsNone|none)\b/;
 /** Deep enough for a ConfigMap in the values of a subchart in a HelmRelease. */
 const maxDepth = 10;
 const maxValues = 100_000;
+const [maxWords, maxWordLength] = [10, 200];
 
 /** Reads argocd-cm, ConfigManagementPlugins and the values of Argo CD's chart, wherever in a file they are nested. */
 export function readBuildSettings(text: string): readonly DeployerSetting[] {
   const settings: DeployerSetting[] = [];
   let left = maxValues;
   function addPlugin(name: string | undefined, spec: Value | undefined): void {
-    const version = stringAt(spec, "version");
-    settings.push({ name: `plugin ${name}${version ? `-${version}` : ""}`, value: commandOf(spec) });
+    const words = [name, stringAt(spec, "version")].flatMap((word) => (word ? word.slice(0, maxWordLength) : []));
+    if (left-- > 0) settings.push({ name: `plugin ${words.join("-")}`, value: commandOf(spec) });
   }
   function visit(value: Value, key: string, depth: number): void {
     if (depth > maxDepth || left-- <= 0) return;
-    if (typeof value === "string" && key === buildOptions) settings.push({ name: key, value });
+    if (typeof value === "string" && key === buildOptions) settings.push({ name: key, value: value.slice(0, maxWords * maxWordLength) });
     else if (typeof value === "string" && (key === "configManagementPlugins" || mentionsSettings.test(value))) {
       left -= value.length / 100;
       const embedded = parseData(value);
@@ -46,10 +47,11 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
   return settings;
 }
 
-/** Empty where the plugin also has an `init` command, which may change any file. */
+/** Empty where it is too long to be a plain build, or the plugin also has an `init` command, which may change any file. */
 function commandOf(spec: Value | undefined): string {
-  const words = ["command", "args"].flatMap((key) => textsAt(spec, "generate", key));
-  return listAt(spec, "init", "command").length > 0 ? "" : words.join(" ").trim();
+  const words = ["command", "args"].flatMap((key) => listAt(spec, "generate", key).slice(0, maxWords + 1));
+  const isShort = words.length <= maxWords && words.every((word) => typeof word === "string" && word.length <= maxWordLength);
+  return isShort && listAt(spec, "init", "command").length === 0 ? words.join(" ").trim() : "";
 }
 
 /** For a Kustomize source. `--enable-helm` is assumed, since no Application with `helmCharts` syncs without it. */

@@ -21,6 +21,7 @@ test.each([
   [inValues(`{${generate("kustomize build . | envsubst")}}`)],
   [inValues(`{${generate("kustomize build overlays/prod")}}`)],
   [inValues(`{${generate("kustomize build --enable-exec")}}`)],
+  [inValues(`{generate: {command: [kustomize, build, ${"., ".repeat(20)}--enable-exec]}}`)],
   [inValues(`{init: {command: [make]}, ${generate("kustomize build")}}`)],
   [inValues(`{${generate("kustomize build")}}`), inValues(`{${generate("make")}}`)],
 ])("a plugin that may do more is not checked: %#", async (...settings) => {
