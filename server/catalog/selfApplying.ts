@@ -6,6 +6,7 @@ import path from "node:path";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
 import type { Refusal } from "../render/model.ts";
 import type { RenderedUnit } from "./renderings.ts";
+import { toChartSource } from "./units.ts";
 
 export interface UnitBuilder {
   render(unit: ApplyUnit): Promise<RenderedUnit>;
@@ -32,7 +33,7 @@ export async function findSelfApplying(undeployed: ApplyUnit, builder: UnitBuild
   if (source.kind === "kustomization") return bootstrap("bootstrap", source);
   const defaults: ReleaseRequest = { chart: folder, name: path.basename(folder), namespace: undefined, values: [], flags: [] };
   const guessed = await bootstrap("defaults", { kind: "chart", release: defaults });
-  // The deployer names the real release, whose namespace and values may change the deployer in turn.
+  // The deployer names the real release, whose namespace and values files may change the deployer in turn.
   const release = guessed.unit && (await builder.render(guessed.unit)).release;
-  return release === undefined ? guessed : bootstrap("bootstrap", { kind: "chart", release });
+  return release === undefined ? guessed : bootstrap("bootstrap", toChartSource(release));
 }

@@ -21,7 +21,7 @@ import type { RenderContext } from "../render/renderer.ts";
 import { type BuiltObject, listBuiltObjects } from "./builtObjects.ts";
 import type { ChartTargets, RenderedUnit } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
-import { entryPathOf, withDeclaration } from "./units.ts";
+import { entryPathOf, toChartSource, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
 import { createObjectReader, locateUnwritten } from "./writtenObjects.ts";
 
@@ -163,7 +163,7 @@ export function createUnitRenderer(
     // A patch that sets a release's values is where the user changes them.
     for (const { sources } of release === undefined ? [] : rendering.objects) for (const { file } of sources.values()) outside.delete(file);
     return {
-      unit: release === undefined ? unit : { ...unit, source: { kind: "chart", release } },
+      unit: release === undefined ? unit : { ...unit, source: unit.declaration ? toChartSource(release) : { kind: "chart", release } },
       name: unit.name,
       path: entryPathOf(unit),
       by: unit.deployer,

@@ -1,6 +1,6 @@
 /** Constructors of apply units. They alone make ids, so that a unit has the same id however it was found. */
 import path from "node:path";
-import { type ApplyUnit, relativeName, startOf, type UnitSource } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, type ReleaseRequest, relativeName, startOf, type UnitSource } from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import type { Declaration } from "../files/declarations.ts";
 
@@ -60,6 +60,11 @@ function sourceOf({ name, sources, unavailable }: Declaration): UnitSource {
     return { kind: "chart", release: { chart: chart.folder ?? "", name, values: chart.inputs, flags: [], namespace: undefined } };
   const folder = sources.find((source) => source.folder !== undefined)?.folder;
   return folder === undefined ? { kind: "remote" } : { kind: "kustomization", folder };
+}
+
+/** A unit is plain data that sessions compare as text. Inline values are syntax trees, which an alias makes cyclic, so they are left out. */
+export function toChartSource(release: ReleaseRequest): UnitSource {
+  return { kind: "chart", release: { ...release, values: release.values.filter((one) => typeof one === "string" || !("part" in one)) } };
 }
 
 /** The path by which `.field-ownership.yaml` configures the unit. */
