@@ -17,8 +17,8 @@ import type { Rule } from "./rule.ts";
  * name.
  *
  * Custom kinds are checked against their CRD (`required`, `enum`, `minimum`, …), built-in kinds against what a real server refused. That
- * includes object and port names, port ranges, negative counts and fields that exclude each other. Only what the apply would change is
- * checked, and only a dry run finds everything: CEL rules, admission webhooks, quotas and the rest of the validation.
+ * includes object and port names, label and data keys, Ingress hosts, port ranges, negative counts and fields that exclude each other. Only
+ * what the apply would change is checked, and only a dry run finds everything: CEL rules, admission webhooks, quotas and the rest of the validation.
  *
  * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there.
  */
@@ -78,7 +78,7 @@ export function invalidText(snapshot: Snapshot, { path, problem }: InvalidField)
     case "excluded":
       return `${name} can't be combined with ${problem.label}`;
     case "invalidName":
-      return `${shortValue(problem.value)} is not a valid ${path.length === 2 ? `${object.kind} name` : `name for ${name}`}`;
+      return `${shortValue(problem.value)} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${name}`)}`;
     case "noBase64":
       return `${name} is not base64`;
     case "selectsOthers":
@@ -101,7 +101,9 @@ export function adviseOnInvalid(snapshot: Snapshot, { problem }: InvalidField): 
     case "excluded":
       return "Remove one of them";
     case "invalidName":
-      return /^\d+$/.test(problem.value) ? "Write a port number without quotes, or a name with a letter" : `Use ${problem.format}`;
+      return problem.noun === undefined && /^\d+$/.test(problem.value)
+        ? "Write a port number without quotes, or a name with a letter"
+        : `Use ${problem.format}`;
     case "noneOf":
       return "Add one of them";
     case "noBase64":
@@ -128,6 +130,7 @@ const adviceByKeyword: Readonly<Record<string, string>> = {
   unbound: "Keep the live value until the claim is bound",
   once: "Change or remove one of them",
   operator: "Remove the values, or use In or NotIn",
+  serviceType: "Remove it, or change the type",
   limit: "Lower the request, or raise the limit",
 };
 
@@ -146,6 +149,7 @@ const bounds: Readonly<Record<string, (bound: string) => string>> = {
   schedule: () => ", which is not a cron schedule (minute hour day month weekday)",
   once: () => ", which may be there only once",
   operator: (operator) => `, but the operator ${operator} takes no values`,
+  serviceType: (type) => `, which a Service of type ${type} cannot have`,
   limit: (limit) => `, which is more than its limit of ${limit}`,
   pattern: (pattern) => `, which does not match ${pattern}`,
   minProperties: (min) => `, and needs ${min} or more keys`,

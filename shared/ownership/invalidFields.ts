@@ -18,6 +18,7 @@ import { sentObject } from "./sentObject.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { requiredIn, validateStruct } from "./validation/builtIn.ts";
 import { validateObjectName } from "./validation/formats.ts";
+import { validateMetadataKeys } from "./validation/keys.ts";
 import { childOf, type InvalidField, isUnset, itemsOf, missing, type Node } from "./validation/model.ts";
 import { labels } from "./validation/otherKinds.ts";
 
@@ -117,7 +118,7 @@ function* invalidIn(place: Node, custom: boolean): Generator<InvalidField> {
     const below = fieldType(type, key);
     if (below === undefined || (path.length === 0 && key === "status")) continue;
     if (path.length > 0 || key !== "metadata") yield* invalidIn(childOf(place, key, child, below), custom);
-    else if (isMap(child)) yield* labels(childOf(place, key, child, below), child);
+    else if (isMap(child)) for (const validate of [labels, validateMetadataKeys]) yield* validate(childOf(place, key, child, below), child);
   }
 }
 

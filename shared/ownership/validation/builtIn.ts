@@ -13,6 +13,7 @@ import data from "../../schema/required.json" with { type: "json" };
 import { isPlainText } from "../secrets.ts";
 import { alternatives, validateExclusions } from "./exclusions.ts";
 import { validateFormats } from "./formats.ts";
+import { validateDataKeys, validateMetadataKeys } from "./keys.ts";
 import { anyOf, getStructName, type InvalidField, missing, type Node, needed, sameNames, type Validator } from "./model.ts";
 import {
   accounts,
@@ -29,6 +30,7 @@ import {
   servicePorts,
   size,
   storage,
+  validateServiceType,
   webhookService,
 } from "./otherKinds.ts";
 import {
@@ -114,7 +116,9 @@ const rules: ReadonlyMap<string, readonly Validator[]> = new Map<string, readonl
   ],
   ["api.core.ObjectFieldSelector", [needed("fieldPath")]],
   ["api.core.ResourceFieldSelector", [needed("resource")]],
-  ["api.core.ServiceSpec", [servicePorts]],
+  ["api.core.ServiceSpec", [servicePorts, validateServiceType]],
+  ["api.core.ConfigMap", [validateDataKeys]],
+  ["api.core.Secret", [validateDataKeys]],
   ["api.core.Container", [sameNames("ports"), requests]],
   ["api.core.Pod", [mounts("spec")]],
   ["api.core.PodSpec", [containerNames, hostPorts]],
@@ -145,6 +149,6 @@ const rules: ReadonlyMap<string, readonly Validator[]> = new Map<string, readonl
     "kube-aggregator.pkg.apis.apiregistration.APIServiceSpec",
     [priority("groupPriorityMinimum", 20_000), priority("versionPriority", 1000)],
   ],
-  ["apimachinery.pkg.apis.meta.ObjectMeta", [labels]],
+  ["apimachinery.pkg.apis.meta.ObjectMeta", [labels, validateMetadataKeys]],
   ["api.core.Namespace", [podSecurity]],
 ]);

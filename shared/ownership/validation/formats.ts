@@ -22,8 +22,17 @@ function isDnsLabel(name: string): boolean {
   return /^[a-z0-9-]+$/.test(name) && !name.startsWith("-") && !name.endsWith("-");
 }
 
+export function isSubdomain(name: string): boolean {
+  return name.split(".").every(isDnsLabel);
+}
+
+function defineText(noun: string, format: string, isValid: (text: string) => boolean): Format {
+  return (value) =>
+    typeof value !== "string" || value === "" || isValid(value) ? undefined : { kind: "invalidName", value, noun, format };
+}
+
 function defineSubdomain(maxLength: number): Format {
-  return defineName(maxLength, 'lower-case letters and digits, with "-" or "." between them', (name) => name.split(".").every(isDnsLabel));
+  return defineName(maxLength, 'lower-case letters and digits, with "-" or "." between them', isSubdomain);
 }
 
 function defineRange(min: number, max: number): Format {
@@ -44,10 +53,15 @@ const portName = defineName(
 const portNumber = defineRange(1, 65_535);
 const port: Format = (value) => portNumber(value) ?? portName(value);
 const count = defineRange(0, Number.POSITIVE_INFINITY);
+const percentage = defineText("percentage", 'a number without quotes, or a percentage like "25%"', (text) => /^\d+%$/.test(text));
+const countOrPercentage: Format = (value) => count(value) ?? percentage(value);
+const host = defineText("host", "a lower-case DNS name, without a scheme or a port", (text) => isSubdomain(text.replace(/^\*\./, "")));
+const urlPath = defineText("path", 'a path that starts with "/"', (text) => text.startsWith("/"));
 
 const formatsByStruct: ReadonlyMap<string, Readonly<Record<string, Format>>> = new Map(
   Object.entries({
     "api.core.Container": { name: dnsLabel },
+    "api.core.PodSpec": { serviceAccountName: subdomain },
     "api.core.Volume": { name: dnsLabel },
     "api.core.ContainerPort": { name: portName, containerPort: portNumber, hostPort: portNumber },
     "api.core.ServicePort": { name: dnsLabel, port: portNumber, targetPort: port, nodePort: portNumber },
@@ -63,8 +77,10 @@ const formatsByStruct: ReadonlyMap<string, Readonly<Record<string, Format>>> = n
     },
     "api.networking.NetworkPolicyPort": { port, endPort: portNumber },
     "api.networking.ServiceBackendPort": { name: portName, number: portNumber },
+    "api.networking.IngressRule": { host },
+    "api.networking.HTTPIngressPath": { path: urlPath },
     "api.apps.DeploymentSpec": { replicas: count, minReadySeconds: count, revisionHistoryLimit: count, progressDeadlineSeconds: count },
-    "api.apps.RollingUpdateDeployment": { maxSurge: count, maxUnavailable: count },
+    "api.apps.RollingUpdateDeployment": { maxSurge: countOrPercentage, maxUnavailable: countOrPercentage },
     "api.apps.StatefulSetSpec": { replicas: count, minReadySeconds: count },
     "api.apps.ReplicaSetSpec": { replicas: count, minReadySeconds: count },
     "api.apps.DaemonSetSpec": { minReadySeconds: count, revisionHistoryLimit: count },
@@ -76,7 +92,7 @@ const formatsByStruct: ReadonlyMap<string, Readonly<Record<string, Format>>> = n
       ttlSecondsAfterFinished: count,
     },
     "api.batch.CronJobSpec": { startingDeadlineSeconds: count, successfulJobsHistoryLimit: count, failedJobsHistoryLimit: count },
-    "api.policy.PodDisruptionBudgetSpec": { minAvailable: count, maxUnavailable: count },
+    "api.policy.PodDisruptionBudgetSpec": { minAvailable: countOrPercentage, maxUnavailable: countOrPercentage },
     "api.autoscaling.HorizontalPodAutoscalerSpec": { minReplicas: count },
   }),
 );

@@ -29,8 +29,8 @@ export type Problem =
   | { readonly kind: "noneOf"; readonly fields: readonly string[] }
   /** The field at `by` excludes this one; `label` names it: "type: Recreate". */
   | { readonly kind: "excluded"; readonly by: FieldPath; readonly label: string }
-  /** `format`: what a valid name consists of. */
-  | { readonly kind: "invalidName"; readonly value: string; readonly format: string }
+  /** `format`: what a valid one consists of. `noun`: what the value is, if not a name. */
+  | { readonly kind: "invalidName"; readonly value: string; readonly format: string; readonly noun?: string }
   /** Plain text where bytes belong. */
   | { readonly kind: "noBase64" }
   | { readonly kind: "selectsOthers"; readonly label: string; readonly value: Value };

@@ -18,6 +18,20 @@ export function* servicePorts(node: Node, value: ValueMap): Iterable<InvalidFiel
   yield* sameNames("ports")(node, value);
 }
 
+/** Only NodePort and LoadBalancer Services have node ports, and neither can be headless. */
+export function* validateServiceType(node: Node, value: ValueMap): Iterable<InvalidField> {
+  const type = value.get("type");
+  const refuse = (at: Node, key: string, found: Value): InvalidField => ({
+    ...missing(at, key, ""),
+    problem: { kind: "notAllowed", value: found, keyword: "serviceType", bound: type ?? null, answer: "" },
+  });
+  if ((type === "NodePort" || type === "LoadBalancer") && value.get("clusterIP") === "None") yield refuse(node, "clusterIP", "None");
+  for (const port of type === "ClusterIP" ? listIn(node, value, "ports") : []) {
+    const nodePort = valueAt(port.value, "nodePort");
+    if (typeof nodePort === "number" && nodePort !== 0) yield refuse(port, "nodePort", nodePort);
+  }
+}
+
 /** An RBAC rule needs resources or non-resource URLs. */
 export function* resources(node: Node, value: ValueMap): Iterable<InvalidField> {
   const isEmpty = (key: string): boolean => (value.get(key) as ValueList | undefined)?.length === 0 || isUnset(value.get(key));

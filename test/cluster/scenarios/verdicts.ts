@@ -5,7 +5,19 @@ const pods =
 const claims =
   "volumeClaimTemplates: [{metadata: {name: files}, spec: {storageClassName: fast, volumeMode: Block, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]";
 
-type Base = "deployment" | "service" | "database" | "stateless" | "binding" | "storageClass" | "secret" | "cronJob";
+type Base =
+  | "deployment"
+  | "service"
+  | "database"
+  | "stateless"
+  | "binding"
+  | "storageClass"
+  | "secret"
+  | "cronJob"
+  | "job"
+  | "configMap"
+  | "ingress"
+  | "headless";
 
 export const manifests: Readonly<Record<Base, string>> = {
   deployment: `${head("apps/v1", "Deployment")}spec: {replicas: 1, ${pods}}\n`,
@@ -16,6 +28,10 @@ export const manifests: Readonly<Record<Base, string>> = {
   storageClass: `${head("storage.k8s.io/v1", "StorageClass")}provisioner: a\nreclaimPolicy: Retain\n`,
   secret: `${head("v1", "Secret")}type: example.test/own\nimmutable: true\ndata: {a: YQ==}\n`,
   cronJob: `${head("batch/v1", "CronJob")}spec: {schedule: "@daily", jobTemplate: {spec: {backoffLimit: 1, template: {spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}}\n`,
+  job: `${head("batch/v1", "Job")}spec: {completionMode: Indexed, completions: 2, parallelism: 2, template: {spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}\n`,
+  configMap: `${head("v1", "ConfigMap")}data: {a: b}\n`,
+  ingress: `${head("networking.k8s.io/v1", "Ingress")}spec: {rules: [{host: a.example, http: {paths: [{path: /a, pathType: Prefix, backend: {service: {name: a, port: {number: 80}}}}]}}]}\n`,
+  headless: `${head("v1", "Service")}spec: {type: ClusterIP, clusterIP: None, ports: [{port: 80}]}\n`,
 };
 
 const [invalid, immutable] = ["invalid-field", "immutable-field"];
@@ -29,6 +45,12 @@ export const edits: Readonly<Record<Base, readonly (readonly [from: string, to: 
     ["containerPort: 80", "containerPort: 80, protocol: tcp", invalid],
     ["containerPort: 80", "containerPort: 80800", invalid],
     ["replicas: 1", "strategy: {type: Recreate, rollingUpdate: {maxSurge: 1}}", invalid],
+    ["replicas: 1", 'strategy: {rollingUpdate: {maxSurge: "1"}}', invalid],
+    ["replicas: 1", "strategy: {rollingUpdate: {maxSurge: 200%}}"],
+    ["containers:", "serviceAccountName: My_Account, containers:", invalid],
+    ["labels: {app: a}", "labels: {app: a, a/b/c: d}", invalid],
+    ["labels: {app: a}", "labels: {app: a, Example.com/a: d}", invalid],
+    ["labels: {app: a}", "labels: {app: a, example.com/A_b.c: d}, annotations: {Example.com/a: d}"],
   ],
   service: [
     ["NAME", "verdict.dotted", invalid],
@@ -37,6 +59,8 @@ export const edits: Readonly<Record<Base, readonly (readonly [from: string, to: 
     ["targetPort: 80", 'targetPort: "80"', invalid],
     ["port: 80", "port: 80, protocol: tcp", invalid],
     ["type: ClusterIP", 'clusterIP: ""'],
+    ["port: 80", "port: 80, nodePort: 30080", invalid],
+    ["port: 80", "port: 80, nodePort: 0"],
   ],
   database: [
     [`${claims}, `, "", immutable],
@@ -70,4 +94,26 @@ export const edits: Readonly<Record<Base, readonly (readonly [from: string, to: 
     ["NAME", "a".repeat(53), invalid],
     ["backoffLimit: 1", "backoffLimit: -1", invalid],
   ],
+  job: [
+    ["completionMode: Indexed, ", "", immutable],
+    ["parallelism: 2", "parallelism: 2, backoffLimitPerIndex: 1", immutable],
+    ["parallelism: 2", "parallelism: 2, managedBy: example.test/queue", immutable],
+    [
+      "parallelism: 2",
+      "parallelism: 2, podFailurePolicy: {rules: [{action: Ignore, onExitCodes: {operator: In, values: [1]}}]}",
+      immutable,
+    ],
+    ["completions: 2, parallelism: 2", "completions: 3, parallelism: 3"],
+  ],
+  configMap: [
+    ["a: b", "conf/a.yaml: b", invalid],
+    ["a: b", ".A_b-c.yaml: b"],
+    ["{name: NAME}", "{name: NAME, annotations: {owned by: a}}", invalid],
+  ],
+  ingress: [
+    ["a.example", '"https://a.example"', invalid],
+    ["a.example", '"*.example"'],
+    ["path: /a", "path: a", invalid],
+  ],
+  headless: [["type: ClusterIP", "type: NodePort", invalid]],
 };
