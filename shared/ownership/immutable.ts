@@ -193,7 +193,10 @@ function changesAt(
 }
 
 /** Optional fields of the table that cannot be added later either. */
-const fixedWhenAbsent = [".spec.serviceName", ".spec.volumeClaimTemplates", ".spec.scopes", ".parameters", ".data", ".binaryData"];
+const fixedWhenAbsent = [
+  ...[".spec.serviceName", ".spec.volumeClaimTemplates", ".spec.scopes", ".parameters", ".data", ".binaryData"],
+  ...[".spec.backoffLimitPerIndex", ".spec.podFailurePolicy", ".spec.managedBy"],
+];
 
 /** Finds items added to a list whose membership is immutable. */
 function newItems(at: FieldPath, sent: Value, live: Value, type: SchemaType): readonly Difference[] {

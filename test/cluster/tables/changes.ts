@@ -69,6 +69,13 @@ export function withOtherSelector(object: ClusterObject): readonly Change[] {
   return [{ path: ".spec.selector", mode: "change", object: changed, read: (from) => valueAt(from, ["spec", "selector"]) }];
 }
 
+/** The completions of an Indexed Job can change, but only together with its parallelism. */
+export function withOtherCompletions(object: ClusterObject): readonly Change[] {
+  if (valueAt(object, ["spec", "completionMode"]) !== "Indexed") return [];
+  const changed = replaced(replaced(object, ["spec", "completions"], 7), ["spec", "parallelism"], 7);
+  return [{ path: ".spec.completions", mode: "change", object: changed, read: (from) => valueAt(from, ["spec", "completions"]) }];
+}
+
 function remember(pool: Pool, field: string, value: unknown): void {
   const known = pool.get(field) ?? new Set<string>();
   if (known.size < 8) pool.set(field, known.add(JSON.stringify(value)));

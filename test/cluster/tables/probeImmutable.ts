@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterClient, ClusterObject } from "../connect.ts";
 import { setAt } from "../everyKind.ts";
-import { type Change, changesOf, isSame, type Pool, withOtherSelector } from "./changes.ts";
+import { type Change, changesOf, isSame, type Pool, withOtherCompletions, withOtherSelector } from "./changes.ts";
 import { type ImmutableTable, learnImmutable, type Tried } from "./learnImmutable.ts";
 import { jsonLines, tries } from "./tries.ts";
 
@@ -31,9 +31,10 @@ export async function probeImmutable(cluster: ClusterClient): Promise<ImmutableT
         const live = await createWith(cluster, object, `${namespace}-${number}-${state}`, namespace, set, status);
         if (live === undefined) continue;
         const kind = `${object.apiVersion} ${object.kind}`;
-        for (const change of [...changesOf(live, type, below, pool), ...withOtherSelector(live)]) {
+        const exceptions = withOtherCompletions(live);
+        for (const change of [...exceptions, ...changesOf(live, type, below, pool), ...withOtherSelector(live)]) {
           const key = [kind, when, JSON.stringify({ set, status }), change.path, change.mode].join(" ");
-          if (known.get(key) === 2) continue;
+          if (known.get(key) === 2 && !exceptions.includes(change)) continue;
           const outcome = await tryChange(cluster, live, change);
           if (outcome === undefined) continue;
           // One accepted change of a field is enough to know, or two refused ones.
@@ -112,6 +113,8 @@ async function tryChange(
 ): Promise<Pick<Tried, "refused"> | undefined> {
   const { status: _, ...wanted } = object as ClusterObject & { readonly status?: unknown };
   const fresh = named(wanted, "fresh", live.metadata.namespace);
+  // A new Job is refused if it brings the selector that was generated for another, unless that counts as chosen by hand.
+  if (fresh.kind === "Job") Object.assign(fresh, { spec: { ...(fresh.spec as object), manualSelector: true } });
   const place = await cluster.pathOf(fresh);
   const creation = { method: "POST", path: place.slice(0, place.lastIndexOf("/")), body: fresh, query: { dryRun: "All" } };
   const path = await cluster.pathOf(live);
