@@ -38,10 +38,12 @@ export function findProgramOutside(command: string, roots: readonly string[], en
   return "problem" in found || roots.some((root) => isWithin(found.value, root)) ? undefined : found.value;
 }
 
-/** PATH without the folders of the workspace. */
-export function filterSearchPath(roots: readonly string[], env: NodeJS.ProcessEnv): string {
+/** PATH without the folders of the workspace, except `kept`. */
+export function filterSearchPath(roots: readonly string[], env: NodeJS.ProcessEnv, kept?: string): string {
   const folders = listSearchPath(env, process.platform);
-  return folders.filter((folder) => !roots.some((root) => isWithin(path.resolve(folder), root))).join(path.delimiter);
+  return folders
+    .filter((folder) => path.resolve(folder) === kept || !roots.some((root) => isWithin(path.resolve(folder), root)))
+    .join(path.delimiter);
 }
 
 /** As in Go, relative entries are ignored: they would search the working directory. */

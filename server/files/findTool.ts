@@ -49,7 +49,8 @@ export async function findTool(name: ToolName, { roots, top, env = process.env }
       ? { problem: `${name} was not found in PATH: install it, or name it in ${setting}`, isConfigured: false }
       : { problem: `${name} was not found at ${configured}: correct ${setting}`, isConfigured: true };
   }
-  const userEnv = { ...env, PATH: filterSearchPath(roots, env) };
+  // A wrapper that the user named may rely on its own place in PATH, also inside the workspace.
+  const userEnv = { ...env, PATH: filterSearchPath(roots, env, path.dirname(program)) };
   const key = JSON.stringify([name, program, top, roots, userEnv]);
   const cached = cache.get(key);
   if (cached !== undefined && cached.expiresAt > performance.now()) return cached.tool;

@@ -46,6 +46,14 @@ test("a wrapper gets PATH and HOME, but no credentials, no Git and no configurat
   expect(await runHelm(search, { "mise.toml": "" })).toBe("EPERM");
 });
 
+test("a named wrapper inside the workspace keeps its place in PATH", async () => {
+  const { root, write } = folderWith();
+  const wrapper = write("work/bin/helm", `#!/usr/bin/env bash\nPATH=\${PATH#*:} exec helm "$@"\n`, 0o755);
+  write("real/helm", script('echo "$PATH"'), 0o755);
+  const env = { PATH: `${root}/work/bin:${root}/work/other:${root}/real:/bin`, KUBECTL_OWNERSHIP_HELM: wrapper };
+  expect(await runHelm({ roots: [`${root}/work`], env })).toBe(`${root}/real:/bin`);
+});
+
 test("a failing render is not repeated with the user's environment", async () => {
   const { root, write } = folderWith();
   write("helm", script('echo "PATH=$PATH"; [ "$1" = version ]'), 0o755);
