@@ -66,13 +66,14 @@ function defaultOf(snapshot: Snapshot, after: Value, path: FieldPath): Value | u
 }
 
 /** Whether the applier already applied the empty field, and the server defaulted it. */
-function isApplied({ live, applier, kind }: Snapshot, path: FieldPath, value: Value): boolean {
+function isApplied({ live, applier, kind, object }: Snapshot, path: FieldPath, value: Value): boolean {
   if (live.state !== "live" || !applier.decided) return false;
   const current = valueAtPath(live.live.object, path, kind.type);
+  const own = ownRecord({ live, applier, object });
   return (
     current !== undefined &&
     equalValues(current, value) &&
-    live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry) && has(entry.fields, path))
+    live.live.managedFields.some((entry) => (entry === own || isApplyOf(applier.manager, entry)) && has(entry.fields, path))
   );
 }
 

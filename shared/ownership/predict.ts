@@ -33,15 +33,17 @@ import { deployedObject, namespaceIn, sentObject } from "./sentObject.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 import { shortPath, staleText } from "./words.ts";
 
-/** The answer to "what would an apply of this do?" */
 export const differsInPlaceholders = "it differs from the live object only in what is filled in later";
 
+/** The answer to "what would an apply of this do?" */
 export interface Prediction {
   readonly verdict: "unchanged" | "changes" | "creates" | "conflict" | "refused" | "undecided";
   /** One per path, in the server's order. After a schema error, these are the conflicts that appear once it is fixed. */
   readonly conflicts: readonly FieldConflict[];
   /** What the API server prints when it refuses, byte for byte; undefined where it does not. */
   readonly serverMessage: string | undefined;
+  /** The field that a refusal names, if any. */
+  readonly refusedAt?: FieldPath | undefined;
   /** The object and its managedFields after the apply; undefined where it is not accepted. */
   readonly result: { readonly object: Value; readonly managedFields: readonly ManagedFieldsEntry[] } | undefined;
   /** For a conflict, the outcome of forcing the same apply. */
@@ -128,7 +130,7 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
       if (outcome.path !== undefined && touchesPlaceholder(snapshot.object, outcome.path, kind.type)) {
         return undecided(`${shortPath(outcome.path)} is filled in later`);
       }
-      return { ...answer("refused"), serverMessage: outcome.message, uncertain: unknownSchema(snapshot) };
+      return { ...answer("refused"), serverMessage: outcome.message, refusedAt: outcome.path, uncertain: unknownSchema(snapshot) };
     case "conflict":
       return { ...conflicting(snapshot, outcome.conflicts, outcome.message, []), forced: outcome.forced };
     case "undecided":
