@@ -136,7 +136,7 @@ describe("its Kustomization", () => {
     await expect(flux(changed, spec)).rejects.toThrow("missing");
     // As long as nothing else changes, nothing is applied.
     if (merge !== undefined)
-      expect(await findings(manifest, spec)).toEqual([expect.stringMatching(/^warning ignored-field: The next change/)]);
+      expect(await findings(manifest, spec)).toEqual([expect.stringMatching(/^warning ignored-field: A later apply will fail/)]);
     if (merge !== undefined) await flux(manifest, spec);
   });
 

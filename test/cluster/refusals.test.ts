@@ -97,11 +97,11 @@ const cases: readonly Case[] = [
   },
   {
     code: "self-conflict",
-    history: [{ by: "helm", create: data("rules-self", "x") }],
+    history: [{ by: "ci", create: data("rules-self", "x") }],
     manifest: data("rules-self", "new"),
-    manager: "helm",
+    manager: "ci",
     severity: error,
-    refused: 'conflict with "helm" using v1: .data.a',
+    refused: 'conflict with "ci" using v1: .data.a',
   },
   {
     code: "null-value",

@@ -74,7 +74,7 @@ function findAdoption(request: ApplyRequest): Adoption {
   return {
     entries: migrates ? [{ manager: custom || kubectlClientSide, operation: "Update" }] : [],
     includesLastAppliedOwners: true,
-    because: custom && migrates ? "Argo CD 3.1 and later migrate it to server-side apply" : "Argo CD removes what kubectl set",
+    because: custom && migrates ? "Argo CD 3.1 and later migrate it to server-side apply" : "Argo CD migrates it to server-side apply",
   };
 }
 

@@ -83,7 +83,7 @@ export const copiedCommands: readonly FixScenario[] = [
   {
     title: "an update of the same name becomes the applier's",
     history: [{ by: "helm", create: configMap("fi-update", "{a: x1, b: x1}") }],
-    manifest: configMap("fi-update", "{a: x2, b: x1}"),
+    manifest: `# apply-with: server-side\n${configMap("fi-update", "{a: x2, b: x1}")}`,
     manager: "helm",
     code: "self-conflict",
     fix: "hand-over",

@@ -158,10 +158,10 @@ export const run: () => Promise<void> = suite({
   },
 
   "another context is chosen for this machine, connected to after the question, and taken back": async () => {
-    await open("web.yaml");
     await insist(async () => {
-      await click(statusItem, "admin");
-      await click(row, "Compared with");
+      await open("web.yaml");
+      await click(statusItem, "1 apply conflict · admin");
+      await typeInMenu("Compared with");
       await shows(row, "nobody");
       await pictures("menu-compared-with");
       await click(row, "nobody");

@@ -67,14 +67,16 @@ spec:
           properties:
             spec:
               type: object
+              x-kubernetes-preserve-unknown-fields: true
               properties:
                 project: {type: string}
                 source:
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   properties: {repoURL: {type: string}, targetRevision: {type: string}, path: {type: string}}
                 destination:
                   type: object
-                  properties: {server: {type: string}, namespace: {type: string}}
+                  properties: {name: {type: string}, server: {type: string}, namespace: {type: string}}
                 syncPolicy:
                   type: object
                   properties:
