@@ -4,7 +4,7 @@ import type { ways } from "../../shared/manifest/pathRules.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Capabilities } from "../cluster/ports.ts";
 import type { UnitFilter } from "../model/plan.ts";
-import type { Release } from "../render/helm/release.ts";
+import type { Release, UpgradeFlags } from "../render/helm/release.ts";
 import type { FetchPolicy } from "../sources/policy.ts";
 
 /** Where live objects and schemas come from. */
@@ -43,7 +43,7 @@ export interface CheckOptions extends ClusterOptions {
   readonly released: string | undefined;
   /** Reads the last release's manifest from Helm's release Secrets. */
   readonly readRelease: boolean;
-  readonly takeOwnership?: boolean;
+  readonly upgradeFlags?: UpgradeFlags;
   readonly forceConflicts: boolean;
   /** Also verifies predictions with server-side dry runs. */
   readonly verify: boolean;

@@ -121,13 +121,14 @@ export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceC
 };
 
 /** How it is applied. */
-export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "takeOwnership">> = {
+export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "upgradeFlags">> = {
   flags: [
     { name: "server-side", description: "the apply uses --server-side" },
     { name: "apply-with", value: "METHOD", description: `${ways.join(", ")} (default: detected)` },
     { name: "released", value: "FILE", description: "the manifest of the last Helm release (helm get manifest)" },
     { name: "read-release", description: "read that manifest, and reused values, from Helm's release Secret" },
     { name: "take-ownership", description: "the Helm upgrade uses --take-ownership" },
+    { name: "create-namespace", description: "the Helm upgrade uses --create-namespace" },
   ],
   read(given) {
     const released = given.string("released");
@@ -142,7 +143,11 @@ export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "relea
     // Helm 4 has the same flag, and without server-side apply it patches as Helm 3 does.
     const clientSide = hasRelease || given.string("helm") !== undefined ? "helm3" : "client-side";
     const implied = serverSide ? "server-side" : serverSide === false ? clientSide : undefined;
-    return { applyWith: explicit ?? implied, released, readRelease, ...(given.boolean("take-ownership") && { takeOwnership: true }) };
+    const upgradeFlags = {
+      ...(given.boolean("take-ownership") && { takeOwnership: true }),
+      ...(given.boolean("create-namespace") && { createNamespace: true }),
+    };
+    return { applyWith: explicit ?? implied, released, readRelease, ...(Object.keys(upgradeFlags).length > 0 && { upgradeFlags }) };
   },
 };
 

@@ -47,7 +47,7 @@ export function toWorkspaceOptions(
       "owners.inline": "off",
     },
     flags: true,
-    takesOwnership: options.takeOwnership === true,
+    upgradeFlags: options.upgradeFlags,
     capabilities: options.capabilities,
     together: options.recursive ? "found" : "applied",
     trusted: true,

@@ -3,6 +3,7 @@
 import { listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { currentObject, type LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
+import { isSameText } from "../common/graph.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 import { type DeployerConfig, isSameTracker, type Tracker } from "./deployer.ts";
@@ -40,7 +41,8 @@ export function readDeployerConfig(
   const isNamespaceOpen = chart?.namespace === "default" && controller === undefined && target.namespace === undefined;
   const release = chart && { name: chart.name, namespace: isNamespaceOpen ? undefined : chart.namespace };
   // A chart that a controller or kubectl applies is not a release of the helm command.
-  if (controller === undefined) return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release } : {};
+  if (controller === undefined)
+    return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chart?.upgradeFlags } : {};
   const settingsKey = settingsKeyOf(controller);
   return {
     controller,
@@ -52,7 +54,10 @@ export function readDeployerConfig(
 
 export function isSameConfig(a: DeployerConfig, b: DeployerConfig): boolean {
   const isSameRelease =
-    a.release?.name === b.release?.name && a.release?.namespace === b.release?.namespace && a.lastRelease === b.lastRelease;
+    a.release?.name === b.release?.name &&
+    a.release?.namespace === b.release?.namespace &&
+    a.lastRelease === b.lastRelease &&
+    isSameText(a.upgradeFlags, b.upgradeFlags);
   return a.controller === b.controller && a.isSuspended === b.isSuspended && a.settings === b.settings && isSameRelease;
 }
 

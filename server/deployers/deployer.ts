@@ -1,9 +1,11 @@
 /** A deployer is a tool that applies units. Everything specific to one tool lives in its folder, behind this interface. */
+
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import type { ApplyWith, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
+import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { Discovery } from "./discovery.ts";
 
 export interface Deployer {
@@ -42,8 +44,7 @@ export interface DeployerConfig {
   /** The release, where the unit is a chart. */
   readonly release?: Tracker | undefined;
   readonly lastRelease?: LastRelease | undefined;
-  /** Helm runs with `--take-ownership`. */
-  readonly takesOwnership?: boolean;
+  readonly upgradeFlags?: UpgradeFlags | undefined;
 }
 
 /** What Helm deployed last. */

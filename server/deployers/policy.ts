@@ -40,10 +40,11 @@ export function resolveApplier(applier: Applier, request: ApplyRequest, isMethod
   const exemption = deployer.findExemption?.(own);
   if (exemption !== undefined) return { decided: false, ask: false, candidates: [], isExempt: true, evidence: exemption };
   const method = isMethodConfigured ? applier.with : deployer.chooseMethod(own, applier.with);
-  if (method === applier.with) return applier;
+  const isForced = method === "server-side" && deployer === helmCommand && own.upgradeFlags?.forceConflicts === true;
+  if (method === applier.with) return isForced ? { ...applier, force: true } : applier;
   // A tool's other names come from its user agent, which a server-side apply does not use.
   const manager = method === "server-side" && applier.inferred ? deployer.manager : applier.manager;
-  return { ...applier, manager, with: method, force: forces(manager, method) };
+  return { ...applier, manager, with: method, force: isForced || forces(manager, method) };
 }
 
 /** Undefined where no known deployer applies the object. */

@@ -3,6 +3,7 @@
  * `helm get manifest`, or from Helm's release Secret where the user allows reading that.
  * Invariant: no value of a Secret is kept.
  */
+
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
@@ -16,6 +17,7 @@ import { helmCommand } from "../deployers/helm/command.ts";
 import { hideSecrets } from "../documents/documentCache.ts";
 import { idIn, type Targeted } from "../documents/targets.ts";
 import type { DecidingRelease, ReadableRelease } from "../model/plan.ts";
+import type { UpgradeFlags } from "../render/helm/release.ts";
 import { switchedOff } from "./consent.ts";
 import { type LiveStore, readObjectKey } from "./liveStore.ts";
 
@@ -35,7 +37,7 @@ export interface Releases {
 export interface ReleasesOptions {
   /** The output of `helm get manifest`. */
   readonly given: string;
-  readonly takesOwnership: boolean;
+  readonly upgradeFlags: UpgradeFlags | undefined;
   readonly live: Pick<LiveStore, "answer">;
   readonly cluster: () => Promise<Cluster> | undefined;
   /** The objects of all open files. */
@@ -49,7 +51,7 @@ interface ReadRelease extends HelmRelease {
   readonly current: Derived<LastRelease | undefined>;
 }
 
-export function createReleases(graph: Graph, { given, takesOwnership, live, cluster, objects }: ReleasesOptions): Releases {
+export function createReleases(graph: Graph, { given, upgradeFlags, live, cluster, objects }: ReleasesOptions): Releases {
   const givenRelease = given === "" ? undefined : parseRelease(given, undefined);
   const read = graph.input<readonly ReadRelease[]>([]);
 
@@ -66,12 +68,12 @@ export function createReleases(graph: Graph, { given, takesOwnership, live, clus
 
   return {
     lastOf,
-    complete(config, object) {
+    complete(own, object) {
+      const config = upgradeFlags === undefined ? own : { ...own, upgradeFlags: { ...own.upgradeFlags, ...upgradeFlags } };
       // Saves decoding the live object in the usual case.
-      if (givenRelease === undefined && read.get().length === 0) return { ...config, takesOwnership };
+      if (givenRelease === undefined && read.get().length === 0) return config;
       return {
         ...config,
-        takesOwnership,
         lastRelease: lastOf(object.target, config.release ?? readReleaseAnnotations(liveOf(object)?.object)),
       };
     },

@@ -24,6 +24,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
 import type { Files } from "../files/files.ts";
+import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { RenderedObject } from "../render/model.ts";
 import type { ObjectOutcome, OwnershipService, Plan, PlanOptions, ReadableRelease, VerifyReport } from "./plan.ts";
 import type { UnownedOptions, UnownedRemoval } from "./unowned.ts";
@@ -54,8 +55,8 @@ export interface SessionOptions {
   readonly anyNamespace?: boolean;
   /** What Helm released last, as `helm get manifest` prints it. */
   readonly released?: string;
-  /** Helm runs with `--take-ownership`. */
-  readonly takesOwnership?: boolean;
+  /** For every release, in addition to its own. */
+  readonly upgradeFlags?: UpgradeFlags | undefined;
   /** What charts are told of the cluster instead of its own answer. */
   readonly capabilities?: Capabilities | undefined;
   /** Until trusted, `cluster` is not called. */

@@ -29,8 +29,8 @@ export const namespaceMismatch: Rule = {
  * The cluster has no namespace of this name, so the API server answers 404 and creates nothing in it. Not reported offline, where you may
  * not read namespaces, or where the Namespace is in the same file, workspace or check.
  *
- * What to do: create the namespace first, or correct the name. Some deployers can create it themselves (Helm's `--create-namespace`, Argo
- * CD's `CreateNamespace=true`): then put a Namespace beside the manifest, or ignore this.
+ * What to do: create the namespace first, or correct the name. Not reported either where the deployer creates it: pass
+ * `--create-namespace` to the check if your Helm upgrade has it.
  */
 export const namespaceMissing: Rule = {
   code: "namespace-missing",

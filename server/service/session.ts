@@ -90,7 +90,7 @@ export function createSession(options: SessionOptions): Session {
   const namespaceFlag = flags && options.anyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
   const releases = createReleases(graph, {
     given: options.released ?? "",
-    takesOwnership: options.takesOwnership === true,
+    upgradeFlags: options.upgradeFlags,
     live,
     cluster: clusters.loadAllowed,
     objects: open.objects,

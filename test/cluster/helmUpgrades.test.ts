@@ -142,3 +142,24 @@ test("Helm 3 patches a custom resource only where the chart changed", async () =
   const unsent = report?.findings.filter(({ code }) => code === "unpatched-field");
   expect(unsent?.map(({ object, path }) => `${object.name} ${path}`)).toEqual(["edited .spec.size", "emptied .spec.color"]);
 });
+
+test("a first install needs its namespace, or --create-namespace", async () => {
+  const release = await installRelease("helm4", "first", configMap("settings"), "{}\n");
+  const elsewhere = ["--namespace", `${release.namespace}-new`];
+  expect(codesOf(await release.check(...elsewhere))).toEqual(["error namespace-missing"]);
+  expect((await release.check(...elsewhere, "--create-namespace")).units[0]?.summary).toMatchObject({ create: 1, fail: 0 });
+});
+
+test("Helm 4 fails on a null that the CRD does not allow, and a finding says where", async () => {
+  const release = await installRelease("helm4", "null", gadget("one", "{{ toJson .Values.spec }}"), "spec: {size: 1}\n");
+  release.writeValues("spec: null\n");
+  for (const { findings } of await release.upgrade({ fails: true }))
+    expect(findings.filter(({ severity }) => severity === "error")).toMatchObject([
+      { path: ".spec", message: expect.stringContaining("null") },
+    ]);
+});
+
+test("Helm 3 keeps the default below a null that it sent before", async () => {
+  const release = await installRelease("helm3", "default", deployment("strategy: {type: RollingUpdate, rollingUpdate: null}"), "{}\n");
+  for (const report of await release.upgrade()) expect(codesOf(report)).toEqual([]);
+});

@@ -5,12 +5,16 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
 import { beforeAll, expect, inject, test } from "vitest";
+import { parseAllDocuments } from "yaml";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
 import { configMap, deployerObject } from "../support/catalog.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment, startChartRepository, startGitServer, startOciRegistry } from "../support/remoteSources.ts";
+import { define } from "./play.ts";
 import { programsIn } from "./repositories/programs.ts";
+import { installedText } from "./repositories/repository.ts";
 import { type Form, type FormInputs, forms, liveApplication, ownRepository, password, unknownValueForms } from "./scenarios/remoteUnits.ts";
+import { sharedServer } from "./sharedServer.ts";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -44,21 +48,8 @@ beforeAll(async () => {
     git.publish("charts", { ...inFolder, "plain/all.yaml": manifests(version) }, version);
   }
   servers = { http: repository.url, oci: registry.url, git: `${git.url}/charts` };
-  const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
-  const spec = {
-    group: "argoproj.io",
-    scope: "Namespaced",
-    names: { kind: "Application", plural: "applications" },
-    versions: [{ name: "v1alpha1", served: true, storage: true, schema }],
-  };
-  const crd = {
-    apiVersion: "apiextensions.k8s.io/v1",
-    kind: "CustomResourceDefinition",
-    metadata: { name: "applications.argoproj.io" },
-    spec,
-  };
-  await kubectl("apply --server-side --force-conflicts -f -", JSON.stringify(crd));
-  await kubectl("wait --for=condition=Established crd/applications.argoproj.io");
+  // Other suites on this server define the same CRD.
+  await define(sharedServer(), String(parseAllDocuments(installedText()).find((one) => one.getIn(["spec", "group"]) === "argoproj.io")));
 });
 
 async function createNamespace(): Promise<FormInputs> {
@@ -184,4 +175,28 @@ test("a Kustomization for a folder of another Git repository", { timeout: 120_00
   const plan = await check(files("1.1.0"), namespace);
   expect(plan.actions).toEqual(await observe(namespace, () => apply("1.1.0")));
   expect(plan.lines).toEqual({ settings: "  path: ./plain" });
+});
+
+test("a helmfile creates its namespace, and may force conflicts and take objects over", async () => {
+  const namespace = `remote-${randomUUID().slice(0, 8)}`;
+  const plan = async (options: string): Promise<string | undefined> => {
+    const release = `{name: shop, namespace: ${namespace}, chart: charts/shop, version: 1.0.0, values: [{color: green}], ${options}}`;
+    const helmfile = `repositories: [{name: charts, url: "${servers.http}"}]\nreleases:\n- ${release}\n`;
+    return (await check({ "helmfile.yaml": helmfile }, namespace)).actions.settings;
+  };
+  expect([await plan(""), await plan("createNamespace: false")]).toEqual(["create", "fail"]);
+
+  await kubectl(`create namespace ${namespace}`);
+  await kubectl(`create configmap settings -n ${namespace} --from-literal=color=red`);
+  const chart = ["shop", "shop", "--repo", servers.http, "--version", "1.0.0", "-n", namespace, "--set", "color=green"];
+  for (const [options, flags, action] of [
+    ["forceConflicts: true", ["--force-conflicts"], "fail"],
+    ["takeOwnership: true, forceConflicts: true", ["--take-ownership", "--force-conflicts"], "update"],
+  ] as const) {
+    expect(await plan(options)).toBe(action);
+    const { code } = await programs.run("helm4", ["upgrade", "--install", ...chart, ...flags], { environment });
+    expect(code === 0).toBe(action === "update");
+  }
+  await editByHand(namespace);
+  expect([await plan(""), await plan("forceConflicts: true")]).toEqual(["fail", "update"]);
 });

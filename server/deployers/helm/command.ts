@@ -20,13 +20,14 @@ export const helmCommand: Deployer = {
   },
 };
 
-function createPolicy({ release, lastRelease, takesOwnership = false, live }: ApplyRequest, method: ApplyWith): ApplyPolicy {
+function createPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRequest, method: ApplyWith): ApplyPolicy {
   const migrates = method === "server-side" && (lastRelease?.method ?? findLastHelmMethod(live)) === "helm3";
   return {
     tool: "Helm",
-    release: release && { ...release, storageNamespace: release.namespace, takesOwnership },
+    release: release && { ...release, storageNamespace: release.namespace, takesOwnership: upgradeFlags?.takeOwnership === true },
+    createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
     adoption: migrates && readReleaseAnnotations(live?.object) !== undefined ? clientSideUpgrade : undefined,
-    advice: { takeOwnership: "Pass --take-ownership" },
+    advice: { takeOwnership: "Pass --take-ownership", createNamespace: "Pass --create-namespace, or correct its name" },
   };
 }
 

@@ -18,6 +18,7 @@ const commonOptions: readonly string[] = [
   ...["timeout", "atomic", "rollbackOnFailure", "cleanupOnFail", "historyMax", "skipDeps", "skipRefresh", "skipCRDs", "cascade"],
   ...["deleteWait", "deleteTimeout", "suppressOutputLineRegex", "disableValidation", "disableAutoDetectedKubeVersionForDiff", "diffArgs"],
   ...["insecureSkipTLSVerify", "plainHttp", "syncReleaseLabels", "trackMode", "recreatePods", "helmStuckGrace"],
+  ...["takeOwnership", "forceConflicts"],
 ];
 const releaseOptions: readonly string[] = [
   ...commonOptions,
@@ -69,6 +70,12 @@ export async function renderRelease(
     ],
     flags: parameters.flatMap(({ flags }) => flags),
     skipSchemaValidation: option("skipSchemaValidation") === true,
+    upgradeFlags: {
+      createNamespace: option("createNamespace") !== false,
+      // A release cannot switch this default off.
+      takeOwnership: option("takeOwnership") === true || valueAt(settings, "helmDefaults", "takeOwnership") === true,
+      forceConflicts: option("forceConflicts") === true,
+    },
   });
   const context = option("kubeContext");
   const notes = [

@@ -16,6 +16,7 @@ export interface Release {
   readonly flags: readonly string[];
   /** Helm's `--reset-values`, `--reuse-values` or `--reset-then-reuse-values`. By default, only an upgrade without values reuses the last. */
   readonly valuesPolicy?: "reset" | "reuse" | "reset-then-reuse";
+  readonly upgradeFlags?: UpgradeFlags;
   readonly name: string;
   readonly namespace: string;
   /** The default is `upgrade`. Argo CD and kustomize run `template`, where `.Release.IsInstall` holds and `lookup` finds nothing. */
@@ -36,6 +37,13 @@ export interface Release {
   readonly rules?: FileRules;
   /** The Flux or Argo CD object that declares the release. */
   readonly by?: DeployerObject;
+}
+
+/** The flags of `helm upgrade` that change how the rendered objects are applied. */
+export interface UpgradeFlags {
+  readonly takeOwnership?: boolean;
+  readonly createNamespace?: boolean;
+  readonly forceConflicts?: boolean;
 }
 
 export interface RemoteChart {
