@@ -27,7 +27,7 @@ export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean, hasError
   const [mayReset] = release === undefined ? [] : removalTexts(snapshot, perhapsReset(snapshot));
   return {
     action,
-    ...(action === "fail" && !hasError && (verdict === "refused" || reportsFailure(snapshot)) && { isFailureWaived: true }),
+    ...(action === "fail" && !hasError && reportsFailure(snapshot) && { isFailureWaived: true }),
     verdict,
     applier,
     live: toLiveStatus(live),

@@ -9,24 +9,18 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { composeMessage, type Finding, type Statement } from "../../shared/ownership/finding.ts";
-import { findVersionCaveat, outcomeOf } from "../../shared/ownership/outcome.ts";
+import { findVersionCaveat } from "../../shared/ownership/outcome.ts";
 import { snapshotsByPossibleApplier } from "../../shared/ownership/possibleAppliers.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { qualifyFinding } from "../../shared/ownership/unknownInputs.ts";
 import type { Found, Rule } from "./rule.ts";
 import { rules } from "./rules.ts";
-import { unexplainedRefusal } from "./unexplainedRefusal.ts";
 
 /** Runs all rules on one object and returns their findings. */
 export function check(snapshot: Snapshot): readonly Finding[] {
   if (snapshot.document.kind !== "objects") return [];
-  const findings = new Map([...findCommonFindings(snapshot), ...runRules(snapshot, rules)]);
-  const isUnexplained =
-    outcomeOf(snapshot).verdict === "refused" &&
-    ![...findings.values()].some(({ severity }) => severity === "error") &&
-    !reportsFailure(snapshot);
-  for (const [key, finding] of isUnexplained ? runRules(snapshot, [unexplainedRefusal]) : []) findings.set(key, finding);
+  const findings = new Map([...findCommonFindings(snapshot), ...runRules(snapshot)]);
   return [...findings.values()].sort((a, b) => a.range.start - b.range.start);
 }
 
@@ -43,18 +37,18 @@ export function reportsFailure(snapshot: Snapshot): boolean {
 
 /** Where the applier is undecided, the findings that hold for every possible one. */
 function findCommonFindings(snapshot: Snapshot): readonly (readonly [string, Finding])[] {
-  const [first = [], ...others] = snapshotsByPossibleApplier(snapshot).map((one) => runRules(one, rules));
+  const [first = [], ...others] = snapshotsByPossibleApplier(snapshot).map(runRules);
   return [...first].filter(([key, { code, verdict }]) =>
     others.every((other) => other.get(key)?.code === code && other.get(key)?.verdict === verdict),
   );
 }
 
 /** The findings by the field that they are about. */
-function runRules(snapshot: Snapshot, active: readonly Rule[]): ReadonlyMap<string, Finding> {
+function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
   const prediction = predict(snapshot);
   const findings = new Map<string, Finding>();
   const wishes = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
-  for (const rule of active) {
+  for (const rule of rules) {
     const { code } = rule;
     if ((snapshot.levels[code] ?? rule.severity) === "off") continue;
     rule.check(snapshot, prediction, (found) => {

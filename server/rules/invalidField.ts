@@ -25,9 +25,14 @@ import type { Rule } from "./rule.ts";
 export const invalidField: Rule = {
   code: "invalid-field",
   severity: "error",
-  check(snapshot, _prediction, report) {
+  check(snapshot, { forbiddenNull }, report) {
     const { apiVersion, kind } = snapshot.object;
     const isCustom = bundledKind(apiVersion, kind) === undefined;
+    if (forbiddenNull !== undefined) {
+      const detail = `${shortPath(forbiddenNull)} would be null, which its CRD does not allow`;
+      const { certainty } = schemaCertainty(snapshot);
+      report({ path: forbiddenNull, verdict: "fails", detail, advice: "Leave the field out, or give it a value", certainty });
+    }
     for (const found of invalidFields(snapshot)) {
       // moved-item reports what follows from a changed key.
       if (!isTypo(found) && movedItems(snapshot).some(({ to }) => isAtOrBelow(found.path, to))) continue;

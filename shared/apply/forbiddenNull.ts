@@ -27,6 +27,7 @@ export function refusalOfNull(
     code: 422,
     message: invalidObject(object, `${at}: ${reason}`),
     path: found.path,
+    isNull: true,
   };
 }
 

@@ -83,6 +83,13 @@ export type ApplyOutcome =
   /**
    * Refused for a reason other than ownership: typed validation, managedFields in the manifest, undecodable entries, stale resourceVersion.
    */
-  | { readonly verdict: "refused"; readonly code: number; readonly message: string; readonly path?: FieldPath }
+  | {
+      readonly verdict: "refused";
+      readonly code: number;
+      readonly message: string;
+      readonly path?: FieldPath;
+      /** The field at `path` is null, and its schema forbids that. */
+      readonly isNull?: true;
+    }
   /** Only the server can decide, because of entries at another API version or a mismatched schema. `conflicts`: those already certain. */
   | { readonly verdict: "undecided"; readonly reasons: readonly string[]; readonly conflicts: readonly Conflict[] };

@@ -42,8 +42,8 @@ export interface Prediction {
   readonly conflicts: readonly FieldConflict[];
   /** What the API server prints when it refuses, byte for byte; undefined where it does not. */
   readonly serverMessage: string | undefined;
-  /** The field that a refusal names, if any. */
-  readonly refusedAt?: FieldPath | undefined;
+  /** The field whose null is the reason for the refusal. */
+  readonly forbiddenNull?: FieldPath | undefined;
   /** The object and its managedFields after the apply; undefined where it is not accepted. */
   readonly result: { readonly object: Value; readonly managedFields: readonly ManagedFieldsEntry[] } | undefined;
   /** For a conflict, the outcome of forcing the same apply. */
@@ -130,7 +130,12 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
       if (outcome.path !== undefined && touchesPlaceholder(snapshot.object, outcome.path, kind.type)) {
         return undecided(`${shortPath(outcome.path)} is filled in later`);
       }
-      return { ...answer("refused"), serverMessage: outcome.message, refusedAt: outcome.path, uncertain: unknownSchema(snapshot) };
+      return {
+        ...answer("refused"),
+        serverMessage: outcome.message,
+        forbiddenNull: outcome.isNull && outcome.path,
+        uncertain: unknownSchema(snapshot),
+      };
     case "conflict":
       return { ...conflicting(snapshot, outcome.conflicts, outcome.message, []), forced: outcome.forced };
     case "undecided":
