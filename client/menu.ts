@@ -104,7 +104,7 @@ function actions({ place, connections }: MenuOptions, { canCheck, canMove, hasLi
     row("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: place.uri }),
     ...(canCheck ? [row("Try a dry run", verifyCommand, "the cluster's own answer; changes nothing", place)] : []),
     ...(hasLive ? [row("Open the live object", openLiveObjectCommand, "with the manager of each field", place)] : []),
-    ...(canMove ? [row("Preview the move to server-side apply…", previewMoveCommand, "which fields would be removed", place)] : []),
+    ...(canMove ? [row("Preview the migration to server-side apply…", previewMoveCommand, "which fields would be removed", place)] : []),
     row("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
     row("Refresh", refreshCommand),
     ...(ruleFile === undefined ? [] : [row("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),

@@ -1,5 +1,5 @@
 /**
- * "Preview Move to Server-Side Apply": shows what the first server-side apply removes for an object, file, folder or workspace.
+ * "Preview Migration to Server-Side Apply": shows what the first server-side apply removes for an object, file, folder or workspace.
  * It opens a diff and offers commands for the user's terminal. Nothing is run.
  */
 import path from "node:path";
@@ -88,14 +88,17 @@ export function createMigrations(comparison: Comparison): Moves {
         { label: "The object at the cursor", show: previewObject },
         ...scopesAround(uri).map(({ of, ...item }) => ({ ...item, show: () => previewAll(server, [of]) })),
       ];
-      const chosen = await vscode.window.showQuickPick(scopes, { title: "What moves to server-side apply?", matchOnDescription: true });
+      const chosen = await vscode.window.showQuickPick(scopes, {
+        title: "What do you want to migrate to server-side apply?",
+        matchOnDescription: true,
+      });
       await chosen?.show();
     },
     dispose: () => listening.dispose(),
   };
 }
 
-const move = "the move to server-side apply";
+const move = "the migration to server-side apply";
 
 /** Lists the selectable scopes: the file, its folder and the workspace. */
 function scopesAround(file: vscode.Uri): readonly (vscode.QuickPickItem & { readonly of: vscode.Uri })[] {

@@ -274,7 +274,7 @@ export interface MigrateFilesParams {
 }
 export type MigrateFilesAnswer =
   | {
-      /** "The move to server-side apply will remove fields from 3 of 12 objects" */
+      /** "The migration to server-side apply will remove fields from 3 of 12 objects" */
       readonly summary: string;
       /** The objects that change, with the file that each is from. */
       readonly states: readonly (Exclude<ComparedStates, NoLiveObject> & { readonly file: string })[];

@@ -19,7 +19,7 @@ type Texts = ReadonlyMap<string, string>;
 
 /** With more units than this, the user is asked which is meant before any is rendered. */
 const maxCandidates = 10;
-const choose = 'say which one you mean with "overlay" in .field-ownership.yaml';
+const choose = 'choose one with "overlay" in .field-ownership.yaml';
 
 export function createFileRenderings(files: Files, finder: UnitFinder, catalog: UnitCatalog): Renderings {
   const renderedWith = memoize((_open: Texts) => new Map<string, Promise<RenderedUnit>>());

@@ -86,5 +86,5 @@ export function correctGuess(flags: ChartFlags, { unit, objects }: Plan): ChartF
 export function noteMissingRelease(plan: Plan): readonly string[] {
   const objects = listSentObjects([plan]);
   if (objects.length === 0 || objects.some(({ live }) => live.state !== "absent")) return [];
-  return [`nothing of a release ${plan.unit.name} is in the cluster; if it has another name, say --release NAME`];
+  return [`no object of release ${plan.unit.name} is in the cluster; if it has another name, pass --release NAME`];
 }

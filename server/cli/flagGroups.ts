@@ -54,10 +54,10 @@ export const inputFlags: FlagGroup<
       folder === undefined ? [] : "--helm",
       helmfile === undefined ? [] : "--helmfile",
     ].flat();
-    if (forms.length > 1) throw new UsageError(`say ${forms.join(" or ")}: each is an apply of its own`);
-    if (forms.length === 0) throw new UsageError("nothing to check: say -f FILE, -f FOLDER, -k FOLDER, --helm CHART or -f - for stdin");
+    if (forms.length > 1) throw new UsageError(`use ${forms.join(" or ")}: each is an apply of its own`);
+    if (forms.length === 0) throw new UsageError("nothing to check: pass -f FILE, -f FOLDER, -k FOLDER, --helm CHART or -f - for stdin");
     const misplaced = folder === undefined ? chartFlags.find(({ name }) => given.list(name).length > 0) : undefined;
-    if (misplaced !== undefined) throw new UsageError(`--${misplaced.name} is for a chart: say --helm CHART`);
+    if (misplaced !== undefined) throw new UsageError(`--${misplaced.name} is for a chart: pass --helm CHART`);
     const passed = helmFlags.flatMap(({ name }) => given.list(name).map((value) => `--${name}=${value}`));
     // As in Helm, the first of these wins.
     const valuesPolicy = (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => given.boolean(`${policy}-values`));

@@ -100,7 +100,7 @@ async function readOne(named: Named, { stdin }: Reading): Promise<Input | { read
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
     const text = decodeText(bytes, { fatal: true });
     // Empty stdin usually means that the upstream command failed, so it must not pass the check.
-    if (file === undefined && text.trim() === "") return { problem: cannotRead(name, "nothing came; did the command before it fail?") };
+    if (file === undefined && text.trim() === "") return { problem: cannotRead(name, "it is empty; did the previous command fail?") };
     // UTF-16 without a BOM decodes as UTF-8 full of NUL characters, which is not YAML.
     return text.includes("\0") ? { problem: cannotRead(name, notUtf8) } : { ...named, text };
   } catch (error) {
@@ -156,7 +156,7 @@ async function listFiles(name: string, { cwd, recursive }: Reading): Promise<rea
       .map((entry) => path.join(name, path.relative(given, path.join(entry.parentPath, entry.name))))
       .sort();
     if (files.length > 0) return files.map((file) => ({ name: file, path: path.resolve(cwd, file), isNamed: false }));
-    const hint = recursive ? "" : "; -R looks into the folders below";
+    const hint = recursive ? "" : "; add -R to include subfolders";
     return [{ problem: cannotRead(name, `no ${extensions.join(", ")} file in this folder${hint}`) }];
   } catch (error) {
     return [{ problem: cannotRead(name, reasonOf(error)) }];

@@ -43,7 +43,7 @@ start().then(
   },
   (error: unknown) => {
     const lines = error instanceof Error ? (error.stack ?? error.message).split("\n") : [String(error)];
-    const head = "error: this is a fault of kubectl-ownership itself. Please report it with these lines:";
+    const head = "error: this is a bug in kubectl-ownership. Please report it with these lines:";
     for (const line of [head, ...lines]) printLine(environment.stderr, line);
     process.exitCode = exitCodes.bug;
   },

@@ -59,13 +59,13 @@ export async function openNamedObjects(
 function toStub(object: Value): object | Problem {
   const { apiVersion, kind } = kindOf(object);
   const [name, namespace] = ["name", "namespace"].map((key) => stringAt(object, "metadata", key));
-  if (apiVersion === "" || kind === "" || name === undefined) return { problem: "say which object is written: TYPE/NAME" };
+  if (apiVersion === "" || kind === "" || name === undefined) return { problem: "name the object as TYPE/NAME" };
   return { apiVersion, kind, metadata: { name, namespace } };
 }
 
 async function resolveReference(reference: string, findKind: (type: string) => Promise<KindName | undefined>): Promise<object | Problem> {
   const [type = "", name = "", ...rest] = reference.split("/");
-  if (type === "" || name === "" || rest.length > 0) return { problem: `"${reference}" is no TYPE/NAME` };
+  if (type === "" || name === "" || rest.length > 0) return { problem: `"${reference}" is not of the form TYPE/NAME` };
   const found = await findKind(type);
   return found === undefined
     ? { problem: `no kind is called "${type}"` }

@@ -58,8 +58,8 @@ function releaseNote({ object, release }: SentObject): Note[] {
   const { mayReset } = release;
   const text = (of: string): string =>
     mayReset === undefined
-      ? `removals partly guessed: ${of}; say what Helm 3 sent last, by --read-release or --released FILE`
-      : `may also ${mayReset}: ${of}; Helm 3 does so if its last release set them. Know it by --read-release or --released FILE`;
+      ? `removed fields are estimated: ${of}; for exact results, pass --read-release or --released FILE`
+      : `may also ${mayReset}: ${of}; Helm 3 does so if its last release set them. To find out, pass --read-release or --released FILE`;
   return [{ group: mayReset ?? "release", subject: keyName(object), text }];
 }
 
@@ -81,7 +81,7 @@ function whyNotChecked(live: LiveStatus, saved: string | undefined): string | un
     case "absent":
       return undefined;
     case "ownersUnknown":
-      return "the saved object does not say who set what; save it again with --show-managed-fields. If that adds nothing, the cluster has no record left: a server-side apply then fails where it changes a value, unless you force it";
+      return "the saved object has no managedFields; save it again with --show-managed-fields. If that adds nothing, the live object has none either: a server-side apply then fails where it changes a value, unless you force it";
     case "pending":
       return "the cluster did not answer in time; try again";
     case "off":

@@ -106,7 +106,7 @@ async function planWith(
       const chart = isSubject && subject.isReleaseGuessed && options.chart !== undefined ? correctGuess(options.chart, plan) : undefined;
       if (chart !== undefined && chart.release === undefined)
         say(
-          "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, say --release NAME",
+          "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, pass --release NAME",
         );
       if (chart !== undefined) return await planWith(saved, { ...options, chart }, environment, request);
       if (isSubject && subject.isReleaseGuessed) noteMissingRelease(plan).forEach(say);

@@ -210,5 +210,5 @@ function bringsOf({ apiVersion, kind, name }: ObjectKey, value: Value): readonly
 function namelessReason(open: string | undefined, name: string | undefined, generateName: string | undefined): string | undefined {
   if (open !== undefined) return `"${open}" is filled in before the file is applied`;
   if (name !== undefined) return undefined;
-  return generateName === undefined ? "the object has no name" : "the server makes the name up (generateName)";
+  return generateName === undefined ? "the object has no name" : "the server generates its name (generateName)";
 }

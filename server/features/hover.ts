@@ -243,7 +243,7 @@ function nothingToCompare({ live, namespaceTrouble }: Snapshot): string {
       if (namespaceTrouble === "terminating") return `Apply will fail: the namespace is being deleted (${sourceName(live.source)})`;
       return `Not in ${sourceName(live.source)} yet`;
     case "ownersUnknown":
-      return `Not checked: ${sourceName(live.source)} does not say who set what. Save it again with --show-managed-fields`;
+      return `Not checked: ${sourceName(live.source)} has no managedFields. Save it again with --show-managed-fields`;
     case "pending":
       return "Reading the live object";
     case "untrusted":

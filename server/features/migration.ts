@@ -32,14 +32,14 @@ export function migrationTexts(snapshot: Snapshot, move: Migration): readonly st
     ...lost.map((text) => `will ${text}`),
     ...(others.length > 0 ? [`will change ${counted(others.length, "field")} to what the file says`] : []),
   ];
-  return texts.length > 0 ? texts : ["will change nothing but the records of who set what"];
+  return texts.length > 0 ? texts : ["will change nothing but managedFields"];
 }
 
 /** The live object before and after the migration, for the diff view. */
 export function moveDocuments(snapshot: Snapshot): { readonly before: string; readonly after: string } | { readonly problem: string } {
   const { live } = snapshot;
   const move = migrationOf(snapshot);
-  if (move === undefined || live.state !== "live") return { problem: "nothing to move, it was not applied client-side" };
+  if (move === undefined || live.state !== "live") return { problem: "nothing to migrate, it was not applied client-side" };
   if ("problem" in move) return move;
   const { before, after } = composeDiff(
     { before: live.live, after: move.after, type: snapshot.kind.type },

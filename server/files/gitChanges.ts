@@ -33,5 +33,5 @@ function explainMissingBase(revision: string, isShallow: string | undefined): st
   if (isShallow === undefined) return "the inputs are not in a Git repository that git can read";
   return isShallow === "true"
     ? `this shallow clone lacks ${revision} or its merge base. Fetch the history (fetch-depth: 0, GIT_DEPTH: 0 or git fetch --unshallow)`
-    : `${revision} is no revision that shares history with HEAD. Check its name, or fetch it first`;
+    : `${revision} is not a revision that shares history with HEAD. Check its name, or fetch it first`;
 }

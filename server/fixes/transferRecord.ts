@@ -45,7 +45,7 @@ export const transferRecord: Fix = {
 };
 
 function titleOf(records: readonly ManagedFieldsEntry[], removed: number): string {
-  const title = "Copy command to merge the old record";
+  const title = "Copy command to merge the old entry";
   if (removed > 0) return `${title} (will remove ${counted(removed, "field")})`;
   const names = listed([...new Set(records.map(({ manager }) => manager))]);
   return withText(names, (text) => `${title} of ${text}`);

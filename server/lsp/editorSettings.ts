@@ -32,7 +32,7 @@ export async function askSettings(connection: Connection, folders: readonly Work
       folders: onDisk.map(({ root }, index) => ({ path: root, settings: readSettings(each[index] ?? own) })),
     };
   } catch (error) {
-    log("warn", `The editor did not tell its settings. ${safeStack(error)}`);
+    log("warn", `The editor did not send its settings. ${safeStack(error)}`);
     return undefined;
   }
 }

@@ -74,7 +74,7 @@ async function manifestsIn(paths: readonly string[], folder: string, log: Log): 
   const inputs: NamedText[] = [];
   for (const file of paths) {
     const text = await readRegularFile(file, maxBytes).then(decodeText, (error: unknown) => {
-      log("warn", `${file} is left out of the move: it can't be read (${codeOf(error)})`);
+      log("warn", `${file} is left out of the migration: it can't be read (${codeOf(error)})`);
       return "";
     });
     if (/apiVersion|resources|kustomize/.test(text)) inputs.push({ name: path.relative(folder, file), path: file, text });

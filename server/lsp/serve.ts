@@ -108,7 +108,7 @@ function firstSettings(connection: Connection, { workspaceFolders }: InitializeP
   const asked = askSettings(connection, workspaceFolders ?? [], log);
   const late = new Promise<undefined>((resolve) => {
     const giveUp = (): void => {
-      log("warn", `The editor did not tell its settings within ${maxSettingsMs / 1000} s: those that it sent at the start count`);
+      log("warn", `The editor did not send its settings within ${maxSettingsMs / 1000} s: the initial ones are used`);
       resolve(undefined);
     };
     const timer = setTimeout(giveUp, maxSettingsMs).unref();

@@ -48,9 +48,9 @@ export function migrationCommands(
   snapshots: readonly Snapshot[],
   { manager, force }: { readonly manager: string; readonly force: boolean },
 ): readonly string[] {
-  if (manager === flux) return ["# Flux moves its objects by itself when it next applies them"];
-  if (manager === argo) return ["# Argo CD moves its objects when it next syncs them, with the sync option ServerSideApply=true"];
-  if (manager === "helm-controller") return ["# Flux moves its Helm releases when it next upgrades them, with serverSideApply: enabled"];
+  if (manager === flux) return ["# Flux migrates its objects by itself when it next applies them"];
+  if (manager === argo) return ["# Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true"];
+  if (manager === "helm-controller") return ["# Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled"];
   const chart = "chart" in source ? source : undefined;
   if (manager === "helm") return [...new Set(snapshots.flatMap((snapshot) => helmUpgrade(snapshot, force, chart)))];
   const target = fileTarget(snapshots);
@@ -77,7 +77,7 @@ export function wayBack(moving: readonly { readonly as?: string }[]): readonly s
   const managers = new Set(moving.map(({ as }) => as));
   const advice = [...managers].flatMap((manager) => {
     if (manager === undefined || manager === kubectlManager) return [];
-    if (manager === flux) return ["Suspend Flux for these objects first: it moves them again at its next run."];
+    if (manager === flux) return ["Suspend Flux for these objects first: it migrates them again at its next run."];
     if (manager === argo) return ["Remove ServerSideApply=true first, and sync once."];
     if (manager === "helm-controller") return ["Set serverSideApply: disabled in the HelmRelease first."];
     if (manager === "helm") return ["Then upgrade with --server-side=false, or Helm 4 goes on server-side."];
@@ -103,7 +103,7 @@ export async function writeUndo(
   { cwd, name }: { readonly cwd: string; readonly name: string | undefined },
 ): Promise<{ readonly name: string } | { readonly problem: string }> {
   if (commands.reduce((sum, { length }) => sum + length, 0) > maxLength)
-    return { problem: "the records of so many objects don't fit into one file: move a part of them at a time" };
+    return { problem: "the managedFields of so many objects don't fit into one file: migrate fewer at a time" };
   const text = `${undoHead}${wayBack(objects)
     .map((line) => `# ${line}\n`)
     .join("")}${commands.join("")}`;
@@ -129,8 +129,8 @@ async function holds(file: string, text: string): Promise<boolean> {
   );
 }
 
-const undoHead = `# Brings back the records of who set what, as they were before the move to server-side apply. Run it with sh.
-# It brings back no values: what the move removed stays removed. What others have set since then is no longer on record as theirs.
+const undoHead = `# Restores managedFields as they were before the migration to server-side apply. Run it with sh.
+# It does not restore removed values, and it discards the ownership that other managers have gained since.
 `;
 
 /** Candidate file names, tried in order until one is free or has identical content. */

@@ -76,7 +76,7 @@ export function planMigration(plan: Plan, { folder, isForced, nameOf }: Migratio
       applies.push(planApply(name, ["-f", name === "<stdin>" ? "-" : name], snapshotsOf(ofFile), isForced));
   }
   const all = combined(applies);
-  // A unit that could not be rendered must not end in "Nothing to move".
+  // A unit that could not be rendered must not end in "Nothing to migrate".
   return objects.length === 0 ? { ...all, unread: plan.gaps.length } : all;
 }
 
@@ -165,9 +165,9 @@ export function isHarmed({ conflicts, removed, refused }: MovingObject): boolean
 export function planText({ objects, unread, absent, live }: MigrationPlan): string {
   const unknown = `${counted(unread, "object")} could not be read`;
   if (absent > 0 && live + unread === 0)
-    return "Nothing to move: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
+    return "Nothing to migrate: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
   if (objects.length === 0)
-    return unread === 0 ? "Nothing to move: no object was applied client-side" : `Not known what the move will do: ${unknown}`;
+    return unread === 0 ? "Nothing to migrate: no object was applied client-side" : `The result of the migration is not known: ${unknown}`;
   const told = objects.filter((object) => isHarmed(object) || object.notPredicted !== undefined);
   const others = objects.length - told.length;
   return [
@@ -178,7 +178,7 @@ export function planText({ objects, unread, absent, live }: MigrationPlan): stri
   ].join("\n\n");
 }
 
-/** Formats the verdict, such as "The move to server-side apply will remove fields from 3 of 12 objects". */
+/** Formats the verdict, such as "The migration to server-side apply will remove fields from 3 of 12 objects". */
 export function verdictOn(objects: readonly MovingObject[]): string {
   const count = (isMeant: (object: MovingObject) => boolean): number => objects.filter(isMeant).length;
   const all = counted(objects.length, "object");
@@ -193,14 +193,14 @@ export function verdictOn(objects: readonly MovingObject[]): string {
     ...(refused > 0 ? [`fail${extent("for", refused)} whatever you do`] : []),
   ];
   const rest = unknown === 0 ? "" : ` (${unknown} not checked)`;
-  return `The move to server-side apply will ${verdicts.join(", and ") || `remove no field${objects.length === 1 ? "" : ` from ${all}`}`}${rest}`;
+  return `The migration to server-side apply will ${verdicts.join(", and ") || `remove no field${objects.length === 1 ? "" : ` from ${all}`}`}${rest}`;
 }
 
 /** Explains how to undo the migration with the written script. */
 export function undoText({ objects }: MigrationPlan, file: string): string {
   return [
     `To undo it afterwards, run: ${commandLine(["sh", file])?.trimEnd() ?? `sh ${file}`}`,
-    "That brings back the records of who set what, not the values that are removed.",
+    "That restores managedFields, but not removed values.",
     ...wayBack(objects),
   ].join("\n");
 }

@@ -68,7 +68,7 @@ export function roleReason(role: FileRole): string | undefined {
     case "template":
       return "a template of a Helm chart, which is rendered before it is applied";
     case "expectation":
-      return "what a test expects to find, which nobody applies";
+      return "what a test expects to find, which is never applied";
     case "misconfigured":
       return role.problem;
     case "unread":

@@ -58,7 +58,7 @@ function reasonText(snapshot: Snapshot, conflict: FieldConflict): string {
   if (same !== undefined) return parts === undefined ? same : `${same}, and ${who} set it`;
   if (parts === undefined) {
     const values = valuesText(live, sent);
-    if (managers.every(({ manager }) => manager === beforeFirstApply)) return `nothing is recorded of who set ${name} (${values})`;
+    if (managers.every(({ manager }) => manager === beforeFirstApply)) return `no field manager is recorded for ${name} (${values})`;
     return isEdit(managers) ? `${name} was changed in the cluster with ${who} (${values})` : `${who} ${sets(managers)} ${name} (${values})`;
   }
   const { lacks, adds, differs } = parts;
@@ -119,14 +119,14 @@ function adviceOn(snapshot: Snapshot, conflict: FieldConflict): Advice | undefin
   const optOut = adviseOptOut(snapshot, managers);
   if (optOut !== undefined) return { advice: optOut };
   if (managers.some((owner) => isOwnButNotApply(snapshot, owner)))
-    return { advice: `An older record of this file covers it too. ${adviseChoice(snapshot, conflict)}` };
+    return { advice: `An older managedFields entry of this file owns it too. ${adviseChoice(snapshot, conflict)}` };
   if (isFilledAnyway(snapshot, path, managers)) return adviseRemoval();
   const spelling = sameMeaning(snapshot, conflict)?.advice;
   if (spelling !== undefined) return { advice: spelling };
   const forcing = getForceOption(snapshot);
   const isOnRecord = snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry));
   const isNobodys = managers.every((owner) => knownManager(owner)?.kind === "nobody");
-  if (isNobodys && isOnRecord) return { advice: "Merge the old record: force would take only what changes now" };
+  if (isNobodys && isOnRecord) return { advice: "Merge the old managedFields entry: force would take only what changes now" };
   if (isNobodys && forcing !== undefined) return { advice: `Force this apply once (${forcing})` };
   const [owner] = managers;
   if (managers.length === 1 && owner !== undefined && appliedAllOfIt(snapshot, owner))

@@ -59,7 +59,8 @@ function describeChange({ name, what, live, sent, becomes }: MergeChange): State
   const consequence = {
     atomic: `applies that set ${item} of it will fail, and forced ones delete what others put there`,
     granular: `what the next apply lacks will stay in the ${what}, and others can overwrite ${item} without a conflict`,
-    rekeyed: "the old records match no item, so others can overwrite items without a conflict, and items that a file drops will stay",
+    rekeyed:
+      "the old managedFields entries match no item, so others can overwrite items without a conflict, and items that a file drops will stay",
   }[becomes];
   return {
     verdict: "changes",

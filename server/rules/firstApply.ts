@@ -28,7 +28,7 @@ export const firstApply: Rule = {
         path,
         severity: "information",
         verdict: "notChecked",
-        detail: `the saved object does not say who set what. If the cluster doesn't either, apply will fail on ${pathsText(changed)} (before-first-apply)`,
+        detail: `the saved object has no managedFields. If the live object has none either, the apply will fail on ${pathsText(changed)} (before-first-apply)`,
         advice: "Force it once",
         certainty: { kind: "serverDecides", reason: "the saved object has no managedFields" },
       });
@@ -40,8 +40,8 @@ export const firstApply: Rule = {
     report({
       path,
       verdict: "failsIf",
-      detail: "where it changes a value: nothing is recorded yet of who set what",
-      advice: "Force this apply, then merge the record that it leaves",
+      detail: "where it changes a value: the object has no managedFields yet",
+      advice: "Force this apply, then merge the managedFields entry that it leaves",
     });
   },
 };

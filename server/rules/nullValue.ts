@@ -49,7 +49,7 @@ export const nullValue: Rule = {
       const stays = valueAtPath(after, path, kind.type);
       const isFull = isMap(stays) ? stays.size > 0 : isList(stays) && stays.length > 0;
       if (keepers.length > 0 && written === null && stays === undefined) {
-        const detail = `delete ${name} with what ${whoSet(snapshot, keepers)} set in it: in a patch, null deletes the whole field`;
+        const detail = `delete ${name}, including fields owned by ${whoSet(snapshot, keepers)}: in a patch, null deletes the whole field`;
         report({ path, verdict: "changes", detail, advice: "Leave the key out where it has no value", managers: keepers });
       }
       if (keepers.length === 0 || !isFull) continue;

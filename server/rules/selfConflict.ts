@@ -35,17 +35,17 @@ function describe(snapshot: Snapshot, conflict: FieldConflict): Found {
   return {
     path,
     verdict: serverSideFailure(snapshot),
-    detail: `${olderRecord(snapshot, managers)} still covers ${covers}`,
-    advice: "Merge that record: force would take only what changes now",
+    detail: `${olderRecord(snapshot, managers)} still owns ${covers}`,
+    advice: "Merge that entry: force would take only what changes now",
     managers,
     certainty,
     related: differingPlaces(conflict),
   };
 }
 
-/** "an older Helm record", "an older record (old-cd)" */
+/** "an older managedFields entry of Helm", "an older managedFields entry (old-cd)" */
 function olderRecord({ names }: Snapshot, managers: FieldConflict["managers"]): string {
   const [owner] = managers;
   const name = owner === undefined ? "" : plainName(owner, names);
-  return name.startsWith('"') ? `an older record (${owner?.manager})` : `an older ${name} record`;
+  return name.startsWith('"') ? `an older managedFields entry (${owner?.manager})` : `an older managedFields entry of ${name}`;
 }

@@ -2,7 +2,7 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted, serverSideFailure, whoSet } from "../../shared/ownership/words.ts";
+import { serverSideFailure, whoSet } from "../../shared/ownership/words.ts";
 import { quoteCommand } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
@@ -30,7 +30,7 @@ export const unreadableOwners: Rule = {
       report({
         path,
         verdict: serverSideFailure(snapshot),
-        detail: `forced or not, the server can't read ${counted(problems.length, "record")} of who set what (${first})`,
+        detail: `forced or not, the server can't read ${problems.length} of its managedFields entries (${first})`,
         advice: `Reset managedFields with ${quoteCommand(snapshot, (resource) => [["patch", resource, "--type=merge", "-p", resetPatch]]) ?? "kubectl patch"}`,
       });
     } else if (unserved !== undefined) {
@@ -42,7 +42,7 @@ export const unreadableOwners: Rule = {
         detail: `what ${whoSet(snapshot, [unserved])} set is recorded at ${apiVersion}, which is no longer served`,
         advice: `Keep ${apiVersion} in the CRD with served: false`,
         managers: [unserved],
-        certainty: { kind: "serverDecides", reason: `only the server knows whether its definition still lists ${apiVersion}` },
+        certainty: { kind: "serverDecides", reason: `only the server knows whether its CRD still lists ${apiVersion}` },
       });
     }
   },

@@ -49,7 +49,7 @@ function describeUnreadable({ object, kind }: Snapshot, path: FieldPath): Statem
 }
 
 const forms: ReadonlyMap<string, string> = new Map([
-  ["Quantity", "an amount like 500m or 2Gi"],
+  ["Quantity", "a quantity like 500m or 2Gi"],
   ["IntOrString", "an integer or a string"],
 ]);
 

@@ -70,7 +70,7 @@ export function locateFinding(analysis: Analysis, build: Build, finding: Located
     ...restate(finding, { unitName: build.name, notes, ...(source && adaptRemoval(finding, object, source)) }),
     file,
     range: firstLineOf(build.rendering.files.get(file) ?? "", range),
-    related: writtenBy === undefined ? [] : [{ message: "it is filled in here", ...toLocation(writtenBy) }],
+    related: writtenBy === undefined ? [] : [{ message: "the template uses it here", ...toLocation(writtenBy) }],
   };
 }
 

@@ -254,7 +254,7 @@ class Reading {
     for (const key of item.keys()) if (!ignoreKeys.has(key)) this.unknown([...at, ...fieldPath(key)], key);
     const [code, reason, field, until] = ["code", "reason", "field", "until"].map((key) => item.get(key));
     if (typeof code !== "string") return this.leftOut(at, "an item of ignores needs the key code");
-    if (typeof reason !== "string" || reason.trim() === "") return this.leftOut(at, `${code} is not ignored: say the reason`);
+    if (typeof reason !== "string" || reason.trim() === "") return this.leftOut(at, `${code} is not ignored: add a reason`);
     if (field !== undefined && typeof field !== "string") return this.leftOut(at, "field must be a text");
     if (until === undefined) return { code, ...(field !== undefined && { field }) };
     if (typeof until !== "string" || !/^\d{4}-\d{2}-\d{2}$/.test(until))

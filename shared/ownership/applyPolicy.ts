@@ -80,7 +80,7 @@ export interface Adoption {
 
 /** The deployer deletes the object and creates it again when an immutable field changes. */
 export interface Recreation {
-  /** "force: true in Kustomization apps tells Flux to" */
+  /** "force: true in Kustomization apps tells Flux to do so" */
   readonly because: string;
   /** It does so at every apply, whatever changed. */
   readonly isUnconditional?: boolean;

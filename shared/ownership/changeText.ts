@@ -70,7 +70,7 @@ const scalarSpellings: Readonly<Record<SpellingCause, string>> = {
 
 const spellingsWithin: Readonly<Record<SpellingCause, string>> = {
   numberOrText: "a number that is text there",
-  amount: "how an amount is written",
+  amount: "how a quantity is written",
   duration: "how a duration is written",
   bytes: "the line breaks of base64",
   defaults: "defaults that the cluster filled in",

@@ -219,7 +219,7 @@ export function removalTexts(snapshot: Snapshot, fields: readonly RemovedField[]
     return [
       isWhole
         ? `delete${ending} ${fieldsText([{ path }], live)}, which ${who} set`
-        : `delete${ending} ${shortPath(path)} with what ${who} set in it`,
+        : `delete${ending} ${shortPath(path)}, including fields owned by ${who}`,
     ];
   });
   const deleted = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);

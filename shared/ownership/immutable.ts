@@ -256,7 +256,7 @@ function differenceAt(path: FieldPath, at: readonly string[], sent: Value, live:
 }
 
 function immutableBy(path: FieldPath, { at, message }: ImmutableRule): Immutability {
-  return { frozen: printPath([...path, ...fieldPath(...at)]), reason: message ?? "its definition says so", byDefinition: true };
+  return { frozen: printPath([...path, ...fieldPath(...at)]), reason: message ?? "its CRD says so", byDefinition: true };
 }
 
 /** Whether the type is a list with merge keys. */

@@ -56,7 +56,7 @@ function inferFromOverlap(facts: Evidence): Applier | undefined {
   const released = byRelease(facts);
   if (released !== undefined) return released;
   if (lastApplied !== undefined && lastApplied.ofFile >= 0.5 && isRecognized(lastApplied)) {
-    return decided(facts.lastAppliedOwner, "client-side", `${ofFile(lastApplied.inFile)} are in kubectl's last-applied annotation`);
+    return decided(facts.lastAppliedOwner, "client-side", `kubectl's last-applied annotation has ${ofFile(lastApplied.inFile)}`);
   }
   // An export has more than was sent: the server's defaults, which the Update entry owns too.
   const updates = candidates.filter(({ entry }) => entry.operation === "Update");
@@ -65,7 +65,7 @@ function inferFromOverlap(facts: Evidence): Applier | undefined {
     return decided(facts.lastAppliedOwner, "client-side", `it set ${ofFile(exported.inFile)} in the cluster`);
   }
   const helm = best(updates.filter((candidate) => candidate.helm && candidate.cover >= 0.5));
-  return helm && decided(helm.entry.manager, "helm3", `it set ${ofFile(helm.inFile)} in the cluster, with Helm's marks`);
+  return helm && decided(helm.entry.manager, "helm3", `it set ${ofFile(helm.inFile)} in the cluster, with Helm's labels`);
 }
 
 /** For a file that resembles no earlier apply: the only tool that ever applied the object, else the folder's applier. */

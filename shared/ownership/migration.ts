@@ -109,7 +109,7 @@ function foretell(
   applier: Decided,
 ): ReturnType<typeof migrationOf> {
   const steps = stepsOf(applier);
-  if (steps === undefined) return { problem: `nobody knows what ${applier.manager} does with older records` };
+  if (steps === undefined) return { problem: `how ${applier.manager} treats older managedFields entries is not known` };
   const applies: Snapshot[] = [];
   const taken: ManagedFieldsEntry[] = [];
   let live = answer.live;

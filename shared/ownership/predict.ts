@@ -33,7 +33,7 @@ import { deployedObject, namespaceIn, sentObject } from "./sentObject.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 import { shortPath, staleText } from "./words.ts";
 
-export const differsInPlaceholders = "it differs from the live object only in what is filled in later";
+export const differsInPlaceholders = "it differs from the live object only in values that are set at apply time";
 
 /** The answer to "what would an apply of this do?" */
 export interface Prediction {
@@ -87,12 +87,12 @@ export const predictRequest: (snapshot: Snapshot) => Prediction = memoize((snaps
 
 function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snapshot, live: LiveObject) => LiveObject): Prediction {
   const { applier, kind, live } = snapshot;
-  if (live.state === "ownersUnknown") return undecided("the saved object does not say who set what");
+  if (live.state === "ownersUnknown") return undecided("the saved object has no managedFields");
   if (live.state !== "live" && live.state !== "absent") return undecided("there is no live object to compare with");
   const stale = staleText(live, snapshot.now);
   if (stale !== undefined) return undecided(stale);
   if (!applier.decided && applier.isExempt) return answer("unchanged");
-  if (!applier.decided) return created(snapshot, undecided("nobody knows who applies this file"));
+  if (!applier.decided) return created(snapshot, undecided("the tool that applies this file is not known"));
   const isPatch = applier.with !== "server-side";
   const tooLong = isPatch ? longAnnotation(snapshot) : undefined;
   if (tooLong !== undefined) return { ...answer("refused"), serverMessage: tooLong };
@@ -128,7 +128,7 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
     }
     case "refused":
       if (outcome.path !== undefined && touchesPlaceholder(snapshot.object, outcome.path, kind.type)) {
-        return undecided(`${shortPath(outcome.path)} is filled in later`);
+        return undecided(`${shortPath(outcome.path)} is only known at apply time`);
       }
       return {
         ...answer("refused"),
@@ -243,7 +243,7 @@ function conflicting(snapshot: Snapshot, found: readonly Conflict[], message: st
     if (conflict === undefined) guessed = true;
     else conflicts.push(conflict);
   }
-  if (guessed) uncertain.push("values that are filled in later, or lists of an unknown kind, may conflict");
+  if (guessed) uncertain.push("values that are set at apply time, or lists of an unknown kind, may conflict");
   return {
     verdict: conflicts.length > 0 ? "conflict" : "undecided",
     conflicts,

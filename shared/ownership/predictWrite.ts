@@ -262,7 +262,7 @@ function writeScale(target: WriteTarget, live: LiveObject, write: WriteRequest):
     live: { object: scale, managedFields: toScaleRecords(live.managedFields, paths), problems: live.problems },
   };
   if (target.kind.schemaSource !== "deduced" && typeAtPath(target.kind.type, replicas) === undefined) {
-    return { verdict: "undecided", reasons: [`only its definition says where a ${target.object.kind} keeps its replicas`], conflicts: [] };
+    return { verdict: "undecided", reasons: [`only its CRD says where a ${target.object.kind} keeps its replicas`], conflicts: [] };
   }
   // Without lists, a strategic merge patch is the same as a merge patch.
   const outcome = writeObject(view, write.how === "strategic" ? { ...write, how: "merge" } : write, target);

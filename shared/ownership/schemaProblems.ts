@@ -99,7 +99,7 @@ export function judgedBy(snapshot: Snapshot, validationError?: SchemaProblem["ki
 
 function schemaName(source: Snapshot["kind"]["schemaSource"]): string | undefined {
   if (source === "server") return undefined;
-  return source === "workspace" ? "the definition in this workspace" : `Kubernetes ${bundledVersion}`;
+  return source === "workspace" ? "the CRD in this workspace" : `Kubernetes ${bundledVersion}`;
 }
 
 /** Whether the server checks the whole object as it is sent: kubectl apply and Helm 3 send patches, in which it accepts duplicate items. */

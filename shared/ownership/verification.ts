@@ -135,11 +135,11 @@ function owners(predicted: readonly ManagedFieldsEntry[], server: readonly Manag
 export function differenceText(found: Difference): string {
   switch (found.cause) {
     case "conflictMissed":
-      return `${found.conflict.field}: ${found.conflict.message}, which was not foreseen`;
+      return `${found.conflict.field}: ${found.conflict.message}, which was not predicted`;
     case "conflictNotThere":
-      return `${found.conflict.field}: no ${found.conflict.message}, as was foreseen`;
+      return `${found.conflict.field}: no ${found.conflict.message}, although one was predicted`;
     case "owners":
-      return `${found.manager.manager} (${found.manager.operation}) would own other fields than foreseen: ${listed(found.paths.map(printPath))}`;
+      return `${found.manager.manager} (${found.manager.operation}) would own other fields than predicted: ${listed(found.paths.map(printPath))}`;
     case "reset":
       return `${printPath(found.path)}: not written by this endpoint`;
     case "changed":

@@ -63,7 +63,7 @@ export function likelyApplier({ manager, fields }: { readonly manager: string; r
 }
 
 export function whoIsNotKnown({ isExempt, evidence }: { readonly isExempt?: true; readonly evidence: string }): string {
-  return isExempt ? `Nothing of it is applied: ${evidence}` : `Who applies this file is not known: ${evidence}`;
+  return isExempt ? `It is not applied: ${evidence}` : `Who applies this file is not known: ${evidence}`;
 }
 
 /** "context prod, namespace shop" or "the live object saved in live/web.yaml" */

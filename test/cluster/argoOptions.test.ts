@@ -67,7 +67,7 @@ test.each(["kubectl-client-side-apply", "argocd-controller"])("it takes over wha
   await programs.must("kubectl", ["apply", `--field-manager=${manager}`, "-f", "-"], { input: text("{a: x, b: x, c: x, gone: x}") });
   const now = text("{a: x, b: x, c: x}");
   expect(await findings(`# field-manager: argocd-controller\n${now}`, ["ServerSideApply=true"])).toEqual([
-    expect.stringMatching(/Apply will delete data.gone .*Argo CD migrates it/),
+    expect.stringMatching(/Apply will delete data.gone .*Argo CD takes over/),
   ]);
   await sync(now, "ServerSideApply=true");
   expect(((await live(now)) as { readonly data?: object }).data).toEqual({ a: "x", b: "x", c: "x" });

@@ -24,7 +24,7 @@ export function predictionOf(kubeconfig: string, text: string): Promise<Predicti
   });
 }
 
-/** What the move to server-side apply does to the only object of a manifest, which this manager applies then. */
+/** What the migration to server-side apply does to the only object of a manifest, which this manager applies then. */
 export function migrationFor(kubeconfig: string, text: string, manager = "kubectl"): Promise<ReturnType<typeof migrationOf>> {
   return asked(kubeconfig, text, { apply: { manager } }, async (session, uri) => {
     const [placed] = await session.snapshotsOf(uri);

@@ -57,7 +57,7 @@ const changes: readonly Change[] = [
     kind: "Rekeyed",
     was: keyed("name"),
     is: keyed("name", "port"),
-    words: "the old records match no item",
+    words: "the old managedFields entries match no item",
     held: { a: "[{name: x, v: '1'}, {name: y, v: '1'}]" },
     afterwards: [
       ["b", "[{name: x, v: '2'}]", false, items("x2", "y1")],

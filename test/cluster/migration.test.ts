@@ -1,5 +1,5 @@
 /**
- * The move to server-side apply on the real server, by the commands that `migrate` prints: values and records become what was foretold, and the
+ * The migration to server-side apply on the real server, by the commands that `migrate` prints: values and records become what was foretold, and the
  * undo file brings the records of before back.
  */
 
@@ -143,7 +143,7 @@ describe("other tools", () => {
     expect(move.removed.map(({ path }) => printPath(path))).toEqual([".data.gone"]);
     const before = recordsIn(await readLive(cluster, manifest));
     const { migrate, undo } = userOf(manifest, "argocd-controller");
-    expect(await migrate()).toEqual([expect.stringMatching(/^# Argo CD moves its objects/)]);
+    expect(await migrate()).toEqual([expect.stringMatching(/^# Argo CD migrates its objects/)]);
     const { must } = programsIn(cluster.folder, cluster, inject("deployers"));
     await must("argo", [printApplication(["ServerSideApply=true"])], { input: manifest });
     await expectAsForetold(manifest, move);

@@ -233,7 +233,7 @@ const unreachable = { state: "unreachable", message: "10.0.0.1 cannot be reached
 
 function unreadable(answer: LiveAnswer): LiveAnswer {
   if (answer.state !== "live") return answer;
-  return { ...answer, live: { ...answer.live, managedFields: [], problems: ["record 2: no FieldsV1"] } };
+  return { ...answer, live: { ...answer.live, managedFields: [], problems: ["entry 2: no FieldsV1"] } };
 }
 
 function clusterSource(context: string, options: ReadonlyMap<string, string> | undefined) {

@@ -37,7 +37,7 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
   read(given) {
     const verify = given.boolean("verify");
     if (verify && given.string("live") !== undefined)
-      throw new UsageError("--verify asks the cluster, --live compares with saved objects: say one of them");
+      throw new UsageError("--verify asks the cluster, --live compares with saved objects: use one of them");
     return { ...planFlags.read(given), verify, markdownFile: given.string("markdown-file") };
   },
   run: check,

@@ -50,8 +50,8 @@ function readOptions(given: ParsedFlags): WriteOptions {
   const { fieldManager, forceConflicts, ...options } = shared.read(given);
   const bodies = ["patch", "patch-file", "replace-file"].map((name) => given.string(name));
   if (bodies.filter((body) => body !== undefined).length !== 1)
-    throw new UsageError("say what is written by one of --patch-file FILE, -p PATCH and --replace-file FILE");
-  if (given.positionals.length > 2) throw new UsageError("one object at a time: say TYPE/NAME");
+    throw new UsageError("describe the write with one of --patch-file FILE, -p PATCH and --replace-file FILE");
+  if (given.positionals.length > 2) throw new UsageError("one object at a time: pass TYPE/NAME");
   const [patch, patchFile, replaceFile] = bodies;
   const file = patchFile ?? replaceFile;
   const type = given.choice("type", ["strategic", "merge", "json", "apply"]) ?? "strategic";
@@ -78,9 +78,9 @@ async function explainWrite(options: WriteOptions, environment: Environment): Pr
   const [problem] = written.problems;
   if (problem !== undefined) return fail(problem, exitCodes.usage);
   const [{ text } = { text: "" }, ...more] = written.inputs;
-  if (more.length > 0) return fail("one write at a time: say a file, not a folder", exitCodes.usage);
+  if (more.length > 0) return fail("one write at a time: pass a file, not a folder", exitCodes.usage);
   const read = bodyIn(text);
-  if ("problem" in read) return fail(`what is written can't be read: ${read.problem}`, exitCodes.usage);
+  if ("problem" in read) return fail(`the request body can't be read: ${read.problem}`, exitCodes.usage);
 
   const session = await openNamedObjects(options.object ?? [read.body], options, environment);
   if ("problem" in session) return fail(session.problem, exitCodes.usage);

@@ -17,7 +17,7 @@ const shared = combineFlags(inputFlags, clusterFlags, managerFlags, createOutput
 
 export const migrateCommand: CliCommand<MigrateOptions> = {
   name: "migrate",
-  summary: "Plan the move from client-side apply or Helm 3 to server-side apply",
+  summary: "Plan the migration from client-side apply or Helm 3 to server-side apply",
   usage: "(-f PATH | -k FOLDER | --helm CHART) [flags]",
   examples: { "Print what the migration removes, and the commands that perform it": "-R -f deploy --field-manager ci" },
   notes: "Exit codes: 0 safe, 1 an apply will fail or remove a field, 2 bad usage or input, 3 cluster unreachable.",

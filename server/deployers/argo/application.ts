@@ -74,7 +74,7 @@ function findAdoption(request: ApplyRequest): Adoption {
   return {
     entries: migrates ? [{ manager: custom || kubectlClientSide, operation: "Update" }] : [],
     includesLastAppliedOwners: true,
-    because: custom && migrates ? "Argo CD 3.1 and later migrate it to server-side apply" : "Argo CD migrates it to server-side apply",
+    because: custom && migrates ? "Argo CD 3.1 and later migrate it to server-side apply" : "Argo CD takes over the fields of that apply",
   };
 }
 
@@ -96,7 +96,9 @@ function findForcedRecreation(request: ApplyRequest, method: ApplyWith): Recreat
   if (!isForced(request) || (replaces ? isUpdatedInPlace(request) : method === "server-side")) return undefined;
   const options = `${syncOptionsKey}: Force=true${replaces ? ",Replace=true" : ""}`;
   const dependsOnVersion = !readObjectOptions(request.manifest).includes("Force=true");
-  const because = dependsOnVersion ? `${options} on the live object tells ${readsLiveOptions} to` : `${options} tells Argo CD to`;
+  const because = dependsOnVersion
+    ? `${options} on the live object tells ${readsLiveOptions} to do so`
+    : `${options} tells Argo CD to do so`;
   return { because, isUnconditional: replaces, dependsOnVersion };
 }
 

@@ -84,9 +84,9 @@ function findExclusion(...objects: readonly (Value | undefined)[]): string | und
 }
 
 function findRecreation({ controller, manifest, live }: ApplyRequest): Recreation | undefined {
-  if (hasMetadata(`${group}/force`, "enabled", manifest, live?.object)) return { because: `${group}/force: enabled tells Flux to` };
+  if (hasMetadata(`${group}/force`, "enabled", manifest, live?.object)) return { because: `${group}/force: enabled tells Flux to do so` };
   const isForced = valueAt(controller?.value, "spec", "force") === true;
-  return isForced ? { because: `force: true in ${describeController(controller)} tells Flux to` } : undefined;
+  return isForced ? { because: `force: true in ${describeController(controller)} tells Flux to do so` } : undefined;
 }
 
 function findKeepReason({ controller }: DeployerConfig, live: Value): string | undefined {

@@ -116,7 +116,11 @@ async function locateChart(
   if (chart.startsWith("oci://")) return { chart: "", remote: remoteChart(ociChartSource(chart, version), versionAt ?? at, workspace) };
   const [, alias, name = ""] = /^(\w[\w.-]*)\/([\w./-]+)$/.exec(chart) ?? [];
   if (alias === undefined)
-    refuseAt(at, `${chart} is no chart of this repository or of a chart repository`, 'Check the output of "helmfile template" with -f -');
+    refuseAt(
+      at,
+      `${chart} is not a chart of this repository or of a chart repository`,
+      'Check the output of "helmfile template" with -f -',
+    );
   const repository = state.repositories.findLast((one) => stringAt(one, "name") === alias);
   const url = stringAt(repository, "url") ?? alias;
   const locked = state.locked.filter((one) => stringAt(one, "name") === name).map((one) => stringAt(one, "version"));

@@ -48,7 +48,7 @@ export async function readState(document: LocatedValue, workspace: UnitWorkspace
 
 function parsePlain(file: string, text: string | undefined, at: LocatedValue): readonly LocatedValue[] {
   const refuse = (): never =>
-    refuseAt(at, `${path.basename(file)} is no plain YAML file of this repository, and helmfile is never run`, buildFirst);
+    refuseAt(at, `${path.basename(file)} is not a plain YAML file of this repository, and helmfile is never run`, buildFirst);
   // Control flow may hide in comments, where it leaves the YAML valid.
   if (text === undefined || /# ?\{\{-? ?(?:if|range)\b/.test(text)) return refuse();
   try {

@@ -81,14 +81,14 @@ export function refuseUnknown(fields: ReadonlyMap<string, LocatedValue>): void {
   for (const [name, part] of fields) {
     const refused = refusedKeys.get(name);
     if (refused !== undefined && !isEmpty(part.value)) refuse(...refused, part);
-    if (!knownKeys.has(name) && refused === undefined) refuse("broken", `"${name}" is no key of a kustomization`, part);
+    if (!knownKeys.has(name) && refused === undefined) refuse("broken", `"${name}" is not a key of a kustomization`, part);
     // The other buildMetadata options would record paths of our temporary copy.
     if (name === "buildMetadata" && isList(part.value) && part.value.some((one) => one !== "managedByLabel"))
       refuse("broken", "its buildMetadata would write into each object where it comes from", part);
     const keys = knownKeys.get(name);
     if (keys === undefined) continue;
     for (const entry of isMap(part.value) ? [part] : itemsOf(part)) {
-      for (const [key, at] of fieldsOf(entry)) if (!keys.includes(key)) refuse("broken", `"${key}" is no key of ${name}`, at);
+      for (const [key, at] of fieldsOf(entry)) if (!keys.includes(key)) refuse("broken", `"${key}" is not a key of ${name}`, at);
     }
   }
 }

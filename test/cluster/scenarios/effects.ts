@@ -94,7 +94,7 @@ export const effects: readonly EffectScenario[] = [
     manifest: deployment("fx-along", {}),
     manager: "ci",
     code: "removes-field",
-    words: 'Apply will delete containers[side] with what "sizer" set in it',
+    words: 'Apply will delete containers[side], including fields owned by "sizer"',
     path: ["spec", "template", "spec", "containers", "name=side"],
     becomes: undefined,
   },

@@ -41,7 +41,7 @@ export const run: () => Promise<void> = suite({
     assert.match(document.getText(), / # cert-manager$/m);
   },
 
-  "what the move to server-side apply removes, as a diff": async () => {
+  "what the migration to server-side apply removes, as a diff": async () => {
     const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: moved\n  namespace: shop\ndata:\n";
     const annotation = { "kubectl.kubernetes.io/last-applied-configuration": "{}" };
     const fieldsV1 = {

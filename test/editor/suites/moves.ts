@@ -34,7 +34,7 @@ export const run: () => Promise<void> = suite({
     await shows(row, "this folder and its subfolders");
     await pictures("move-choice");
     await click(row, "this folder and its subfolders");
-    await shows(".notification-toast", "The move to server-side apply will remove fields from 1 of 3 objects");
+    await shows(".notification-toast", "The migration to server-side apply will remove fields from 1 of 3 objects");
     await pictures("move-folder");
     // The notification is soon gone, the button above the diff is not.
     await click('.title .action-label[aria-label^="Show Commands"]', "");

@@ -62,7 +62,7 @@ test("a finding stands at the value, and names the template's line; values that 
     "shop/values.yaml:3:1: error: Apply of store will fail: the autoscaler sets replicas (live 5, file 3) [apply-conflict]",
   );
   expect(said).toContain('> 3 | "replicas": 3');
-  expect(said).toContain("shop/templates/web.yaml:6:3: note: it is filled in here");
+  expect(said).toContain("shop/templates/web.yaml:6:3: note: the template uses it here");
   expect(said).not.toContain("hunter");
   expect(code).toBe(1);
 });
@@ -76,7 +76,7 @@ test("no value of a Secret is printed either where .field-ownership.yaml names t
 
 test("where nothing of the release is there, its name may be another", async () => {
   const { said } = await check("--field-manager ci", "--helm shop", { ".field-ownership.yaml": "paths: []\n" });
-  expect(said).toContain("nothing of a release shop is in the cluster; if it has another name, say --release NAME");
+  expect(said).toContain("no object of release shop is in the cluster; if it has another name, pass --release NAME");
 });
 
 test("a chart that can't be rendered is an error", async () => {

@@ -28,15 +28,15 @@ test.each<[string, number, string]>([
 });
 
 test.each([
-  [`${storefront}`, "say what is written by one of --patch-file FILE, -p PATCH and --replace-file FILE"],
-  [`${storefront} -p {} --patch-file a`, "say what is written by one of --patch-file FILE, -p PATCH and --replace-file FILE"],
+  [`${storefront}`, "describe the write with one of --patch-file FILE, -p PATCH and --replace-file FILE"],
+  [`${storefront} -p {} --patch-file a`, "describe the write with one of --patch-file FILE, -p PATCH and --replace-file FILE"],
   [`${storefront} -p {} --type put`, 'invalid value "put" for --type: strategic, merge, json, apply'],
   [`${storefront} -p {} --subresource logs`, 'invalid value "logs" for --subresource: status or scale'],
   [`${storefront} -p {} --strict`, '--strict is a flag of "check"'],
-  [`${storefront} service a -p {}`, "one object at a time: say TYPE/NAME"],
-  [`${storefront} -p {`, "what is written can't be read"],
-  ["explain-write -p {} --live examples/live", "say which object is written: TYPE/NAME"],
-  ["explain-write deploy -p {} --live examples/live", '"deploy" is no TYPE/NAME'],
+  [`${storefront} service a -p {}`, "one object at a time: pass TYPE/NAME"],
+  [`${storefront} -p {`, "the request body can't be read"],
+  ["explain-write -p {} --live examples/live", "name the object as TYPE/NAME"],
+  ["explain-write deploy -p {} --live examples/live", '"deploy" is not of the form TYPE/NAME'],
   ["explain-write widget/a -p {} --live examples/live", 'no kind is called "widget"'],
   ["explain-write deploy/a --patch-file none.yaml --live examples/live", "cannot read none.yaml: no such file or folder"],
 ])("%s is wrong: %s", async (line, message) => {

@@ -41,9 +41,7 @@ describe("readInputs", () => {
 
   test("a folder without manifests is a problem that names the cure", async () => {
     await mkdir(path.join(cwd, "outer/inner"), { recursive: true });
-    expect(await read(["outer"])).toEqual([
-      "cannot read outer: no .yaml, .yml, .json file in this folder; -R looks into the folders below",
-    ]);
+    expect(await read(["outer"])).toEqual(["cannot read outer: no .yaml, .yml, .json file in this folder; add -R to include subfolders"]);
     expect(await read(["outer"], true)).toEqual(["cannot read outer: no .yaml, .yml, .json file in this folder"]);
   });
 });

@@ -30,7 +30,7 @@ const cluster = {
 test("the answer, the way back, the commands", async () => {
   const { root } = folderWith({ "web.yaml": manifest("web"), "api.yaml": manifest("api"), "job.yaml": manifest("job") });
   const { code, stdout, stderr } = await cli("migrate -f .", { cwd: root, cluster });
-  expect(stdout).toBe(`The move to server-side apply will remove fields from 1 of 3 objects, and fail for 1 of 3 objects unless forced
+  expect(stdout).toBe(`The migration to server-side apply will remove fields from 1 of 3 objects, and fail for 1 of 3 objects unless forced
 
 job.yaml: ConfigMap job
   will fail unless forced: data.a, set by kubectl edit (live "2", file "1")
@@ -41,7 +41,7 @@ web.yaml: ConfigMap web
 1 other object keeps all fields
 
 To undo it afterwards, run: sh undo-migration.sh
-That brings back the records of who set what, not the values that are removed.
+That restores managedFields, but not removed values.
 
 To do it, run in this order:
 kubectl apply --server-side -f api.yaml --context=prod --namespace=shop
@@ -62,7 +62,7 @@ test("what a kustomization makes moves as a whole", async () => {
   });
   for (const line of ["migrate -k prod", "migrate -f . -R"]) {
     const { code, stdout } = await cli(line, { cwd: root, cluster });
-    expect(stdout).toContain(`The move to server-side apply will remove fields
+    expect(stdout).toContain(`The migration to server-side apply will remove fields
 
 prod: ConfigMap shop/web
   will delete data.gone (live "x")
@@ -103,12 +103,12 @@ test("a chart moves as a whole, by Helm or by what is done with helm template; o
   ]);
 });
 
-test("where the cluster gives no answer, nobody says that there is nothing to move", async () => {
+test("where the cluster gives no answer, nobody says that there is nothing to migrate", async () => {
   const { root } = folderWith({ "web.yaml": manifest("web") });
   const source = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: true } as const;
   expect(await cli("migrate -f web.yaml", { cwd: root, cluster: { state: "unreachable", source, message: "no way there" } })).toEqual({
     code: 3,
-    stdout: "Not known what the move will do: 1 object could not be read\n",
+    stdout: "The result of the migration is not known: 1 object could not be read\n",
     stderr: "not checked: ConfigMap web; no way there\n",
   });
 });
@@ -116,12 +116,12 @@ test("where the cluster gives no answer, nobody says that there is nothing to mo
 test.each([
   ["kubectl", []],
   ["ci", ['Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.']],
-  ["kustomize-controller", ["Suspend Flux for these objects first: it moves them again at its next run."]],
+  ["kustomize-controller", ["Suspend Flux for these objects first: it migrates them again at its next run."]],
   ["argocd-controller", ["Remove ServerSideApply=true first, and sync once."]],
 ])("how to go back from %s, in the answer and in the file", async (manager, advice) => {
   const { root } = folderWith({ "web.yaml": manifest("web") });
   const { stdout } = await cli(`migrate -f web.yaml --field-manager=${manager}`, { cwd: root, cluster });
-  expect(stdout).toContain(["not the values that are removed.", ...advice, "", "To do it"].join("\n"));
+  expect(stdout).toContain(["but not removed values.", ...advice, "", "To do it"].join("\n"));
   const file = readFileSync(path.join(root, "undo-migration.sh"), "utf8").split("\n");
   expect(file.filter((line) => line.startsWith("# ")).slice(2)).toEqual(advice.map((line) => `# ${line}`));
 });
@@ -183,7 +183,7 @@ test("with saved objects there is an answer, but no command: nobody knows for wh
   const { code, stdout } = await cli("migrate -f web.yaml --live live", { cwd: root });
   expect({ code, stdout }).toEqual({
     code: 1,
-    stdout: 'The move to server-side apply will remove fields\n\nweb.yaml: ConfigMap web\n  will delete data.gone (live "x")\n',
+    stdout: 'The migration to server-side apply will remove fields\n\nweb.yaml: ConfigMap web\n  will delete data.gone (live "x")\n',
   });
   expect(readdirSync(root).sort()).toEqual(["live", "web.yaml"]);
 });
@@ -213,8 +213,11 @@ const savedLive = JSON.stringify({
 test.each([
   ["new", "none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release"],
   ["moved", "no object was applied client-side"],
-])("nothing to move: what is %s", async (name, why) => {
+])("nothing to migrate: what is %s", async (name, why) => {
   const { root } = folderWith({ "a.yaml": manifest(name) });
   const moved = live("moved", '  a: "1" # @kubectl\n', "");
-  expect(await cli("migrate -f a.yaml", { cwd: root, cluster: { moved } })).toMatchObject({ code: 0, stdout: `Nothing to move: ${why}\n` });
+  expect(await cli("migrate -f a.yaml", { cwd: root, cluster: { moved } })).toMatchObject({
+    code: 0,
+    stdout: `Nothing to migrate: ${why}\n`,
+  });
 });

@@ -132,8 +132,8 @@ Apply will fail: 1 error
     [{ objects: [fine] }, "1 object in 1 file: 1 unchanged; no findings\n"],
     [{ objects: [] }, "0 objects in 1 file: nothing was checked\n"],
     [
-      { objects: [fine, open("nobody knows who applies this file")] },
-      "2 objects in 1 file: 1 unchanged, 1 not checked (nobody knows who applies this file)\n",
+      { objects: [fine, open("the tool that applies this file is not known")] },
+      "2 objects in 1 file: 1 unchanged, 1 not checked (the tool that applies this file is not known)\n",
     ],
     [
       { findings: [hint], objects: [open("no context"), open("no schema"), open("no schema")] },
@@ -251,7 +251,7 @@ describe("notes", () => {
     [
       "unknown owners",
       { objects: [report(decided, { ...live, state: "ownersUnknown" })] },
-      [expect.stringContaining("If that adds nothing, the cluster has no record left")],
+      [expect.stringContaining("If that adds nothing, the live object has none either")],
     ],
     [
       "what was left out, by reason",

@@ -76,13 +76,19 @@ describe("how an object is applied", () => {
 });
 
 test.each<[string, Decided, string, string, string | undefined]>([
-  ["Flux, told by the manifest", flux, `${force}: Enabled`, "", `${force}: enabled tells Flux to`],
-  ["Flux, told by the live object", flux, "", `${force}: enabled`, `${force}: enabled tells Flux to`],
+  ["Flux, told by the manifest", flux, `${force}: Enabled`, "", `${force}: enabled tells Flux to do so`],
+  ["Flux, told by the live object", flux, "", `${force}: enabled`, `${force}: enabled tells Flux to do so`],
   ["not by true", flux, `${force}: "true"`.replaceAll('"', ""), "", undefined],
   ["Flux, not told", flux, "", "", undefined],
-  ["Argo CD, forced replace", argoOld, `${options}: Force=true,Replace=true`, "", `${options}: Force=true,Replace=true tells Argo CD to`],
+  [
+    "Argo CD, forced replace",
+    argoOld,
+    `${options}: Force=true,Replace=true`,
+    "",
+    `${options}: Force=true,Replace=true tells Argo CD to do so`,
+  ],
   ["Argo CD, replace alone", argoOld, `${options}: Replace=true`, "", undefined],
-  ["Argo CD, forced apply", argoOld, `${options}: Force=true`, "", `${options}: Force=true tells Argo CD to`],
+  ["Argo CD, forced apply", argoOld, `${options}: Force=true`, "", `${options}: Force=true tells Argo CD to do so`],
   ["Argo CD, forced server-side apply", argo, `${options}: Force=true`, "", undefined],
   ["kubectl, which minds neither", kubectl, `${force}: enabled`, "", undefined],
 ])("made anew: %s", (_, as, manifest, live, expected) => {
@@ -92,7 +98,7 @@ test.each<[string, Decided, string, string, string | undefined]>([
 
 test("made anew, as the Kustomization has it for all", () => {
   const forced = configOf("apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\nspec: {force: true}");
-  expect(recreation(flux, object(""), object(""), forced)?.because).toBe("force: true in Kustomization apps tells Flux to");
+  expect(recreation(flux, object(""), object(""), forced)?.because).toBe("force: true in Kustomization apps tells Flux to do so");
   expect(recreation(argo, object(""), object(""), forced)).toBeUndefined();
 });
 

@@ -45,5 +45,5 @@ data:
 });
 
 test("of what was not applied client-side there is nothing to show", () => {
-  expect(diffOf(`${manifest}data:\n  a: "1" # @ci\n`)).toBe("nothing to move, it was not applied client-side");
+  expect(diffOf(`${manifest}data:\n  a: "1" # @ci\n`)).toBe("nothing to migrate, it was not applied client-side");
 });

@@ -163,9 +163,9 @@ test.each([
     "what the first apply of an object leaves",
     "before-first-apply",
     "data:\n  a: new$0\n  b: x",
-    "Copy command to merge the old record of before-first-apply",
+    "Copy command to merge the old entry of before-first-apply",
   ],
-  ["a restore", "gkebackup", "$0data:\n  a: old", "Copy command to merge the old record (will remove 1 field)"],
+  ["a restore", "gkebackup", "$0data:\n  a: old", "Copy command to merge the old entry (will remove 1 field)"],
 ])("the record of nobody just goes, once there is one of ours: %s", (_, nobody, data, title) => {
   const live = (owners: string): string =>
     `\n//- manifest\nkind: ConfigMap\n${data}\n//- live context=prod\nmetadata: { name: web, namespace: shop, resourceVersion: "7" }\ndata:\n  a: old   # ${owners}\n  b: x     # ${owners}\n`;

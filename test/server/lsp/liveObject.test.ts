@@ -50,10 +50,10 @@ test("it is shown at the field of the position, and followed", async () => {
   expect("text" in second && second.text).toMatch(/^ {2}replicas: 7 /m);
 });
 
-test("what the move to server-side apply makes of it", async () => {
+test("what the migration to server-side apply makes of it", async () => {
   const { editor, uri } = await start();
   const ask = (): Promise<ComparedStates> => editor.connection.sendRequest(migrationRequest, { uri, position: { line: 6, character: 3 } });
-  expect(await ask()).toEqual({ problem: "Deployment web: nothing to move, it was not applied client-side" });
+  expect(await ask()).toEqual({ problem: "Deployment web: nothing to migrate, it was not applied client-side" });
 });
 
 test("what a write would make of it, or why it fails", async () => {

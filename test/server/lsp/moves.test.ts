@@ -61,7 +61,7 @@ test("nothing is read before the user connects; then the diffs, and on demand th
   await editor.connection.sendNotification(connectedNotification, { identities: [identity] });
   const found = await ask(false);
   expect(found).toMatchObject({
-    summary: "The move to server-side apply will remove fields from 2 of 3 objects",
+    summary: "The migration to server-side apply will remove fields from 2 of 3 objects",
     hasCommands: true,
     states: [
       { file: path.join("deploy", "token.yaml"), title: "Secret token" },

@@ -164,7 +164,7 @@ test("where two objects apply a folder, the rules say which is meant by the file
     "clusters/test/ks.yaml": flux("  targetNamespace: test\n"),
   };
   expect(await applied("apps/shop/web.yaml", tree)).toBe(
-    'it is part of clusters/prod/ks.yaml, clusters/test/ks.yaml: say which one you mean with "overlay" in .field-ownership.yaml',
+    'it is part of clusters/prod/ks.yaml, clusters/test/ks.yaml: choose one with "overlay" in .field-ownership.yaml',
   );
   const rules = "paths: [{path: '**', overlay: clusters/test}]\n";
   expect(await applied("apps/shop/web.yaml", { ...tree, ".field-ownership.yaml": rules })).toMatchObject([

@@ -123,7 +123,7 @@ spec:
 kind: ConfigMap
 data:
   mode: fast
-  ^^^^ error apply-conflict 💡 older record
+  ^^^^ error apply-conflict 💡 older managedFields entry
 //- live
 data:
   mode: slow         # @ci=Update @a
@@ -324,10 +324,10 @@ test("an object without any record: its first apply makes one, which holds every
   checkDiagnostics(`
 //- manifest
 kind: ConfigMap
-^^^^ hint first-apply 💡 Apply will fail where it changes a value: nothing is recorded yet of who set what. Force this apply, then merge the record that it leaves
+^^^^ hint first-apply 💡 Apply will fail where it changes a value: the object has no managedFields yet. Force this apply, then merge the managedFields entry that it leaves
 data:
   mode: fast
-  ^^^^ error apply-conflict 💡 nothing is recorded of who set data.mode (live "slow", file "fast"). Force this apply once (--force-conflicts)
+  ^^^^ error apply-conflict 💡 no field manager is recorded for data.mode (live "slow", file "fast"). Force this apply once (--force-conflicts)
 //- live
 data:
   mode: slow

@@ -80,7 +80,7 @@ test("what goes with a variable of ours is told once", () =>
       '{"spec":{"template":{"spec":{"containers":[{"name":"web","env":[{"name":"A","value":"1"},{"name":"B","value":"1"}]}]}}}}',
       pods('            - { name: A, value: "1" }').replace(
         "          env:\n",
-        "          env:\n          ^^^ warning removes-field 💡 Apply will delete env[B] with what kubectl set set in it: it is no longer in the file\n",
+        "          env:\n          ^^^ warning removes-field 💡 Apply will delete env[B], including fields owned by kubectl set: it is no longer in the file\n",
       ),
       pods(`            - { name: A, value: "1" }
             - name: B

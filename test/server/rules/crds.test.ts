@@ -134,7 +134,7 @@ describe("what the records of custom resources mean", () => {
       keyed("name"),
       keyed("name", "port"),
       "x-kubernetes-list-map-keys",
-      "live merged by name, file merged by name and port … old records",
+      "live merged by name, file merged by name and port … old managedFields entries",
     ));
   test("a map becomes atomic", () =>
     change(

@@ -129,13 +129,13 @@ spec:
     selector(
       "manager=kustomize-controller force=on",
       force,
-      "information immutable-field 💡 delete the object and create it again … kustomize.toolkit.fluxcd.io/force: enabled tells Flux to",
+      "information immutable-field 💡 delete the object and create it again … kustomize.toolkit.fluxcd.io/force: enabled tells Flux to do so",
     ));
   test("Argo CD, told to make it anew", () =>
     selector(
       "manager=argocd-controller with=client-side",
       options("Force=true,Replace=true"),
-      "information immutable-field 💡 delete the object and create it again … Force=true,Replace=true tells Argo CD to",
+      "information immutable-field 💡 delete the object and create it again … Force=true,Replace=true tells Argo CD to do so",
     ));
   test("Argo CD, told to replace it, which the server refuses as well", () =>
     selector("manager=argocd-controller with=client-side", options("Replace=true"), "error immutable-field 💡"));
@@ -250,7 +250,7 @@ describe("what a definition's rule says never changes", () => {
   ])("a field of a map: %s", (text) =>
     against(
       `{type: object, properties: {size: {type: integer}, color: {type: string}}, ${rule(text)}}`,
-      "  size: 2\n  ^^^^ error immutable-field 💡 its definition says so",
+      "  size: 2\n  ^^^^ error immutable-field 💡 its CRD says so",
       "  size: 1 # @ci",
     ),
   );
@@ -305,7 +305,7 @@ describe("what a definition's rule says never changes", () => {
     );
     const found = snapshots.flatMap((one) => check({ ...one, kind: { ...one.kind, schemaSource: "workspace" } }));
     expect(found.map(({ code, severity, certainty }) => [code, severity, certainty])).toEqual([
-      ["immutable-field", "warning", { kind: "serverDecides", reason: "judged by the definition in this workspace" }],
+      ["immutable-field", "warning", { kind: "serverDecides", reason: "judged by the CRD in this workspace" }],
     ]);
   });
   test("nothing is said of a status, which an apply leaves alone", () =>

@@ -60,14 +60,14 @@ ${applied('{"a":"x","legacy":"on"}')}data:
 `));
 
   test.each([
-    ["kustomize-controller", "Flux"],
-    ["argocd-controller", "Argo CD"],
-  ])("client-side, under %s, which takes the record over", (manager, who) =>
+    ["kustomize-controller", "Flux removes what kubectl set"],
+    ["argocd-controller", "Argo CD takes over the fields of that apply"],
+  ])("client-side, under %s, which takes the entry over", (manager, reason) =>
     checkDiagnostics(`
 //- manifest manager=${manager} force=on
 kind: ConfigMap
 data:
-^^^^ warning left-behind 💡 Apply will delete data.b (live "x"), left over from a client-side apply: ${who} removes what kubectl set
+^^^^ warning left-behind 💡 Apply will delete data.b (live "x"), left over from a client-side apply: ${reason}
   a: x
 //- live
 ${applied('{"a":"x","b":"x"}')}data:

@@ -85,7 +85,7 @@ spec:
   template:
     spec:
       containers:
-      ^^^^^^^^^^ warning removes-field 💡 Apply will delete containers[old] with what "sizer" set in it
+      ^^^^^^^^^^ warning removes-field 💡 Apply will delete containers[old], including fields owned by "sizer"
         - name: web
 //- live
 spec:

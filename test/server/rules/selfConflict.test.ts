@@ -10,7 +10,7 @@ describe("the other owner is us", () => {
 kind: ConfigMap
 data:
   mode: fast
-  ^^^^ error self-conflict 💡 an older Helm record still covers data.mode
+  ^^^^ error self-conflict 💡 an older managedFields entry of Helm still owns data.mode
 //- live
 data:
   mode: slow         # @helm=Update
@@ -22,7 +22,7 @@ data:
 kind: ConfigMap
 data:
   mode: fast
-  ^^^^ error self-conflict 💡 an older kubectl apply record still covers data.mode
+  ^^^^ error self-conflict 💡 an older managedFields entry of kubectl apply still owns data.mode
 //- live
 data:
   mode: slow         # @kubectl-client-side-apply=Update

@@ -245,7 +245,7 @@ test("where several overlays use a file, each has its verdict until one is chose
     ["prod", "staging"].map((name) => expect.stringContaining(`Apply of overlays/${name} will fail`)),
   );
   expect(await open.session.skippedOf(base)).toMatchObject([
-    { reason: 'it is part of overlays/prod, overlays/staging: say which one you mean with "overlay" in .field-ownership.yaml' },
+    { reason: 'it is part of overlays/prod, overlays/staging: choose one with "overlay" in .field-ownership.yaml' },
   ]);
   expect(await open.session.statusOf(base)).toMatchObject({
     icon: "fails",

@@ -78,7 +78,7 @@ test("findings, hovers and fixes stand at the value, or at the template's line",
     '"replicas": Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Stop rendering the field: 5 stays',
   ]);
   expect((await it.session.diagnosticsOf(environment))[0]?.related).toEqual([
-    { message: "it is filled in here", range: rangeOf(template, "replicas"), uri: web },
+    { message: "the template uses it here", range: rangeOf(template, "replicas"), uri: web },
   ]);
   expect(await told(it, web, template)).toEqual([
     "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",

@@ -14,6 +14,6 @@ test("the log says once why an object is not checked", async () => {
   await session.diagnosticsOf("a.yaml");
   session.change("a.yaml", `${object("a")}# edited\n`, 2);
   await session.diagnosticsOf("a.yaml");
-  expect(lines).toEqual([`info: ${root}/a.yaml: ConfigMap shop/a is not checked: nobody knows who applies this file`]);
+  expect(lines).toEqual([`info: ${root}/a.yaml: ConfigMap shop/a is not checked: the tool that applies this file is not known`]);
   session.dispose();
 });

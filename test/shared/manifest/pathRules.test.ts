@@ -76,7 +76,7 @@ test.each<[string, string, string]>([
   ["ignores: a", "ignores", "ignores must be a list"],
   ["ignores: [a]", "a", "an item of ignores must be a map"],
   ["ignores: [{reason: x}]", "{reason: x}", "an item of ignores needs the key code"],
-  ["ignores: [{code: a}]", "{code: a}", "a is not ignored: say the reason"],
+  ["ignores: [{code: a}]", "{code: a}", "a is not ignored: add a reason"],
   ["ignores: [{code: a, reason: x, until: soon}]", "{code: a, reason: x, until: soon}", "a is not ignored: until is a day, YYYY-MM-DD"],
 ])("%s is left out, and the other keys hold", (line, at, message) => {
   const text = `paths:\n- path: a\n  manager: m\n  ${line}\n`;

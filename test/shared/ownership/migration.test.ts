@@ -57,7 +57,7 @@ ${annotated("ConfigMap", '"data":{"a":"1","gone":"x"}')}data:
         records: ["kustomize-controller Apply"],
       },
     ],
-    ["of others nobody knows", "Terraform", { problem: "nobody knows what Terraform does with older records" }],
+    ["of others nobody knows", "Terraform", { problem: "how Terraform treats older managedFields entries is not known" }],
   ])("%s", (_, manager, expected) => {
     expect(previewMigration(`//- manifest manager=${manager}\nmetadata: {name: web}\ndata:\n  a: "2"\n${live}`)).toEqual(expected);
   });
