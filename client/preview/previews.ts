@@ -24,7 +24,7 @@ export interface Previews extends vscode.Disposable {
   /** The previews that have a tab. */
   list(): readonly OpenPreview[];
   find(id: string): OpenPreview | undefined;
-  /** Updates the visible previews now. */
+  /** Updates the visible previews and their lenses now. */
   refresh(): Promise<void>;
   readonly onDidChange: vscode.Event<void>;
 }
@@ -33,6 +33,7 @@ const delayMs = 150;
 
 export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
   const previews = new Map<string, OpenPreview>();
+  const shownStates = new WeakMap<PreviewTarget, string>();
   const changed = new vscode.EventEmitter<void>();
   const list = (): readonly OpenPreview[] => [...previews.values()].filter((preview) => findEditorTabs(preview).length > 0);
 
@@ -75,6 +76,10 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
     const diffs = preview.diffs
       .map(({ id, title }) => fresh.find((diff) => diff.id === id) ?? { id, title, before: "", after: `# ${reason}\n` })
       .map((diff) => (hasMore ? withNotice(diff, "⚠ More objects change now. Click here to show them") : diff));
+    // VS Code loses a click on a lens that is being replaced, so lenses are replaced only for a reason.
+    const state = JSON.stringify([diffs, vscode.workspace.textDocuments.flatMap(({ uri, isDirty }) => (isDirty ? uri.toString() : []))]);
+    if (state === shownStates.get(preview.target)) return;
+    shownStates.set(preview.target, state);
     previews.set(preview.id, { ...preview, diffs });
     view.update({ ...preview, diffs });
     changed.fire();
@@ -97,7 +102,16 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
     vscode.workspace.onDidSaveTextDocument(updateFor),
     vscode.workspace.onDidCloseTextDocument(updateFor),
   );
-  return { list, find: (id) => previews.get(id), refresh, onDidChange: changed.event, dispose: () => subscriptions.dispose() };
+  return {
+    list,
+    find: (id) => previews.get(id),
+    refresh() {
+      for (const { target } of previews.values()) shownStates.delete(target);
+      return refresh();
+    },
+    onDidChange: changed.event,
+    dispose: () => subscriptions.dispose(),
+  };
 }
 
 export function isVisible(preview: OpenPreview): boolean {

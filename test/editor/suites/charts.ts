@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import { agreeToConnect, chooseInMenu, open, squiggles, statusItem, workspaceFile } from "./editor.ts";
 import { click, picture, press, shows, type } from "./page.ts";
-import { lens, showsInPreview } from "./preview.ts";
+import { lens, openPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const unconfigured = "chart: name its release";
@@ -40,8 +40,7 @@ export const run: () => Promise<void> = suite({
     await shows(lens, "Upgrade of shop in dev: no change");
     await shows(lens, "Upgrade of shop in prod will fail: 1 conflict");
     await picture("releases");
-    await click(lens, "Upgrade of shop in prod");
-    await showsInPreview("will fail");
+    await openPreview("Upgrade of shop in prod", "will fail");
   },
 
   "a lone values file takes its release and chart version from the cluster": async () => {

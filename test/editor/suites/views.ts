@@ -5,7 +5,7 @@ import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
 import { agreeToConnect, open, pictures, placeOf, putCaret, row, statusItem, typeInMenu, workspaceFile } from "./editor.ts";
 import { click, hides, insist, picture, press, shows, statusBar, textsOf, type } from "./page.ts";
-import { lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
+import { chooseInPreview, lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -38,15 +38,13 @@ export const run: () => Promise<void> = suite({
     await openPreview("Apply will fail (4 apply conflicts)");
     await shows(lens, "Leave it out");
     await pictures("preview");
-    await click(lens, "Leave it out");
+    await chooseInPreview("Leave it out", "(3 apply conflict");
     for (const count of [3, 2, 1]) {
-      await showsInPreview(`(${count} apply conflict`);
       await eventually("the remaining choices", async () =>
         assert.equal((await textsOf(lens)).filter((text) => text === "More…").length, count),
       );
-      await click(lens, "Use the live value");
+      await chooseInPreview("Use the live value", count > 1 ? `(${count - 1} apply conflict` : "Apply would change");
     }
-    await showsInPreview("Apply would change");
     await shows(lens, "Save storefront.yaml");
     await picture("preview-resolved");
     await open("shop/storefront.yaml");
@@ -57,8 +55,10 @@ export const run: () => Promise<void> = suite({
   "force copies what the apply needs, and changes no file": async () => {
     const document = await open("shop/network-policy.yaml");
     await openPreview("Apply will fail");
-    await click(lens, "Force (copy command)");
-    await eventually("the clipboard", async () => assert.match(await vscode.env.clipboard.readText(), /--force-conflicts/));
+    await insist(async () => {
+      await click(lens, "Force (copy command)");
+      await eventually("the clipboard", async () => assert.match(await vscode.env.clipboard.readText(), /--force-conflicts/));
+    });
     await picture("preview-force");
     assert.equal(document.isDirty, false);
   },
@@ -162,8 +162,7 @@ export const run: () => Promise<void> = suite({
   "a conflict in one overlay is resolved in that overlay, from the preview": reverting(async () => {
     const base = await open("base/api.yaml");
     await openPreview("Apply of prod will fail");
-    await click(lens, "prod");
-    await showsInPreview("Apply of prod would change nothing");
+    await chooseInPreview("prod", "Apply of prod would change nothing");
     await shows(lens, "Save kustomization.yaml");
     assert.equal(base.isDirty, false);
   }),
@@ -193,8 +192,7 @@ export const run: () => Promise<void> = suite({
     await shows(lens, "Use the live value");
     assert.deepEqual(await textsOf(".codicon-zap"), []);
     await picture("chart-preview");
-    await click(lens, "Use the live value");
-    await showsInPreview("would change nothing");
+    await chooseInPreview("Use the live value", "would change nothing");
     assert.equal((await vscode.workspace.openTextDocument(workspaceFile("chart/values.yaml"))).getText(), "level: debug\n");
   }),
 
