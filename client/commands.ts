@@ -21,7 +21,7 @@ import { explainWrite } from "./explainWrite.ts";
 import type { LiveObjects } from "./liveObjects.ts";
 import { showMenu } from "./menu.ts";
 import { createMigrations } from "./migration.ts";
-import { agreesTo, askForManifest, notify, plainText } from "./plainText.ts";
+import { askForManifest, confirm, escapeUiText, notify } from "./plainText.ts";
 import type { DiffView } from "./preview/diffView.ts";
 import type { Server } from "./server.ts";
 
@@ -44,16 +44,18 @@ export function registerCommands({ log, connections, liveObjects, diffView, serv
     const running = server();
     if (running === undefined) return askForManifest();
     if (from instanceof vscode.Uri) await moves.previewAll(running, chosen.length > 0 ? chosen : [from]);
-    else await moves.preview(running, from ?? atCursor());
+    else await moves.preview(running, from ?? getParamsAtCursor());
   };
   return vscode.Disposable.from(
     registerCommand(connectCommand, (link?: VerifyParams) => connect(server(), connections, link)),
     registerCommand("fieldOwnership.disconnect", () => disconnect(connections)),
-    registerCommand(openLiveObjectCommand, (link?: VerifyParams) => liveObjects.open(link ?? (isInManifest() ? atCursor() : undefined))),
+    registerCommand(openLiveObjectCommand, (link?: VerifyParams) =>
+      liveObjects.open(link ?? (isInManifest() ? getParamsAtCursor() : undefined)),
+    ),
     comparison,
     moves,
     registerCommand(previewMoveCommand, preview),
-    registerCommand("fieldOwnership.explainWrite", () => explainWrite(server(), atCursor(), comparison)),
+    registerCommand("fieldOwnership.explainWrite", () => explainWrite(server(), getParamsAtCursor(), comparison)),
     registerCommand(verifyCommand, (lens?: VerifyParams) => verify(server(), agreed, lens)),
     registerCommand(menuCommand, (lens?: VerifyParams) => openMenu(server(), connections, lens)),
     registerCommand(refreshCommand, () => server()?.refresh()),
@@ -64,7 +66,7 @@ export function registerCommands({ log, connections, liveObjects, diffView, serv
 }
 
 async function openMenu(server: Server | undefined, connections: Connections, lens: VerifyParams | undefined): Promise<void> {
-  const place = lens ?? atCursor();
+  const place = lens ?? getParamsAtCursor();
   if (place === undefined || server === undefined) return void askForManifest();
   await showMenu({ server, connections, place });
 }
@@ -79,14 +81,14 @@ async function connect(server: Server | undefined, connections: Connections, lin
   if (target === undefined) void askForManifest();
   else if ("problem" in target) void notify(`Cannot connect: ${target.problem}.`);
   else if (target.connected) void notify(`Already connected to context ${target.context} (${target.server}).`);
-  else if (await agreesTo(target.question, target.detail, "Connect")) await connections.add(target);
+  else if (await confirm(target.question, target.detail, "Connect")) await connections.add(target);
 }
 
 /** "Disconnect from Cluster". */
 async function disconnect(connections: Connections): Promise<void> {
   const items = connections
     .list()
-    .map((connection) => ({ label: plainText(connection.context), description: plainText(connection.server), connection }));
+    .map((connection) => ({ label: escapeUiText(connection.context), description: escapeUiText(connection.server), connection }));
   if (items.length === 0) return void notify("You are not connected to any cluster.");
   const picked = await vscode.window.showQuickPick(items, { placeHolder: "Stop reading live objects from" });
   if (picked) await connections.remove(picked.connection);
@@ -97,12 +99,12 @@ async function disconnect(connections: Connections): Promise<void> {
  * holds the confirmed clusters.
  */
 async function verify(server: Server | undefined, agreed: Set<string>, params: VerifyParams | undefined): Promise<void> {
-  const place = params ?? atCursor();
+  const place = params ?? getParamsAtCursor();
   if (place === undefined || server === undefined) return void askForManifest();
   const plan = await server.planDryRun(place);
   if ("problem" in plan) return void notify(`Can't try a dry run: ${plan.problem}.`);
   const cluster = JSON.stringify([plan.plan.context, plan.plan.server]);
-  if (!agreed.has(cluster) && !(await agreesTo(plan.question, plan.detail, "Send"))) return;
+  if (!agreed.has(cluster) && !(await confirm(plan.question, plan.detail, "Send"))) return;
   agreed.add(cluster);
   const before = vscode.window.activeTextEditor?.selection;
   const { summary, severity } = await server.sendDryRun({ ...place, agreed: plan.plan });
@@ -117,7 +119,7 @@ function isInManifest(): boolean {
   return document !== undefined && isServed(document);
 }
 
-function atCursor(): VerifyParams | undefined {
+function getParamsAtCursor(): VerifyParams | undefined {
   const editor = vscode.window.activeTextEditor;
   if (editor === undefined) return undefined;
   const { line, character } = editor.selection.active;

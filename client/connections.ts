@@ -17,7 +17,7 @@ export interface Connections {
   readonly onChoose: vscode.Event<void>;
 }
 
-interface Remembered extends Connection {
+interface StoredConnections extends Connection {
   /** Needed because VS Code shares one global state between the local machine and remote ones. */
   readonly machine: string;
 }
@@ -33,10 +33,10 @@ export function openConnections(memory: vscode.Memento, ofWorkspace: vscode.Meme
   const chosen = new vscode.EventEmitter<void>();
   const contexts = (): Readonly<Record<string, string>> => ofWorkspace.get(contextsKey, {});
   const machine = os.hostname();
-  const all = (): readonly Remembered[] => memory.get<readonly Remembered[]>(key, []);
-  const others = (identity: string): readonly Remembered[] =>
+  const all = (): readonly StoredConnections[] => memory.get<readonly StoredConnections[]>(key, []);
+  const others = (identity: string): readonly StoredConnections[] =>
     all().filter((known) => known.machine !== machine || known.identity !== identity);
-  const keep = async (next: readonly Remembered[]): Promise<void> => {
+  const keep = async (next: readonly StoredConnections[]): Promise<void> => {
     await memory.update("connections", undefined);
     await memory.update(key, next);
     changed.fire();

@@ -19,7 +19,7 @@ export function isManifest(document: vscode.TextDocument): boolean {
 export async function mayBeValues(document: vscode.TextDocument): Promise<boolean> {
   if (!isServed(document) || document.languageId === "json") return false;
   if (/(?:\/Chart|values[\w.-]{0,100})\.ya?ml$/.test(document.uri.path)) return true;
-  for (const folder of foldersAround(document.uri)) {
+  for (const folder of listEnclosingFolders(document.uri)) {
     const text = await readTextIfExists(vscode.Uri.joinPath(folder, ".field-ownership.yaml"));
     if (text !== undefined) return /\b(?:release|chart):/.test(text);
   }
@@ -34,7 +34,7 @@ export function readTextIfExists(file: vscode.Uri): Thenable<string | undefined>
 }
 
 /** The folder of a file and those above it, up to the workspace folder. */
-export function foldersAround(file: vscode.Uri): readonly vscode.Uri[] {
+export function listEnclosingFolders(file: vscode.Uri): readonly vscode.Uri[] {
   const top = vscode.workspace.getWorkspaceFolder(file)?.uri.path;
   const folders: vscode.Uri[] = [];
   for (let at = file; top !== undefined && at.path.length > top.length; ) {

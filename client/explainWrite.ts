@@ -9,7 +9,7 @@ import { askForManifest } from "./plainText.ts";
 import type { Server } from "./server.ts";
 
 /** A kind of write offered in the quick pick. */
-interface Way extends vscode.QuickPickItem, Pick<ExplainWriteParams, "how"> {
+interface WriteKindItem extends vscode.QuickPickItem, Pick<ExplainWriteParams, "how"> {
   readonly subresource?: string;
   readonly force?: boolean;
   /** The field manager that typically makes this write. */
@@ -18,7 +18,7 @@ interface Way extends vscode.QuickPickItem, Pick<ExplainWriteParams, "how"> {
   readonly ask?: () => Promise<string | undefined>;
 }
 
-const ways: readonly Way[] = [
+const ways: readonly WriteKindItem[] = [
   { label: "Replace it with this object", description: "PUT, as most controllers do", how: "replace", manager: "my-controller" },
   { label: "Apply this object", description: "server-side", how: "apply", manager: "my-controller" },
   { label: "Apply this object by force", description: "as Flux and operators do", how: "apply", force: true, manager: "my-controller" },

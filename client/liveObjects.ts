@@ -18,20 +18,20 @@ export interface LiveObjects extends vscode.Disposable {
   /** The same for an object of the Field Ownership view, whose files may be closed. */
   openPlanned(params: PlannedLiveObjectParams): Promise<void>;
   /** Reads the object of a live document again, or one manager's manifest of it. Undefined for other documents. */
-  read(document: vscode.Uri, manager?: string): ReturnType<Ask>;
+  read(document: vscode.Uri, manager?: string): ReturnType<LiveObjectRequester>;
 }
 
 /** Requests a live object from the language server, if it is running. */
-type Ask = (params: LiveObjectParams | PlannedLiveObjectParams) => Promise<LiveObjectAnswer> | undefined;
+type LiveObjectRequester = (params: LiveObjectParams | PlannedLiveObjectParams) => Promise<LiveObjectAnswer> | undefined;
 
-export function showLiveObjects(ask: Ask): LiveObjects {
+export function showLiveObjects(ask: LiveObjectRequester): LiveObjects {
   const texts = readOnlyTexts(scheme);
   const shownOf = (manifest: vscode.Uri): readonly vscode.Uri[] =>
-    vscode.workspace.textDocuments.map(({ uri }) => uri).filter((uri) => manifestOf(uri)?.toString() === manifest.toString());
+    vscode.workspace.textDocuments.map(({ uri }) => uri).filter((uri) => findManifestOfLiveObject(uri)?.toString() === manifest.toString());
 
   async function refresh(manifests: readonly vscode.Uri[]): Promise<void> {
     for (const shown of manifests.flatMap(shownOf)) {
-      const found = await ask(JSON.parse(shown.query) as Parameters<Ask>[0]);
+      const found = await ask(JSON.parse(shown.query) as Parameters<LiveObjectRequester>[0]);
       if (found !== undefined) texts.put(shown, "problem" in found ? `# ${found.problem}\n` : found.text);
     }
   }
@@ -45,7 +45,7 @@ export function showLiveObjects(ask: Ask): LiveObjects {
   });
 
   /** `params` ask for the same object again. */
-  async function show(found: Exclude<LiveObjectAnswer, NoLiveObject>, params: Parameters<Ask>[0]): Promise<void> {
+  async function show(found: Exclude<LiveObjectAnswer, NoLiveObject>, params: Parameters<LiveObjectRequester>[0]): Promise<void> {
     const uri = vscode.Uri.from({ scheme, path: `/${found.title} (live)`, query: JSON.stringify(params) });
     texts.put(uri, found.text);
     const document = await vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), language);
@@ -59,7 +59,8 @@ export function showLiveObjects(ask: Ask): LiveObjects {
   return {
     refresh,
     read: (document, manager) =>
-      manifestOf(document) && ask({ ...(JSON.parse(document.query) as Parameters<Ask>[0]), ...(manager !== undefined && { manager }) }),
+      findManifestOfLiveObject(document) &&
+      ask({ ...(JSON.parse(document.query) as Parameters<LiveObjectRequester>[0]), ...(manager !== undefined && { manager }) }),
     async open(place) {
       const found = place && (await ask(place));
       if (place === undefined || found === undefined) return vscode.commands.executeCommand(openByNameCommand);
@@ -88,6 +89,6 @@ const nextSteps = {
 } as const;
 
 /** The manifest whose live object a document shows; undefined for all other documents. */
-export function manifestOf(document: vscode.Uri): vscode.Uri | undefined {
+export function findManifestOfLiveObject(document: vscode.Uri): vscode.Uri | undefined {
   return document.scheme === scheme ? vscode.Uri.parse((JSON.parse(document.query) as LiveObjectParams).uri) : undefined;
 }

@@ -20,9 +20,9 @@ import {
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import type { Connections } from "./connections.ts";
-import { askForManifest, notify, plainText } from "./plainText.ts";
+import { askForManifest, escapeUiText, notify } from "./plainText.ts";
 import { writeRule } from "./projectConfig.ts";
-import { heading, pick, type Row } from "./quickPick.ts";
+import { createSeparator, pick, type QuickPickRow } from "./quickPick.ts";
 import { prepareReleaseSetup } from "./releases.ts";
 import type { Server } from "./server.ts";
 
@@ -40,61 +40,61 @@ export async function showMenu(options: MenuOptions): Promise<void> {
   const releaseSetup = await prepareReleaseSetup(options.server, options.place, menu.ruleFile, menu.opensAt === "release");
   if (menu.opensAt === "release" && (await releaseSetup?.adoptOnlyRelease())) return;
   const { appliedBy, comparedWith } = menu;
-  const errors = menu.errors.map(({ message, uri, position }): Row => {
-    const description = plainText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
-    return { label: `$(error) ${plainText(message)}`, description, run: () => jumpTo({ uri, position }, position) };
+  const errors = menu.errors.map(({ message, uri, position }): QuickPickRow => {
+    const description = escapeUiText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
+    return { label: `$(error) ${escapeUiText(message)}`, description, run: () => jumpTo({ uri, position }, position) };
   });
-  const who: Row | undefined = appliedBy && {
+  const who: QuickPickRow | undefined = appliedBy && {
     label: "Applied by",
-    description: plainText(`${appliedBy.text} (${appliedBy.evidence})`),
+    description: escapeUiText(`${appliedBy.text} (${appliedBy.evidence})`),
     run: () => chooseApplier(options, menu, appliedBy),
   };
-  const cluster: Row = {
+  const cluster: QuickPickRow = {
     label: "Compared with",
-    description: plainText(comparedWith.text),
+    description: escapeUiText(comparedWith.text),
     run: () => chooseCluster(options, menu),
   };
-  const connect: Row | undefined = menu.canConnect
+  const connect: QuickPickRow | undefined = menu.canConnect
     ? {
         label: "Connect…",
         description: "shows what will be read and run before connecting",
         run: () => vscode.commands.executeCommand(connectCommand, options.place),
       }
     : undefined;
-  const overlay: Row | undefined = menu.overlays && {
+  const overlay: QuickPickRow | undefined = menu.overlays && {
     label: "Part of",
-    description: plainText(nameOf(menu.overlays.find(({ isNow }) => isNow)?.path) ?? "several overlays: choose one"),
+    description: escapeUiText(getApplierName(menu.overlays.find(({ isNow }) => isNow)?.path) ?? "several overlays: choose one"),
     run: () => chooseOverlay(options, menu, menu.overlays ?? []),
   };
-  const chartRow: Row | undefined = releaseSetup && {
+  const chartRow: QuickPickRow | undefined = releaseSetup && {
     label: "Release",
     description: menu.partOf === undefined ? "not set: name it to have this chart checked" : "set: the chart is checked with its values",
     run: releaseSetup.choose,
   };
-  const release: Row | undefined = menu.release && {
+  const release: QuickPickRow | undefined = menu.release && {
     label: "Helm's last release",
-    description: plainText(`${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`),
+    description: escapeUiText(`${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`),
     run: () => readRelease(options, menu.release?.name ?? ""),
   };
   const concerned = { appliedBy: who, comparedWith: connect ?? cluster, overlay, release: chartRow };
   const rows = [
-    ...(errors.length === 0 ? [] : [heading(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errors]),
-    heading("This file"),
+    ...(errors.length === 0 ? [] : [createSeparator(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errors]),
+    createSeparator("This file"),
     ...(overlay === undefined ? [] : [overlay]),
     ...(chartRow === undefined ? [] : [chartRow]),
     ...(who === undefined ? [] : [who]),
     cluster,
     ...(connect === undefined ? [] : [connect]),
     ...(release === undefined ? [] : [release]),
-    heading("Actions"),
-    ...actions(options, menu),
+    createSeparator("Actions"),
+    ...listActionRows(options, menu),
   ];
   await pick(errors.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail", rows, menu.opensAt && concerned[menu.opensAt]);
 }
 
-function actions({ place, connections }: MenuOptions, { canCheck, canMove, hasLive, ruleFile }: Menu): readonly Row[] {
+function listActionRows({ place, connections }: MenuOptions, { canCheck, canMove, hasLive, ruleFile }: Menu): readonly QuickPickRow[] {
   const { executeCommand } = vscode.commands;
-  const row = (label: string, command: string, description = "", ...args: unknown[]): Row => ({
+  const row = (label: string, command: string, description = "", ...args: unknown[]): QuickPickRow => ({
     label,
     description,
     run: () => executeCommand(command, ...args),
@@ -118,22 +118,23 @@ function actions({ place, connections }: MenuOptions, { canCheck, canMove, hasLi
 async function readRelease({ server, place }: MenuOptions, name: string): Promise<void> {
   const problem = await server.readRelease(place);
   if (problem !== null) return void notify(`Release ${name} can't be read: ${problem}.`);
-  vscode.window.setStatusBarMessage(plainText(`Read what Helm sent last with ${name}`), 10_000);
+  vscode.window.setStatusBarMessage(escapeUiText(`Read what Helm sent last with ${name}`), 10_000);
 }
 
 async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: Menu, appliedBy: AppliedBy): Promise<void> {
-  const { comment, choices, isRuled } = appliedBy;
-  const keepHere = ({ manager, applyWith }: Applier): Promise<void> => keep(options, { manager, applyWith }, { ruleFile, isRuled, partOf });
+  const { comment, choices, isSetByProjectConfig } = appliedBy;
+  const keepHere = ({ manager, applyWith }: Applier): Promise<void> =>
+    keep(options, { manager, applyWith }, { ruleFile, isSetByProjectConfig, partOf });
   // A directive comment overrides any other choice, so jump to it.
   if (comment !== undefined) return jumpTo(options.place, comment);
-  const rows = choices.map((choice): Row => {
-    const description = plainText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
-    return { label: plainText(choice.text), description, run: () => keepHere(choice) };
+  const rows = choices.map((choice): QuickPickRow => {
+    const description = escapeUiText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
+    return { label: escapeUiText(choice.text), description, run: () => keepHere(choice) };
   });
-  const other: Row = {
+  const other: QuickPickRow = {
     label: "Another name…",
     description: "the --field-manager of your apply",
-    run: () => nameApplier(keepHere),
+    run: () => askForManagerName(keepHere),
   };
   await pick("Which tool applies this file?", [...rows, other]);
 }
@@ -141,20 +142,20 @@ async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: Menu, a
 /** Lets the user choose which of several overlays a file is checked with. */
 async function chooseOverlay(options: MenuOptions, { ruleFile }: Menu, overlays: readonly OverlayChoice[]): Promise<void> {
   const rows = overlays.map(
-    ({ path: overlay, isNow, would = "" }): Row => ({
-      label: plainText(nameOf(overlay) ?? ""),
-      description: isNow ? "current" : plainText(would),
-      run: () => keep(options, { overlay }, { ruleFile, isRuled: true, partOf: undefined }),
+    ({ path: overlay, isNow, would = "" }): QuickPickRow => ({
+      label: escapeUiText(getApplierName(overlay) ?? ""),
+      description: isNow ? "current" : escapeUiText(would),
+      run: () => keep(options, { overlay }, { ruleFile, isSetByProjectConfig: true, partOf: undefined }),
     }),
   );
   await pick("Check this file with which overlay?", rows);
 }
 
-function nameOf(place: string | undefined): string | undefined {
+function getApplierName(place: string | undefined): string | undefined {
   return place === undefined ? undefined : vscode.workspace.asRelativePath(place, false);
 }
 
-async function nameApplier(keepHere: (applier: Applier) => Promise<void>): Promise<void> {
+async function askForManagerName(keepHere: (applier: Applier) => Promise<void>): Promise<void> {
   const manager = await vscode.window.showInputBox({
     title: "Which tool applies this file?",
     prompt: "The name that your apply sends as --field-manager",
@@ -165,15 +166,19 @@ async function nameApplier(keepHere: (applier: Applier) => Promise<void>): Promi
 
 type Applier = Extract<FileChoice, { readonly manager: string }>;
 
-/** Where a choice can be saved. `isRuled`: `.field-ownership.yaml` already sets it, so a setting would have no effect. */
-interface Keeping {
+/** Where a choice can be saved. `isSetByProjectConfig`: `.field-ownership.yaml` already sets it, so a setting would have no effect. */
+interface SaveTargets {
   readonly ruleFile: string | undefined;
-  readonly isRuled: boolean;
+  readonly isSetByProjectConfig: boolean;
   readonly partOf: string | undefined;
 }
 
 /** Asks where to save the choice, and saves it. */
-async function keep({ server, place }: MenuOptions, chosen: FileChoice, { ruleFile, isRuled, partOf }: Keeping): Promise<void> {
+async function keep(
+  { server, place }: MenuOptions,
+  chosen: FileChoice,
+  { ruleFile, isSetByProjectConfig, partOf }: SaveTargets,
+): Promise<void> {
   const uri = partOf === undefined ? vscode.Uri.parse(place.uri) : vscode.Uri.file(partOf);
   const folder = vscode.workspace.getWorkspaceFolder(uri);
   if (folder === undefined) return keepInSettings(uri, chosen, vscode.ConfigurationTarget.Global);
@@ -184,18 +189,18 @@ async function keep({ server, place }: MenuOptions, chosen: FileChoice, { ruleFi
     "overlay" in chosen ? { overlay: path.relative(path.dirname(rules.fsPath), chosen.overlay).replaceAll("\\", "/") || "." } : chosen;
   const rule = (pattern: string) => () => writeRule(server, rules, pattern, written);
   const description = "saved in .field-ownership.yaml";
-  const rows: Row[] = [
-    { label: `Only ${plainText(path.posix.basename(file))}`, description, run: rule(file) },
+  const rows: QuickPickRow[] = [
+    { label: `Only ${escapeUiText(path.posix.basename(file))}`, description, run: rule(file) },
     around === "."
       ? { label: "All files", description, run: rule("**") }
-      : { label: `All files in ${plainText(around)}`, description, run: rule(`${around}/**`) },
+      : { label: `All files in ${escapeUiText(around)}`, description, run: rule(`${around}/**`) },
   ];
-  const settings: Row = {
+  const settings: QuickPickRow = {
     label: "All files",
     description: "saved in the workspace settings",
     run: () => keepInSettings(uri, chosen, vscode.ConfigurationTarget.Workspace),
   };
-  await pick("Use this choice for which files?", isRuled ? rows : [...rows, settings]);
+  await pick("Use this choice for which files?", isSetByProjectConfig ? rows : [...rows, settings]);
 }
 
 async function keepInSettings(uri: vscode.Uri, chosen: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
@@ -215,22 +220,26 @@ async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, par
     const target = await server.targetOf(vscode.Uri.parse(place.uri));
     if (!("problem" in target) && !target.connected) await vscode.commands.executeCommand(connectCommand, place);
   };
-  const rows: Row[] = [
-    heading("Context (saved on this machine)"),
+  const rows: QuickPickRow[] = [
+    createSeparator("Context (saved on this machine)"),
     ...(isChosen ? [{ label: "Use the configured context", description: "clears your choice", run: () => choose(undefined) }] : []),
     ...contexts.map((context) => ({
-      label: plainText(context),
+      label: escapeUiText(context),
       description: context === now ? "current" : "",
       run: () => choose(context),
     })),
-    ...(namespace === undefined ? [] : [heading("Namespace"), namespaceRow(options, namespace, { ruleFile, partOf })]),
-    heading("Without a cluster"),
+    ...(namespace === undefined ? [] : [createSeparator("Namespace"), createNamespaceRow(options, namespace, { ruleFile, partOf })]),
+    createSeparator("Without a cluster"),
     { label: "A saved live object…", description: "kubectl get -o yaml --show-managed-fields", run: () => chooseSaved(place) },
   ];
   await pick("What is this file compared with?", rows);
 }
 
-function namespaceRow(options: MenuOptions, { name: value, text, isRuled }: Namespace, kept: Omit<Keeping, "isRuled">): Row {
+function createNamespaceRow(
+  options: MenuOptions,
+  { name: value, text, isSetByProjectConfig }: Namespace,
+  kept: Omit<SaveTargets, "isSetByProjectConfig">,
+): QuickPickRow {
   const run = async (): Promise<void> => {
     const namespace = await vscode.window.showInputBox({
       title: "Namespace of this file",
@@ -238,9 +247,9 @@ function namespaceRow(options: MenuOptions, { name: value, text, isRuled }: Name
       value,
       validateInput: (name) => (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name) ? undefined : "Use lowercase letters, digits and dashes"),
     });
-    if (namespace !== undefined) await keep(options, { namespace }, { ...kept, isRuled });
+    if (namespace !== undefined) await keep(options, { namespace }, { ...kept, isSetByProjectConfig });
   };
-  return { label: "Another namespace…", description: text === "" ? "" : `currently ${plainText(text)}`, run };
+  return { label: "Another namespace…", description: text === "" ? "" : `currently ${escapeUiText(text)}`, run };
 }
 
 type Namespace = NonNullable<ComparedWith["namespace"]>;

@@ -7,10 +7,10 @@ import * as vscode from "vscode";
 import type { VerifyParams } from "../shared/messages.ts";
 import type { Comparison } from "./comparison.ts";
 import { offerNextStep } from "./liveObjects.ts";
-import { askForManifest, notify, plainText } from "./plainText.ts";
+import { askForManifest, escapeUiText, notify } from "./plainText.ts";
 import type { Server } from "./server.ts";
 
-export interface Moves extends vscode.Disposable {
+export interface MigrationPreviews extends vscode.Disposable {
   /** Asks for the scope and previews it. `place`: the cursor position, if there is an editor. */
   preview(server: Server, place: VerifyParams | undefined): Promise<void>;
   /** Previews all manifests in these files and folders. */
@@ -24,7 +24,7 @@ interface Scope extends vscode.QuickPickItem {
 /** A cap on previewed files. Repositories of charts and fixtures can hold far more than a user would review. */
 const maxFiles = 2_000;
 
-export function createMigrations(comparison: Comparison): Moves {
+export function createMigrations(comparison: Comparison): MigrationPreviews {
   /** The most recent preview and its migration commands. */
   let last: { readonly title: string; readonly showCommands: () => Promise<void> } | undefined;
   /** Also offer the commands in the diff's title bar, since notifications disappear quickly. */
@@ -40,7 +40,7 @@ export function createMigrations(comparison: Comparison): Moves {
   );
 
   async function previewAll(server: Server, chosen: readonly vscode.Uri[]): Promise<void> {
-    const uris = (await Promise.all(chosen.map(manifestsIn))).flat();
+    const uris = (await Promise.all(chosen.map(findManifests))).flat();
     const [first] = uris;
     const name = chosen.map((uri) => vscode.workspace.asRelativePath(uri)).join(", ");
     if (first === undefined) return void notify(`There is no YAML or JSON file in ${name}.`);
@@ -48,7 +48,7 @@ export function createMigrations(comparison: Comparison): Moves {
     const folder = (vscode.workspace.getWorkspaceFolder(first)?.uri ?? vscode.Uri.joinPath(first, "..")).toString();
     const ask = (what: string, writesCommands: boolean) =>
       vscode.window.withProgress(
-        { location: vscode.ProgressLocation.Notification, title: plainText(what), cancellable: true },
+        { location: vscode.ProgressLocation.Notification, title: escapeUiText(what), cancellable: true },
         async (_, stop) => {
           const answer = await server.migrateFiles({ uris: uris.map(String), folder, writesCommands }, stop);
           return stop.isCancellationRequested ? undefined : answer;
@@ -68,7 +68,7 @@ export function createMigrations(comparison: Comparison): Moves {
       if (found.next !== undefined) await vscode.workspace.openTextDocument(first);
       return void offerNextStep(found, { uri: first.toString(), position: { line: 0, character: 0 } });
     }
-    const title = plainText(`${name}: before and after ${move}`);
+    const title = escapeUiText(`${name}: before and after ${move}`);
     last = found.hasCommands ? { title, showCommands } : undefined;
     if (found.states.length > 0) await comparison.showAll(found.states, title);
     follow();
@@ -86,7 +86,7 @@ export function createMigrations(comparison: Comparison): Moves {
       if (uri.scheme !== "file") return previewObject();
       const scopes: readonly Scope[] = [
         { label: "The object at the cursor", show: previewObject },
-        ...scopesAround(uri).map(({ of, ...item }) => ({ ...item, show: () => previewAll(server, [of]) })),
+        ...listScopes(uri).map(({ of, ...item }) => ({ ...item, show: () => previewAll(server, [of]) })),
       ];
       const chosen = await vscode.window.showQuickPick(scopes, {
         title: "What do you want to migrate to server-side apply?",
@@ -101,20 +101,26 @@ export function createMigrations(comparison: Comparison): Moves {
 const move = "the migration to server-side apply";
 
 /** Lists the selectable scopes: the file, its folder and the workspace. */
-function scopesAround(file: vscode.Uri): readonly (vscode.QuickPickItem & { readonly of: vscode.Uri })[] {
+function listScopes(file: vscode.Uri): readonly (vscode.QuickPickItem & { readonly of: vscode.Uri })[] {
   const folder = vscode.Uri.joinPath(file, "..");
   const workspace = vscode.workspace.getWorkspaceFolder(file);
   const isTop = workspace?.uri.fsPath === folder.fsPath;
   return [
-    { label: plainText(path.basename(file.fsPath)), description: "all objects of this file", of: file },
+    { label: escapeUiText(path.basename(file.fsPath)), description: "all objects of this file", of: file },
     ...(isTop
       ? []
-      : [{ label: plainText(vscode.workspace.asRelativePath(folder, false)), description: "this folder and its subfolders", of: folder }]),
-    ...(workspace === undefined ? [] : [{ label: plainText(workspace.name), description: "the whole workspace", of: workspace.uri }]),
+      : [
+          {
+            label: escapeUiText(vscode.workspace.asRelativePath(folder, false)),
+            description: "this folder and its subfolders",
+            of: folder,
+          },
+        ]),
+    ...(workspace === undefined ? [] : [{ label: escapeUiText(workspace.name), description: "the whole workspace", of: workspace.uri }]),
   ];
 }
 
-async function manifestsIn(uri: vscode.Uri): Promise<readonly vscode.Uri[]> {
+async function findManifests(uri: vscode.Uri): Promise<readonly vscode.Uri[]> {
   const { type } = await vscode.workspace.fs.stat(uri);
   if ((type & vscode.FileType.Directory) === 0) return [uri];
   const found = await vscode.workspace.findFiles(new vscode.RelativePattern(uri, "**/*.{yaml,yml,json}"), undefined, maxFiles + 1);

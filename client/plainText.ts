@@ -5,14 +5,14 @@
 import * as vscode from "vscode";
 
 /** Inserts zero-width spaces so that VS Code doesn't interpret icon or link syntax. */
-export function plainText(text: string): string {
+export function escapeUiText(text: string): string {
   return text.replace(/(?<=[$\]])\(/g, "\u200b(");
 }
 
 /** Shows a notification and returns whether its button was clicked. */
 export async function notify(text: string, { button, warns = false }: { button?: string; warns?: boolean } = {}): Promise<boolean> {
   const show = warns ? vscode.window.showWarningMessage : vscode.window.showInformationMessage;
-  return (await show(plainText(text), ...(button === undefined ? [] : [button]))) !== undefined;
+  return (await show(escapeUiText(text), ...(button === undefined ? [] : [button]))) !== undefined;
 }
 
 /** Tells the user that a command needs an open manifest, and offers the sample. */
@@ -29,7 +29,7 @@ export function traceOfNames(log: vscode.LogOutputChannel): vscode.LogOutputChan
 }
 
 /** Shows a modal confirmation dialog. */
-export async function agreesTo(question: string, detail: string, button: string): Promise<boolean> {
-  const options = { modal: true, detail: plainText(detail) };
-  return (await vscode.window.showInformationMessage(plainText(question), options, button)) === button;
+export async function confirm(question: string, detail: string, button: string): Promise<boolean> {
+  const options = { modal: true, detail: escapeUiText(detail) };
+  return (await vscode.window.showInformationMessage(escapeUiText(question), options, button)) === button;
 }

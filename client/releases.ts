@@ -2,10 +2,10 @@
 import path from "node:path";
 import * as vscode from "vscode";
 import { connectCommand, type FileChoice, type SeenHelmRelease, type VerifyParams } from "../shared/messages.ts";
-import { foldersAround, readTextIfExists } from "./documents.ts";
-import { plainText } from "./plainText.ts";
+import { listEnclosingFolders, readTextIfExists } from "./documents.ts";
+import { escapeUiText } from "./plainText.ts";
 import { writeRule } from "./projectConfig.ts";
-import { pick, type Row } from "./quickPick.ts";
+import { pick, type QuickPickRow } from "./quickPick.ts";
 import type { Server } from "./server.ts";
 
 export interface ReleaseSetup {
@@ -51,7 +51,10 @@ export async function prepareReleaseSetup(
     }
     if (isOverride) return saveLocal(chart, choice, file);
     const rows = (await findValuesFiles(workspace, chart)).map(
-      (values): Row => ({ label: plainText(vscode.workspace.asRelativePath(values, false)), run: () => saveLocal(chart, choice, values) }),
+      (values): QuickPickRow => ({
+        label: escapeUiText(vscode.workspace.asRelativePath(values, false)),
+        run: () => saveLocal(chart, choice, values),
+      }),
     );
     await pick("With which values is it installed?", [
       { label: "Only the chart's own", run: () => saveLocal(chart, choice, undefined) },
@@ -79,9 +82,9 @@ export async function prepareReleaseSetup(
   async function choose(): Promise<void> {
     const { all, ofChart } = await listReleases();
     const rows = (ofChart.length > 0 ? ofChart : all).map(
-      ({ name, namespace, chart: label }): Row => ({
-        label: plainText(name),
-        description: plainText([`namespace ${namespace}`, label ?? []].flat().join(" · ")),
+      ({ name, namespace, chart: label }): QuickPickRow => ({
+        label: escapeUiText(name),
+        description: escapeUiText([`namespace ${namespace}`, label ?? []].flat().join(" · ")),
         run: () => complete({ release: name, namespace }, label),
       }),
     );
@@ -130,7 +133,7 @@ function parseChartLabel(label = ""): { readonly name?: string; readonly version
 
 /** The outermost one. */
 async function findChartAround(file: vscode.Uri): Promise<LocalChart | undefined> {
-  for (const folder of foldersAround(file).toReversed()) {
+  for (const folder of listEnclosingFolders(file).toReversed()) {
     const text = await readTextIfExists(vscode.Uri.joinPath(folder, "Chart.yaml"));
     if (text !== undefined) return { folder, name: /^name: *["']?([\w.-]+)/m.exec(text)?.[1] ?? path.posix.basename(folder.path) };
   }

@@ -23,6 +23,7 @@ import {
   connectedNotification,
   type ExplainWriteParams,
   explainWriteRequest,
+  getServerEnvironment,
   helmReleasesRequest,
   type InitializationOptions,
   type LiveObjectAnswer,
@@ -45,7 +46,6 @@ import {
   ruleEditsRequest,
   type SeenHelmRelease,
   serverFlags,
-  serverVariables,
   type TargetAnswer,
   type TargetParams,
   targetRequest,
@@ -65,7 +65,7 @@ import { type CheckProgress, checkProgressNotification } from "../shared/protoco
 import type { Connections } from "./connections.ts";
 import { languages } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
-import { type LiveObjects, manifestOf } from "./liveObjects.ts";
+import { findManifestOfLiveObject, type LiveObjects } from "./liveObjects.ts";
 import { traceOfNames } from "./plainText.ts";
 import { showStatus } from "./statusBar.ts";
 import { watchServer } from "./watchServer.ts";
@@ -133,7 +133,7 @@ export function startServer({
     trusted: vscode.workspace.isTrusted,
     connected: identities(),
     contexts: connections.contexts(),
-    settings: withChoice(vscode.workspace.getConfiguration(section), undefined),
+    settings: annotateClusterChoice(vscode.workspace.getConfiguration(section), undefined),
     ruleDocs: ruleDocs.toString(),
     leftAlone: watch.leftAlone(),
   });
@@ -141,7 +141,7 @@ export function startServer({
     "fieldOwnership",
     "Field Ownership",
     {
-      run: { module, transport: TransportKind.ipc, options: { execArgv: [...serverFlags], env: serverVariables(module) } },
+      run: { module, transport: TransportKind.ipc, options: { execArgv: [...serverFlags], env: getServerEnvironment(module) } },
       // Used when debugging the extension; .vscode/launch.json attaches to this port.
       debug: { module, transport: TransportKind.ipc, options: { execArgv: [...serverFlags, "--inspect=6009"] } },
     },
@@ -163,7 +163,7 @@ export function startServer({
             return found.map((settings: unknown, index) => {
               const item = items[index];
               const scope = item?.scopeUri === undefined ? undefined : client.protocol2CodeConverter.asUri(item.scopeUri);
-              return item?.section === section ? withChoice(settings, scope) : settings;
+              return item?.section === section ? annotateClusterChoice(settings, scope) : settings;
             });
           },
         },
@@ -176,7 +176,7 @@ export function startServer({
   const tell = (notification: string, params?: object): void =>
     void client.sendNotification(notification, params).catch((error: unknown) => log.debug(`${notification} was not sent:`, String(error)));
   const tellVisible = (): void => {
-    const shown = vscode.window.visibleTextEditors.map(({ document: { uri } }) => manifestOf(uri) ?? uri);
+    const shown = vscode.window.visibleTextEditors.map(({ document: { uri } }) => findManifestOfLiveObject(uri) ?? uri);
     const uris = [...shown, ...listPreviewed()].map((uri) => client.code2ProtocolConverter.asUri(uri));
     tell(visibleNotification, { uris: [...new Set(uris)] } satisfies VisibleParams);
   };
@@ -232,7 +232,7 @@ export function startServer({
 }
 
 /** Annotates the settings with which cluster choice comes from the workspace, since that needs separate consent. */
-function withChoice(settings: unknown, scope: vscode.Uri | undefined): unknown {
+function annotateClusterChoice(settings: unknown, scope: vscode.Uri | undefined): unknown {
   if (typeof settings !== "object" || settings === null) return settings;
   const configuration = vscode.workspace.getConfiguration(section, scope);
   const chosenByWorkspace = (["kubeconfig", "context"] as const).find((name) => {

@@ -2,7 +2,7 @@
 import * as vscode from "vscode";
 import type { LanguageClient } from "vscode-languageclient/node";
 import { menuCommand, type Status, type StatusIcon, type StatusParams, statusNotification } from "../shared/messages.ts";
-import { plainText } from "./plainText.ts";
+import { escapeUiText } from "./plainText.ts";
 
 export function showStatus(client: LanguageClient): vscode.Disposable {
   const item = vscode.window.createStatusBarItem("fieldOwnership.status", vscode.StatusBarAlignment.Right, 100);
@@ -35,9 +35,9 @@ export function showStatus(client: LanguageClient): vscode.Disposable {
 }
 
 function show(item: vscode.StatusBarItem, { icon, text, tooltip }: Status): void {
-  item.text = `$(${icons[icon]}) ${plainText(text)}`;
+  item.text = `$(${icons[icon]}) ${escapeUiText(text)}`;
   item.tooltip = tooltip;
-  item.accessibilityInformation = { label: plainText(`Field Ownership: ${text.replace(" · ", ", ")}. ${tooltip}`), role: "button" };
+  item.accessibilityInformation = { label: escapeUiText(`Field Ownership: ${text.replace(" · ", ", ")}. ${tooltip}`), role: "button" };
   item.backgroundColor = icon === "question" ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;
   item.show();
 }

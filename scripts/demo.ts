@@ -5,7 +5,7 @@ import { run } from "../server/cli/run.ts";
 import { toWorkspaceOptions } from "../server/cli/workspaceOptions.ts";
 import type { LocatedFix, Session } from "../server/model/session.ts";
 import { openSession } from "../server/service/factory.ts";
-import { lineIndex } from "../shared/manifest/lineIndex.ts";
+import { createLineIndex } from "../shared/manifest/lineIndex.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const files = ["storefront", "settings", "network-policy", "order-webhook"].map((name) => `examples/shop/${name}.yaml`);
@@ -92,7 +92,7 @@ function heading(title: string, detail: string): void {
 async function showHover(file: string, field: string): Promise<void> {
   const text = texts.get(file) ?? "";
   const offset = text.indexOf(field);
-  const { line, column } = lineIndex(text).positionAt(offset);
+  const { line, column } = createLineIndex(text).positionAt(offset);
   const hover = await session.hoverAt(file, offset);
   print(paint("bold", `${file}:${line + 1}:${column + 1}`));
   print(`${fromMarkdown(hover?.markdown ?? "")}\n`);

@@ -8,7 +8,7 @@
 export const serverFlags: readonly string[] = ["--min-semi-space-size=8", "--no-lazy"];
 
 /** Puts Node's compile cache next to the bundle, so it is removed with that extension version. Node skips it if it is not writable. */
-export function serverVariables(bundle: string): Readonly<Record<string, string>> {
+export function getServerEnvironment(bundle: string): Readonly<Record<string, string>> {
   return { NODE_COMPILE_CACHE: `${bundle}.compiled` };
 }
 
@@ -77,7 +77,7 @@ export interface AppliedBy {
   /** The position of a comment that declares the applier. It overrides all other sources. */
   readonly comment: TextPosition | undefined;
   /** Whether `.field-ownership.yaml` sets the applier, overriding editor settings. */
-  readonly isRuled: boolean;
+  readonly isSetByProjectConfig: boolean;
 }
 export interface ApplierChoice {
   readonly manager: string;
@@ -103,7 +103,7 @@ export interface ComparedWith {
     /** "shop (from context prod-eu)"; empty if unknown. */
     readonly text: string;
     /** Whether `.field-ownership.yaml` sets the namespace, overriding editor settings. */
-    readonly isRuled: boolean;
+    readonly isSetByProjectConfig: boolean;
   };
 }
 export interface TextPosition {

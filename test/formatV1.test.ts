@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { readKubeconfig } from "../server/cluster/kubeconfig.ts";
-import { termsOf } from "../server/cluster/reach.ts";
+import { collectConsentTerms } from "../server/cluster/reach.ts";
 import { createConsent } from "../server/live/consent.ts";
 import { cli } from "./support/cli.ts";
 
@@ -22,7 +22,7 @@ test("a remembered connection is still connected", () => {
   if ("problem" in read) throw new Error(read.problem);
   const atHome = <Entry>(entry: Entry | undefined) => ({ ...(entry as Entry), file: "/home/me/.kube/config" });
   const { contexts, clusters, users } = read.value;
-  const terms = termsOf(
+  const terms = collectConsentTerms(
     { context: atHome(contexts.get("prod")), cluster: atHome(clusters.get("prod")), user: atHome(users.get("me")) },
     {},
   );

@@ -6,28 +6,28 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parseSync } from "vite";
 import { expect, test } from "vitest";
-import { columns, printable } from "../server/cli/printable.ts";
-import { code, escaped } from "../server/features/markdown.ts";
-import { unreadableValues } from "../shared/apply/goValues.ts";
+import { countColumns, sanitizeLine } from "../server/cli/printable.ts";
+import { escapeMarkdown, formatCode } from "../server/features/markdown.ts";
+import { findUnreadableValues } from "../shared/apply/goValues.ts";
 import { nearestName } from "../shared/ownership/nearestName.ts";
 import { maskSecret } from "../shared/ownership/secrets.ts";
-import { bundledType } from "../shared/schema/bundled.ts";
+import { findBundledType } from "../shared/schema/bundled.ts";
 import type { SchemaType } from "../shared/schema/model.ts";
 import { cpuMsOf } from "./support/cpuTime.ts";
 
 type Reader = (text: string) => unknown;
 
 const folder = path.resolve(import.meta.dirname, "../shared");
-const quantity = bundledType("io.k8s.apimachinery.pkg.api.resource.Quantity") as SchemaType;
+const quantity = findBundledType("io.k8s.apimachinery.pkg.api.resource.Quantity") as SchemaType;
 
 /** What reads texts besides: on the server's side, or with more than texts, numbers and switches. */
 const others: Readonly<Record<string, Reader>> = {
-  columns,
-  printable,
-  code,
-  escaped,
+  columns: countColumns,
+  printable: sanitizeLine,
+  code: formatCode,
+  escaped: escapeMarkdown,
   nearestName: (text) => nearestName(text, [text.slice(1), "replicas"]),
-  "unreadableValues of a quantity": (text) => unreadableValues(text, quantity),
+  "unreadableValues of a quantity": (text) => findUnreadableValues(text, quantity),
   "maskSecret of a value": (text) =>
     maskSecret(
       new Map([

@@ -3,7 +3,7 @@ import * as vscode from "vscode";
 import { type ErrorSource, type ExplainedError, explainErrorRequest } from "../../shared/protocol/explain.ts";
 import { revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
-import { notify, plainText } from "../plainText.ts";
+import { escapeUiText, notify } from "../plainText.ts";
 import { findWorkspaceFiles } from "../units/checkWorkspace.ts";
 
 interface ErrorRow extends vscode.QuickPickItem {
@@ -45,12 +45,12 @@ function toRows(error: ExplainedError): readonly ErrorRow[] {
   const { path, manager, summary, advice, sources } = error;
   const row = {
     error,
-    label: plainText(path?.replace(/^\.(?:spec\.template\.spec\.)?/, "") ?? summary),
-    detail: plainText(manager === undefined ? advice : `Owned by ${manager}. ${advice}`),
+    label: escapeUiText(path?.replace(/^\.(?:spec\.template\.spec\.)?/, "") ?? summary),
+    detail: escapeUiText(manager === undefined ? advice : `Owned by ${manager}. ${advice}`),
   };
   if (sources.length === 0) return [{ ...row, description: "no source line found" }];
   return sources.map((source) => {
     const place = `${vscode.workspace.asRelativePath(vscode.Uri.parse(source.uri))}:${source.range.start.line + 1}`;
-    return { ...row, source, description: plainText(`${source.isCertain ? "" : "possibly "}${place} · ${source.object}`) };
+    return { ...row, source, description: escapeUiText(`${source.isCertain ? "" : "possibly "}${place} · ${source.object}`) };
   });
 }

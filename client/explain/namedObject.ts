@@ -4,7 +4,7 @@ import { connectCommand } from "../../shared/messages.ts";
 import { namedObjectRequest } from "../../shared/protocol/explain.ts";
 import type { FeatureHost } from "../feature.ts";
 import { type LiveObjects, openByNameCommand } from "../liveObjects.ts";
-import { notify, plainText } from "../plainText.ts";
+import { escapeUiText, notify } from "../plainText.ts";
 
 const referencePattern = /^([\w.-]+)[/ ]([^\s/]+)(?: (?:-n|--namespace)[ =]([\w-]+))?$/;
 
@@ -35,7 +35,7 @@ export function registerNamedObjects(host: FeatureHost, liveObjects: LiveObjects
     const live = uri && (await liveObjects.read(uri));
     if (uri === undefined || live === undefined) return void notify('Run "Open Live Object" first.');
     if ("problem" in live) return void notify(`${live.problem}.`);
-    const rows = (live.managers ?? []).map((manager) => ({ label: plainText(manager), manager }));
+    const rows = (live.managers ?? []).map((manager) => ({ label: escapeUiText(manager), manager }));
     if (rows.length === 0) return void notify("There are no fields to extract here.");
     const picked = await vscode.window.showQuickPick(rows, { title: "Extract the fields of which manager?" });
     const manifest = picked && (await liveObjects.read(uri, picked.manager));

@@ -27,7 +27,7 @@ export function createFixPreviews(): FixPreviews {
   const shown = new Map<string, FixPreview>();
 
   async function open(first: PreviewParams, onClose?: () => void): Promise<FixPreview | undefined> {
-    const document = await unchanged(first);
+    const document = await findUnchangedDocument(first);
     if (document === undefined) return undefined;
     const fixed = document.uri.with({ scheme, query: document.uri.scheme });
     const key = fixed.toString();
@@ -37,12 +37,12 @@ export function createFixPreviews(): FixPreviews {
       async update(load) {
         latest = latest.then(load, load);
         const params = await latest;
-        if (params === undefined || (await unchanged(first)) === undefined) await preview.close();
-        else texts.put(fixed, fixedText(document, params));
+        if (params === undefined || (await findUnchangedDocument(first)) === undefined) await preview.close();
+        else texts.put(fixed, applyFixToText(document, params));
       },
       async write() {
         const params = await latest;
-        const current = await unchanged(first);
+        const current = await findUnchangedDocument(first);
         if (current !== undefined && params !== undefined && params.edits.length > 0) await writeTo(current, params);
         // The file has its own editor by now, so closing the diff does not close the document.
         await preview.close();
@@ -54,7 +54,7 @@ export function createFixPreviews(): FixPreviews {
         await vscode.window.tabGroups.close(findTabs(key));
       },
     };
-    texts.put(fixed, fixedText(document, first));
+    texts.put(fixed, applyFixToText(document, first));
     const title = `${first.title}: ${path.posix.basename(document.uri.path)}`;
     await vscode.commands.executeCommand("vscode.diff", document.uri, fixed, title, { preview: true });
     shown.set(key, preview);
@@ -85,32 +85,32 @@ async function writeTo(document: vscode.TextDocument, { edits, version }: Previe
   const isSaved = !document.isDirty && !document.isUntitled;
   const editor = await vscode.window.showTextDocument(document);
   await editor.edit((builder) => {
-    for (const { range, newText } of edits) builder.replace(rangeOf(range), newText);
+    for (const { range, newText } of edits) builder.replace(toEditorRange(range), newText);
   });
   if (document.version === version) void notify("This file is read-only.");
   else if (isSaved) await document.save();
 }
 
 /** Returns the document if it hasn't changed since the edits were computed. */
-async function unchanged({ uri, version }: PreviewParams): Promise<vscode.TextDocument | undefined> {
+async function findUnchangedDocument({ uri, version }: PreviewParams): Promise<vscode.TextDocument | undefined> {
   const document = await vscode.workspace.openTextDocument(vscode.Uri.parse(uri));
   if (document.version === version) return document;
   void notify(changedMessage);
   return undefined;
 }
 
-function fixedText(document: vscode.TextDocument, { edits }: PreviewParams): string {
+function applyFixToText(document: vscode.TextDocument, { edits }: PreviewParams): string {
   const text = document.getText();
   let [fixed, done] = ["", 0];
   for (const { range, newText } of edits) {
-    const { start, end } = rangeOf(range);
+    const { start, end } = toEditorRange(range);
     fixed += text.slice(done, document.offsetAt(start)) + newText;
     done = document.offsetAt(end);
   }
   return fixed + text.slice(done);
 }
 
-function rangeOf({ start, end }: PreviewParams["edits"][number]["range"]): vscode.Range {
+function toEditorRange({ start, end }: PreviewParams["edits"][number]["range"]): vscode.Range {
   return new vscode.Range(start.line, start.character, end.line, end.character);
 }
 

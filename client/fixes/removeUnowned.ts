@@ -2,7 +2,7 @@
 import * as vscode from "vscode";
 import { removeUnownedCommand, type UnownedPreview, type UnownedScope, unownedFieldsRequest } from "../../shared/protocol/fixes.ts";
 import type { FeatureHost } from "../feature.ts";
-import { askForManifest, notify, plainText } from "../plainText.ts";
+import { askForManifest, escapeUiText, notify } from "../plainText.ts";
 import { createFixPreviews, type FixPreview } from "./fixPreview.ts";
 import { buildItems, type FieldItem } from "./unownedTree.ts";
 
@@ -32,7 +32,7 @@ export function registerFixes(host: FeatureHost): vscode.Disposable {
 
   function showFields({ fields, summary }: UnownedPreview): void {
     items = buildItems(fields);
-    view.message = plainText(`${summary} Ctrl/Cmd+Enter removes the ticked fields from the file.`);
+    view.message = escapeUiText(`${summary} Ctrl/Cmd+Enter removes the ticked fields from the file.`);
     changed.fire();
   }
 
@@ -82,7 +82,7 @@ export function registerFixes(host: FeatureHost): vscode.Disposable {
       const target = from ?? vscode.window.activeTextEditor?.document.uri;
       return start(target instanceof vscode.Uri ? { uri: target.toString() } : target);
     }),
-    vscode.commands.registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => start(objectAtCursor())),
+    vscode.commands.registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => start(findObjectAtCursor())),
     vscode.commands.registerCommand("fieldOwnership.writeChosenFields", () => choice?.preview.write()),
     // The panel would print the key under the button's text if both had one command.
     vscode.commands.registerCommand("fieldOwnership.writeChosenFieldsByKey", () => choice?.preview.write()),
@@ -90,7 +90,7 @@ export function registerFixes(host: FeatureHost): vscode.Disposable {
   );
 }
 
-function objectAtCursor(): UnownedScope | undefined {
+function findObjectAtCursor(): UnownedScope | undefined {
   const editor = vscode.window.activeTextEditor;
   if (editor === undefined) return undefined;
   const { line, character } = editor.selection.active;

@@ -1,7 +1,7 @@
 /** The rows of the list below the diff. Fields that need a decision come first; what the server sets is folded into two groups. */
 import * as vscode from "vscode";
 import type { UnownedRow } from "../../shared/protocol/fixes.ts";
-import { plainText } from "../plainText.ts";
+import { escapeUiText } from "../plainText.ts";
 
 export interface FieldItem extends vscode.TreeItem {
   /** The fields that its checkbox stands for. */
@@ -17,9 +17,9 @@ const groups = [
 export function buildItems(fields: readonly UnownedRow[]): readonly FieldItem[] {
   const namesObject = new Set(fields.map(({ object }) => object)).size > 1;
   const toItem = (field: UnownedRow): FieldItem => {
-    const description = plainText([namesObject ? field.object : "", field.reason].filter(Boolean).join(" · "));
-    const label = plainText(field.name);
-    const control = field.state === "locked" ? { iconPath: new vscode.ThemeIcon("lock") } : { checkboxState: checkboxOf([field]) };
+    const description = escapeUiText([namesObject ? field.object : "", field.reason].filter(Boolean).join(" · "));
+    const label = escapeUiText(field.name);
+    const control = field.state === "locked" ? { iconPath: new vscode.ThemeIcon("lock") } : { checkboxState: toCheckboxState([field]) };
     return { id: field.id, label, description, tooltip: `${label}\n${description}`, ...control, fieldIds: [field.id], children: [] };
   };
   const grouped = groups.flatMap(({ cause, label }): readonly FieldItem[] => {
@@ -31,7 +31,7 @@ export function buildItems(fields: readonly UnownedRow[]): readonly FieldItem[] 
         label,
         description: members.length === 1 ? "1 field" : `${members.length} fields`,
         collapsibleState: vscode.TreeItemCollapsibleState.Collapsed,
-        checkboxState: checkboxOf(members),
+        checkboxState: toCheckboxState(members),
         fieldIds: members.map(({ id }) => id),
         children: members.map(toItem),
       },
@@ -40,6 +40,6 @@ export function buildItems(fields: readonly UnownedRow[]): readonly FieldItem[] 
   return [...fields.filter(({ reason }) => reason !== "").map(toItem), ...grouped];
 }
 
-function checkboxOf(fields: readonly UnownedRow[]): vscode.TreeItemCheckboxState {
+function toCheckboxState(fields: readonly UnownedRow[]): vscode.TreeItemCheckboxState {
   return fields.some(({ state }) => state === "ticked") ? vscode.TreeItemCheckboxState.Checked : vscode.TreeItemCheckboxState.Unchecked;
 }

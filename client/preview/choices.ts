@@ -5,7 +5,7 @@ import { copyCommand } from "../../shared/messages.ts";
 import { chooseRequest, type ObjectDiff, type PreviewProblem } from "../../shared/protocol/preview.ts";
 import { revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
-import { notify, plainText } from "../plainText.ts";
+import { escapeUiText, notify } from "../plainText.ts";
 import { diffScheme, parseDiffUri, toDiffUris } from "./diffView.ts";
 import { isFocused, type OpenPreview, type Previews } from "./previews.ts";
 
@@ -33,7 +33,7 @@ export function registerChoices(host: FeatureHost, previews: Previews): vscode.D
     if ("problem" in result) void notify(`${result.problem}.`);
     else if ("copies" in result) await vscode.commands.executeCommand(copyCommand, { text: result.copies });
     else edited.set(preview.id, [...(edited.get(preview.id) ?? []), ...result.edited]);
-    if ("warning" in result) vscode.window.setStatusBarMessage(`$(warning) ${plainText(result.warning)}`, 15_000);
+    if ("warning" in result) vscode.window.setStatusBarMessage(`$(warning) ${escapeUiText(result.warning)}`, 15_000);
     await previews.refresh();
   }
 
@@ -45,11 +45,11 @@ export function registerChoices(host: FeatureHost, previews: Previews): vscode.D
     const { preview, diff, problem } = conflict;
     const saveRow = { label: "$(save) Save the source", description: "a force command needs saved files", run: () => save(preview) };
     const rows = [
-      ...problem.choices.map(({ title }) => ({ label: plainText(title), run: () => choose(conflict, title) })),
+      ...problem.choices.map(({ title }) => ({ label: escapeUiText(title), run: () => choose(conflict, title) })),
       ...(listUnsaved(preview).length > 0 ? [saveRow] : []),
       { label: "$(go-to-file) Go to the source line", run: () => revealSource(problem.source) },
     ];
-    const picked = await vscode.window.showQuickPick(rows, { title: plainText(diff.title), placeHolder: plainText(problem.message) });
+    const picked = await vscode.window.showQuickPick(rows, { title: escapeUiText(diff.title), placeHolder: escapeUiText(problem.message) });
     await picked?.run();
   }
 
@@ -72,7 +72,7 @@ export function registerChoices(host: FeatureHost, previews: Previews): vscode.D
     const lenses = (diff.problems ?? []).flatMap((problem) => toLenses({ preview, diff, problem }));
     const unsaved = listUnsaved(preview).map((document) => path.basename(document.fileName));
     if (unsaved.length === 0) return lenses;
-    const title = `$(save) Save ${plainText(unsaved.join(", "))}`;
+    const title = `$(save) Save ${escapeUiText(unsaved.join(", "))}`;
     return [new vscode.CodeLens(new vscode.Range(1, 0, 1, 0), { title, command: saveCommand, arguments: [preview] }), ...lenses];
   }
 
@@ -95,7 +95,7 @@ function toLenses(conflict: Conflict): readonly vscode.CodeLens[] {
   if (choices.length === 0) return [];
   const range = new vscode.Range(line, 0, line, 0);
   const commands: vscode.Command[] = choices.flatMap(({ title, label }) =>
-    label === undefined ? [] : { title: plainText(label), tooltip: title, command: chooseCommand, arguments: [conflict, title] },
+    label === undefined ? [] : { title: escapeUiText(label), tooltip: title, command: chooseCommand, arguments: [conflict, title] },
   );
   return [...commands, { title: "More…", command: chooseCommand, arguments: [conflict] }].map((one) => new vscode.CodeLens(range, one));
 }

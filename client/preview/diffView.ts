@@ -1,7 +1,7 @@
 /** VS Code's diff editor for objects before and after a write. Previews, dry runs, migrations and explained writes all use it. */
 import * as vscode from "vscode";
 import type { ObjectDiff } from "../../shared/protocol/preview.ts";
-import { plainText } from "../plainText.ts";
+import { escapeUiText } from "../plainText.ts";
 
 export const diffScheme = "field-ownership-after";
 /** package.json gives this language word wrap, lenses and folding of unchanged lines in diffs. */
@@ -51,7 +51,7 @@ export function createDiffView(): DiffView {
       );
       // The diff must not replace the source's tab, which may be a preview tab itself.
       await vscode.commands.executeCommand("workbench.action.keepEditor");
-      const title = plainText(tab.title);
+      const title = escapeUiText(tab.title);
       // Without a selection, a long first change scrolls the verdict out of sight.
       const options = { preview: false, selection: new vscode.Range(0, 0, 0, 0) };
       if (pairs.length === 1) await vscode.commands.executeCommand("vscode.diff", ...pairs.flat(), title, options);
@@ -75,7 +75,7 @@ interface DiffSide {
 
 /** Both sides have the same path, or VS Code would show a rename. */
 export function toDiffUris(tab: Pick<DiffTab, "id">, diff: ObjectDiff): readonly [vscode.Uri, vscode.Uri] {
-  const path = `/${plainText(diff.title).replace(/^\/+/, "")}`;
+  const path = `/${escapeUiText(diff.title).replace(/^\/+/, "")}`;
   // Base64 survives the encoding and decoding that a URI goes through.
   const toUri = (side: DiffSide["side"]): vscode.Uri =>
     vscode.Uri.from({
@@ -100,6 +100,6 @@ export function findEditorTabs({ id, title }: DiffTab): readonly vscode.Tab[] {
     .filter(({ input, label }) =>
       input instanceof vscode.TabInputTextDiff
         ? parseDiffUri(input.modified)?.tab === id
-        : `${label} (`.startsWith(`${plainText(title)} (`),
+        : `${label} (`.startsWith(`${escapeUiText(title)} (`),
     );
 }

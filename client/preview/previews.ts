@@ -75,7 +75,7 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
     const reason = "problem" in answer ? answer.problem : "This object is no longer part of the apply";
     const diffs = preview.diffs
       .map(({ id, title }) => fresh.find((diff) => diff.id === id) ?? { id, title, before: "", after: `# ${reason}\n` })
-      .map((diff) => (hasMore ? withNotice(diff, "⚠ More objects change now. Click here to show them") : diff));
+      .map((diff) => (hasMore ? addNotice(diff, "⚠ More objects change now. Click here to show them") : diff));
     // VS Code loses a click on a lens that is being replaced, so lenses are replaced only for a reason.
     const state = JSON.stringify([diffs, vscode.workspace.textDocuments.flatMap(({ uri, isDirty }) => (isDirty ? uri.toString() : []))]);
     if (state === shownStates.get(preview.target)) return;
@@ -122,7 +122,7 @@ export function isFocused(preview: OpenPreview): boolean {
   return findEditorTabs(preview).some(({ isActive, group }) => isActive && group.isActive);
 }
 
-function withNotice(diff: ObjectDiff, notice: string): ObjectDiff {
+function addNotice(diff: ObjectDiff, notice: string): ObjectDiff {
   const problems = (diff.problems ?? []).map((problem) => ({ ...problem, line: problem.line + 1 }));
   return { ...diff, after: `# ${notice}\n${diff.after}`, problems };
 }

@@ -2,7 +2,7 @@
 import * as vscode from "vscode";
 import type { TreeNode } from "../../shared/protocol/units.ts";
 import type { ManagerColors } from "../owners/colors.ts";
-import { plainText } from "../plainText.ts";
+import { escapeUiText } from "../plainText.ts";
 
 export const revealNodeCommand = "fieldOwnership.revealNode";
 
@@ -21,10 +21,10 @@ export function toTreeItem(node: TreeNode, colorOf: ManagerColors): vscode.TreeI
   return {
     id,
     // A description is the only text that a tree dims.
-    label: livePath === undefined ? plainText(label) : "",
-    description: plainText(livePath === undefined ? description : `${label} · ${description}`),
-    tooltip: plainText(tooltip ?? `${label}: ${description}`),
-    accessibilityInformation: { label: plainText(`${label}, ${description}`) },
+    label: livePath === undefined ? escapeUiText(label) : "",
+    description: escapeUiText(livePath === undefined ? description : `${label} · ${description}`),
+    tooltip: escapeUiText(tooltip ?? `${label}: ${description}`),
+    accessibilityInformation: { label: escapeUiText(`${label}, ${description}`) },
     contextValue: kind,
     iconPath: chooseIcon(node, colorOf),
     collapsibleState: chooseState(node),

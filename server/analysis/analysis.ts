@@ -7,7 +7,7 @@
 
 import type { Finding } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { outcomeOf } from "../../shared/ownership/outcome.ts";
+import { getOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameInNamespace } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
@@ -16,22 +16,29 @@ import { createLruCache } from "../common/lruCache.ts";
 import { isCompared, longText, maxParsed } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { holdsDespiteGaps } from "../documents/unfinished.ts";
-import { type ObjectStatus, objectStatus } from "../features/objectStatus.ts";
+import { describeObjectStatus, type ObjectStatus } from "../features/objectStatus.ts";
 import type { ObjectOutcome } from "../model/plan.ts";
 import { check } from "../rules/check.ts";
 import { sameObjectTwice } from "../rules/sameObjectTwice.ts";
 import {
   type ApplySet,
   applySetOf,
+  createApplySet,
   type DuplicateObject,
   emptyApplySet,
   isSameApplySet,
   isSameNames,
-  namedTogether,
-  type Place,
+  type ObjectLocation,
 } from "./applySet.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
-import { type Facts, factsOf, isSameFacts, type SnapshotSources, snapshotOf, whoApplies } from "./snapshots.ts";
+import {
+  buildSnapshot,
+  collectSnapshotFacts,
+  isSameFacts,
+  resolveObjectApplier,
+  type SnapshotFacts,
+  type SnapshotSources,
+} from "./snapshots.ts";
 
 /** The analysis of one YAML document. Offsets are relative to the document. */
 export interface PartAnalysis {
@@ -48,7 +55,7 @@ export interface PartFinding {
   readonly finding: Finding;
   readonly item: number;
   /** Related objects in other documents. `uri` is set if the object is in another file. */
-  readonly elsewhere?: readonly { readonly place: Place; readonly message: string; readonly uri?: string }[];
+  readonly elsewhere?: readonly { readonly place: ObjectLocation; readonly message: string; readonly uri?: string }[];
 }
 
 export interface Analysis {
@@ -80,7 +87,7 @@ export interface AnalysisOptions extends SnapshotSources {
 
 /** The derived values of one document. */
 interface LookedDocument {
-  readonly facts: Derived<readonly (Facts | undefined)[]>;
+  readonly facts: Derived<readonly (SnapshotFacts | undefined)[]>;
   readonly analysis: Derived<PartAnalysis>;
 }
 
@@ -91,7 +98,7 @@ interface LookedFile {
 }
 
 /** The apply set shared by all files of one command. */
-interface Together {
+interface SharedApplySet {
   readonly found: Derived<ApplySet>;
   readonly published: Input<ApplySet>;
   /** The running pass over all documents of the set, shared between its files. */
@@ -134,13 +141,13 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   }
 
   function lookAtDocument(file: OpenFile, part: YamlDocument): LookedDocument {
-    const who = graph.derived(() => objects(file, part).map((object) => whoApplies(options, object)), isSameText);
+    const who = graph.derived(() => objects(file, part).map((object) => resolveObjectApplier(options, object)), isSameText);
     const facts = graph.derived(
       () => {
         const applySet = togetherWith(file).published.get();
         return objects(file, part).map((object, item) => {
           const found = who.get()[item];
-          return found && factsOf(options, object, found, applySet);
+          return found && collectSnapshotFacts(options, object, found, applySet);
         });
       },
       (before, after) => before.length === after.length && before.every((one, item) => isSameFacts(one, after[item])),
@@ -148,11 +155,11 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     return { facts, analysis: graph.derived(() => analyse(file, part, facts.get())) };
   }
 
-  const togetherWith = (file: OpenFile): Together => lookTogether(companions(file)[0] ?? file);
+  const togetherWith = (file: OpenFile): SharedApplySet => lookTogether(companions(file)[0] ?? file);
 
   /** Files that are applied together share one state, keyed by the first file. */
-  const lookTogether = memoize((first: OpenFile): Together => {
-    const named = graph.derived(() => namedTogether(companions(first), documentCache, oneCommand), isSameNames);
+  const lookTogether = memoize((first: OpenFile): SharedApplySet => {
+    const named = graph.derived(() => createApplySet(companions(first), documentCache, oneCommand), isSameNames);
     return {
       found: graph.derived(() => applySetOf(named.get(), companions(first), documentCache, oneCommand), isSameApplySet),
       published: graph.input(emptyApplySet, isSameApplySet),
@@ -160,26 +167,30 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     };
   });
 
-  function snapshotsFrom(file: OpenFile, part: YamlDocument, facts: readonly (Facts | undefined)[]): readonly (Snapshot | undefined)[] {
+  function snapshotsFrom(
+    file: OpenFile,
+    part: YamlDocument,
+    facts: readonly (SnapshotFacts | undefined)[],
+  ): readonly (Snapshot | undefined)[] {
     return objects(file, part).map((object, item) => {
       const known = facts[item];
-      return known && snapshotOf(options, object, known);
+      return known && buildSnapshot(options, object, known);
     });
   }
 
-  function analyse(file: OpenFile, part: YamlDocument, facts: readonly (Facts | undefined)[]): PartAnalysis {
+  function analyse(file: OpenFile, part: YamlDocument, facts: readonly (SnapshotFacts | undefined)[]): PartAnalysis {
     const { gaps } = part;
     const all = snapshotsFrom(file, part, facts);
     const findings = all.flatMap((snapshot, item) => {
       if (snapshot === undefined) return [];
       const told = check(snapshot).filter((finding) => gaps === undefined || holdsDespiteGaps(snapshot, finding, gaps));
-      return told.map((finding) => partFinding(finding, file, item, facts[item]?.duplicate));
+      return told.map((finding) => toPartFinding(finding, file, item, facts[item]?.duplicate));
     });
     for (const snapshot of all) if (snapshot !== undefined) explain(file, snapshot);
     const whole = all.map((snapshot) => (gaps === undefined ? snapshot : undefined));
     const statuses = objects(file, part).map(({ summary }, item) => {
       const snapshot = isCompared(summary, file.role) ? whole[item] : undefined;
-      return snapshot && objectStatus(snapshot);
+      return snapshot && describeObjectStatus(snapshot);
     });
     const isAbsent = all.every((snapshot) => snapshot?.live.state === "absent");
     const withErrors = new Set(findings.filter(({ finding }) => finding.severity === "error").map(({ item }) => item));
@@ -193,7 +204,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   function explain({ uri, path = uri }: OpenFile, snapshot: Snapshot): void {
     const { live } = snapshot;
     if (live.state === "pending") return;
-    const { verdict, uncertain } = outcomeOf(snapshot);
+    const { verdict, uncertain } = getOutcome(snapshot);
     // Leave out a stale object's age, which would produce a new log line every minute.
     const failure = live.state === "live" ? live.stale : "message" in live ? live : undefined;
     const reasons = failure !== undefined ? [failure.message] : verdict === "undecided" ? uncertain : [];
@@ -268,21 +279,22 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     snapshot: ({ file, part, item, summary }) => (isCompared(summary, file.role) ? snapshots(file, part)[item] : undefined),
     async bringUpToDate(file) {
       do {
-        if (file.parts.some((part) => part.text.length > longText && part.summary === undefined)) await pause(file, options.debounceMs);
+        if (file.parts.some((part) => part.text.length > longText && part.summary === undefined))
+          await waitForDebounce(file, options.debounceMs);
         // Compute findings while each document is still parsed, then redo those that depend on cross-document results.
       } while (!(await inSlices(file, findings(file))) || !(await publish(file)) || !(await inSlices(file, findings(file))));
     },
   };
 }
 
-function partFinding(finding: Finding, file: OpenFile, item: number, duplicate: DuplicateObject | undefined): PartFinding {
+function toPartFinding(finding: Finding, file: OpenFile, item: number, duplicate: DuplicateObject | undefined): PartFinding {
   if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, item };
   const { first } = duplicate;
   return { finding, item, elsewhere: [{ place: first, message: "the first one", ...(first.file !== file && { uri: first.file.uri }) }] };
 }
 
 /** Resolves once the file has not been edited for `debounceMs`. */
-async function pause(file: OpenFile, debounceMs: number): Promise<void> {
+async function waitForDebounce(file: OpenFile, debounceMs: number): Promise<void> {
   for (;;) {
     const left = file.editedAt + debounceMs - performance.now();
     if (left <= 0) return;

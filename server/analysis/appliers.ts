@@ -6,12 +6,18 @@
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { chooseApplier } from "../../shared/ownership/applier.ts";
 import { createFolderVotes, type Vote } from "../../shared/ownership/folderVotes.ts";
-import { applierOfNew, inferApplier } from "../../shared/ownership/inferApplier.ts";
+import { inferApplier, inferFirstApplier } from "../../shared/ownership/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
 import { areSame, type Derived, type Graph } from "../common/graph.ts";
-import { deployedBy, isOfOtherCluster, keyOf, liveDeployer, readDeployerConfig } from "../deployers/deployedBy.ts";
+import {
+  findTrackingController,
+  getControllerKey,
+  isOfOtherCluster,
+  readDeployerConfig,
+  readLiveController,
+} from "../deployers/deployedBy.ts";
 import { describeController } from "../deployers/deployer.ts";
 import { findUnitApplier, resolveApplier } from "../deployers/policy.ts";
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
@@ -46,14 +52,14 @@ export interface AppliersOptions {
   readonly documentCache: DocumentCache;
 }
 
-interface Inferred {
+interface InferredApplier {
   readonly applier: Applier;
   /** The live object's managers; undefined while there is none. */
   readonly managers: string | undefined;
 }
 
 export function createAppliers(graph: Graph, { live, kinds, releases, documentCache }: AppliersOptions): Appliers {
-  const inferredIn = memoize((_: OpenFile) => new Map<string, Derived<Inferred>>());
+  const inferredIn = memoize((_: OpenFile) => new Map<string, Derived<InferredApplier>>());
   const folders = new Map<string, ReturnType<typeof createFolder>>();
   const closed = new WeakSet<OpenFile>();
 
@@ -69,8 +75,8 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
   }
 
   function folderOf(file: OpenFile) {
-    const folder = folders.get(folderName(file)) ?? createFolder();
-    folders.set(folderName(file), folder);
+    const folder = folders.get(getFolderKey(file)) ?? createFolder();
+    folders.set(getFolderKey(file), folder);
     return folder;
   }
 
@@ -82,9 +88,9 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
     const ofFile = inferredIn(file);
     const known =
       ofFile.get(id) ??
-      graph.derived<Inferred>((before) => {
+      graph.derived<InferredApplier>((before) => {
         const answer = live.answer(file.target, key);
-        const managers = managersOf(answer);
+        const managers = getManagersKey(answer);
         if (before?.applier.decided === true && before.managers === managers) return before;
         return { applier: infer(file, { id, key }, answer, undefined), managers };
       });
@@ -120,18 +126,18 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
   }
 
   function isElsewhere({ target }: OpenFile, deployer: DeployerObject): boolean {
-    const key = deployer.sameName.size > 1 ? keyOf(deployer) : undefined;
+    const key = deployer.sameName.size > 1 ? getControllerKey(deployer) : undefined;
     return key !== undefined && isOfOtherCluster(deployer, live.answer(target, key));
   }
 
   function deployerOf({ deployers, target }: OpenFile, answer: LiveAnswer): DeployerObject | undefined {
     const object = "live" in answer ? answer.live.object : undefined;
-    const isInCluster = (one: DeployerObject): boolean => liveDeployer(live, target, one) !== undefined;
-    const tracked = deployedBy(deployers, object);
+    const isInCluster = (one: DeployerObject): boolean => readLiveController(live, target, one) !== undefined;
+    const tracked = findTrackingController(deployers, object);
     if (tracked !== undefined) return tracked;
     // The only one in this cluster applies the object, even if another one applied it last.
     const running = deployers.filter(isInCluster);
-    return running.length === 1 ? running[0] : deployedBy(running, object);
+    return running.length === 1 ? running[0] : findTrackingController(running, object);
   }
 
   function countAs(file: OpenFile, now: readonly Applier[]): void {
@@ -167,7 +173,7 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
       const vote = found.decided ? undefined : folderOf(file).vote.get();
       const createdBy = found.decided ? undefined : found.createdBy;
       const isFirst = !found.decided && (answer.state === "absent" || createdBy !== undefined);
-      const inferred = isFirst ? applierOfNew(vote, createdBy) : vote === undefined ? found : infer(file, summary, answer, vote);
+      const inferred = isFirst ? inferFirstApplier(vote, createdBy) : vote === undefined ? found : infer(file, summary, answer, vote);
       const directives = { ...file.head, ...summary.directives };
       const chosen = chooseApplier(directives, file.applier, inferred);
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
@@ -182,7 +188,7 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
     },
     closed(file, open) {
       closed.add(file);
-      if (!open.some((other) => folderName(other) === folderName(file))) folders.delete(folderName(file));
+      if (!open.some((other) => getFolderKey(other) === getFolderKey(file))) folders.delete(getFolderKey(file));
     },
     gone(file) {
       closed.add(file);
@@ -196,13 +202,13 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
 }
 
 /** A cache key for the live object's managers. Omits timestamps and fields, which change with every write. */
-function managersOf(answer: LiveAnswer): string | undefined {
+function getManagersKey(answer: LiveAnswer): string | undefined {
   if (answer.state !== "live") return undefined;
   const names = answer.live.managedFields.map(({ manager, operation, subresource }) => `${manager}/${operation}/${subresource}`);
   return names.sort().join("\n");
 }
 
 /** A file without a path counts as its own folder. */
-function folderName({ path, uri }: OpenFile): string {
+function getFolderKey({ path, uri }: OpenFile): string {
   return path === undefined ? uri : path.replace(/[^\\/]*$/, "");
 }

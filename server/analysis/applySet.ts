@@ -4,7 +4,7 @@
  */
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { idOf } from "../documents/targets.ts";
+import { getObjectId } from "../documents/targets.ts";
 
 export interface ApplySet {
   /** Duplicate objects, keyed by analyzed document and then by object index. */
@@ -14,7 +14,7 @@ export interface ApplySet {
 }
 
 /** The location of an object in its file. */
-export interface Place {
+export interface ObjectLocation {
   readonly file: OpenFile;
   readonly part: YamlDocument;
   readonly item: number;
@@ -22,9 +22,9 @@ export interface Place {
 
 /** One occurrence of an object that is declared several times, in apply order. */
 export interface DuplicateObject {
-  readonly first: Place;
+  readonly first: ObjectLocation;
   /** The previous occurrence; undefined for the first. */
-  readonly before: Place | undefined;
+  readonly before: ObjectLocation | undefined;
   /** The number of later occurrences. */
   readonly after: number;
 }
@@ -38,7 +38,7 @@ export interface NamedTogether extends Pick<ApplySet, "provided"> {
 }
 
 /** `oneCommand`: a single command applies all files, except those listed in a kustomization. */
-export function namedTogether(files: readonly OpenFile[], documentCache: DocumentCache, oneCommand: boolean): NamedTogether {
+export function createApplySet(files: readonly OpenFile[], documentCache: DocumentCache, oneCommand: boolean): NamedTogether {
   const provided = new Set<string>();
   const seen = new Set<string>();
   const several = new Set<string>();
@@ -46,7 +46,7 @@ export function namedTogether(files: readonly OpenFile[], documentCache: Documen
     const isManifest = file.role.kind === "manifest";
     for (const summary of documentCache.objectsOf(file).flat()) {
       if (isManifest) for (const id of summary.brings) provided.add(id);
-      const id = idAmong(file, summary, oneCommand);
+      const id = getIdInApplySet(file, summary, oneCommand);
       if (seen.has(id) && isCompared(summary, file.role)) several.add(id);
       seen.add(id);
     }
@@ -65,18 +65,18 @@ export function applySetOf(
   oneCommand: boolean,
 ): ApplySet {
   if (several.size === 0) return { provided, duplicates: emptyApplySet.duplicates };
-  const places = new Map<string, Place[]>([...several].map((id) => [id, []]));
+  const places = new Map<string, ObjectLocation[]>([...several].map((id) => [id, []]));
   for (const file of files) {
     for (const part of file.parts) {
       for (const [item, summary] of documentCache.summary(part).objects.entries()) {
-        if (isCompared(summary, file.role)) places.get(idAmong(file, summary, oneCommand))?.push({ file, part, item });
+        if (isCompared(summary, file.role)) places.get(getIdInApplySet(file, summary, oneCommand))?.push({ file, part, item });
       }
     }
   }
-  return { provided, duplicates: byPlace(places.values(), documentCache) };
+  return { provided, duplicates: indexDuplicates(places.values(), documentCache) };
 }
 
-function byPlace(all: Iterable<readonly Place[]>, documentCache: DocumentCache): ApplySet["duplicates"] {
+function indexDuplicates(all: Iterable<readonly ObjectLocation[]>, documentCache: DocumentCache): ApplySet["duplicates"] {
   const duplicates = new Map<YamlDocument, Map<number, DuplicateObject>>();
   for (const places of all) {
     const [first] = places;
@@ -91,11 +91,11 @@ function byPlace(all: Iterable<readonly Place[]>, documentCache: DocumentCache):
 }
 
 /** An ID that is equal for two declarations of one object within an apply set. */
-function idAmong({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, oneCommand: boolean): string {
+function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, oneCommand: boolean): string {
   const isListed = role.kind === "manifest" && role.listedBy !== undefined;
   const appliedBy = isListed ? role.listedBy : oneCommand ? "" : uri;
   // An object without a namespace gets the namespace of its file's target.
-  const own = key.namespace !== undefined || target.namespace === undefined ? id : idOf({ ...key, namespace: target.namespace });
+  const own = key.namespace !== undefined || target.namespace === undefined ? id : getObjectId({ ...key, namespace: target.namespace });
   return `${appliedBy}\n${own}`;
 }
 
@@ -112,7 +112,7 @@ export function isSameDuplicate(a: DuplicateObject | undefined, b: DuplicateObje
   return isSamePlace(a.first, b.first) && isSamePlace(a.before, b.before) && a.after > 0 === b.after > 0;
 }
 
-function isSamePlace(a: Place | undefined, b: Place | undefined): boolean {
+function isSamePlace(a: ObjectLocation | undefined, b: ObjectLocation | undefined): boolean {
   return a?.part === b?.part && a?.item === b?.item;
 }
 

@@ -2,15 +2,15 @@
 
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted } from "../../shared/ownership/words.ts";
+import { formatCount } from "../../shared/ownership/words.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { FixTarget, SavedFile } from "../fixes/fix.ts";
 import { fixAll } from "../fixes/fixAll.ts";
-import { offersFor } from "../fixes/fixes.ts";
+import { listSimulatedFixes } from "../fixes/fixes.ts";
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import type { Analysis } from "./analysis.ts";
 import { listObjects } from "./fileObjects.ts";
-import { findingsIn, indexed, locateFix, touches } from "./locations.ts";
+import { indexFindings, locateDocumentFindings, locateFix, touches } from "./locations.ts";
 
 /** The maximum number of findings whose fixes are listed in one menu. */
 const maxAsked = 50;
@@ -24,12 +24,17 @@ export function holdsConflict(analysis: Analysis, file: OpenFile): boolean {
 }
 
 /** Returns the distinct fixes for findings in a range. `saved`: the source that a command can name, if the text is saved. */
-export function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved: SavedFile["source"] | undefined): readonly LocatedFix[] {
+export function listFixesInRange(
+  analysis: Analysis,
+  file: OpenFile,
+  range: Range,
+  saved: SavedFile["source"] | undefined,
+): readonly LocatedFix[] {
   const fixes = new Map<string, LocatedFix>();
   const all = analysis.of(file);
   let whole: { readonly saved: SavedFile | undefined } | undefined;
   const asSaved = (): SavedFile | undefined => {
-    whole ??= { saved: savedFile(analysis, file, saved) };
+    whole ??= { saved: describeSavedFile(analysis, file, saved) };
     return whole.saved;
   };
   const conflicting = (): readonly Snapshot[] =>
@@ -39,12 +44,12 @@ export function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved:
       .flatMap((part) => analysis.snapshots(file, part).filter((snapshot) => snapshot !== undefined));
   for (const [index, part] of file.parts.entries()) {
     if (!touches({ start: part.start, end: part.start + part.text.length }, range)) continue;
-    const found = findingsIn(all[index], part, index);
-    const among = indexed(found);
+    const found = locateDocumentFindings(all[index], part, index);
+    const among = indexFindings(found);
     const limit = Math.min(maxAsked, Math.ceil(maxSimulatedText / part.text.length));
     const asked = found.filter((finding) => touches(finding.range, range)).slice(0, limit);
-    for (const target of asked.length === 0 ? [] : targetsOf(analysis, file, part, asked)) {
-      for (const offer of offersFor({ ...target, file: asSaved, conflicting })) {
+    for (const target of asked.length === 0 ? [] : listFixTargets(analysis, file, part, asked)) {
+      for (const offer of listSimulatedFixes({ ...target, file: asSaved, conflicting })) {
         const fix = locateFix(file, part, offer, among);
         fixes.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
       }
@@ -54,13 +59,15 @@ export function fixesOf(analysis: Analysis, file: OpenFile, range: Range, saved:
 }
 
 /** Returns a file's safe fixes, grouped by document. */
-export function safeFixesOf(analysis: Analysis, file: OpenFile, asked: boolean): readonly LocatedFix[] {
+export function listSafeFixes(analysis: Analysis, file: OpenFile, asked: boolean): readonly LocatedFix[] {
   const all = analysis.of(file);
-  return file.parts.flatMap((part, index) => safeFixIn(analysis, file, index, findingsIn(all[index], part, index), asked) ?? []);
+  return file.parts.flatMap(
+    (part, index) => findSafeFix(analysis, file, index, locateDocumentFindings(all[index], part, index), asked) ?? [],
+  );
 }
 
 /** Returns the safe fix for the given findings of one document. */
-export function safeFixIn(
+export function findSafeFix(
   analysis: Analysis,
   file: OpenFile,
   document: number,
@@ -68,20 +75,20 @@ export function safeFixIn(
   asked: boolean,
 ): LocatedFix | undefined {
   const part = file.parts[document];
-  const fixed = part === undefined || found.length === 0 ? undefined : fixAll(targetsOf(analysis, file, part, found), asked);
-  return part && fixed && locateFix(file, part, { ...fixed, id: "fix-all", title: "", preferred: true }, indexed(found));
+  const fixed = part === undefined || found.length === 0 ? undefined : fixAll(listFixTargets(analysis, file, part, found), asked);
+  return part && fixed && locateFix(file, part, { ...fixed, id: "fix-all", title: "", preferred: true }, indexFindings(found));
 }
 
 /** Merges fixes into one; undefined if there are none. */
-export function asOne(fixes: readonly LocatedFix[]): LocatedFix | undefined {
+export function mergeFixes(fixes: readonly LocatedFix[]): LocatedFix | undefined {
   const [first] = fixes;
   // One fix can resolve several findings, and is then proposed by each of them.
   const findings = [...new Set(fixes.flatMap((fix) => fix.findings))];
-  const title = `Fix all that is safe (${counted(findings.length, "finding")})`;
+  const title = `Fix all that is safe (${formatCount(findings.length, "finding")})`;
   return first && { ...first, title, findings, edits: fixes.flatMap(({ edits }) => edits) };
 }
 
-function targetsOf(analysis: Analysis, file: OpenFile, part: YamlDocument, found: readonly LocatedFinding[]): readonly FixTarget[] {
+function listFixTargets(analysis: Analysis, file: OpenFile, part: YamlDocument, found: readonly LocatedFinding[]): readonly FixTarget[] {
   // Never edit an unfinished document or compute edits from it.
   if (part.lastValidParse != null) return [];
   const all = analysis.snapshots(file, part);
@@ -95,7 +102,7 @@ function targetsOf(analysis: Analysis, file: OpenFile, part: YamlDocument, found
  * Describes the file for use in a command; undefined if it is unsaved, is applied with other files, or has content other than
  * objects to apply.
  */
-function savedFile(analysis: Analysis, file: OpenFile, source: SavedFile["source"] | undefined): SavedFile | undefined {
+function describeSavedFile(analysis: Analysis, file: OpenFile, source: SavedFile["source"] | undefined): SavedFile | undefined {
   const isAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
   const isUnfit = source === undefined || !isAlone || file.parts.length > maxAsked || file.parts.some(isUnreadable);
   const placed = isUnfit ? [] : listObjects(analysis, file);

@@ -2,40 +2,41 @@
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { rangeInEditor } from "../documents/unfinished.ts";
+import { mapRangeToCurrentText } from "../documents/unfinished.ts";
 import type { Offer } from "../fixes/fix.ts";
 import type { LocatedFinding, LocatedFix, LocatedNote } from "../model/session.ts";
 import type { PartAnalysis } from "./analysis.ts";
-import type { Place } from "./applySet.ts";
+import type { ObjectLocation } from "./applySet.ts";
 
 /** Returns a document's findings with file offsets. `index` is the document's position in the file. */
-export function findingsIn(found: PartAnalysis | undefined, part: YamlDocument, index: number): readonly LocatedFinding[] {
-  const placed = (range: Range): Range => moved(rangeInEditor(part.lastValidParse, range), part.start);
+export function locateDocumentFindings(found: PartAnalysis | undefined, part: YamlDocument, index: number): readonly LocatedFinding[] {
+  const placed = (range: Range): Range => shiftRange(mapRangeToCurrentText(part.lastValidParse, range), part.start);
   return (found?.findings ?? []).flatMap(({ finding, item, elsewhere = [] }) => {
     const object = part.summary?.objects[item]?.key;
     if (object === undefined) return [];
     const related: LocatedNote[] = finding.related.map(({ message, range }) => ({ message, range: placed(range) }));
-    for (const { place, message, uri } of elsewhere) related.push({ message, range: firstLine(place), ...(uri !== undefined && { uri }) });
+    for (const { place, message, uri } of elsewhere)
+      related.push({ message, range: locateFirstLine(place), ...(uri !== undefined && { uri }) });
     return [{ ...finding, object, document: index, item, range: placed(finding.range), related }];
   });
 }
 
 /** Returns the range of an object's first line at its document's current position. */
-function firstLine({ part, item }: Place): Range {
+function locateFirstLine({ part, item }: ObjectLocation): Range {
   const start = part.summary?.ranges[item]?.start ?? 0;
   const length = part.text.slice(start).search(/\r?\n|$/);
-  return moved({ start, end: start + length }, part.start);
+  return shiftRange({ start, end: start + length }, part.start);
 }
 
 /** Indexes a document's findings by the key that fixes use to refer to them. */
-export function indexed(findings: readonly LocatedFinding[]): ReadonlyMap<string, LocatedFinding> {
-  return new Map(findings.map((finding) => [keyOf(finding), finding]));
+export function indexFindings(findings: readonly LocatedFinding[]): ReadonlyMap<string, LocatedFinding> {
+  return new Map(findings.map((finding) => [getFindingKey(finding), finding]));
 }
 
 /** Converts a fix to file offsets. `among`: the document's findings. */
 export function locateFix(file: OpenFile, part: YamlDocument, offer: Offer, among: ReadonlyMap<string, LocatedFinding>): LocatedFix {
   const findings = offer.resolves.flatMap(
-    ({ snapshot, code, path }) => among.get(keyOf({ item: snapshot.document.objects.indexOf(snapshot.object), code, path })) ?? [],
+    ({ snapshot, code, path }) => among.get(getFindingKey({ item: snapshot.document.objects.indexOf(snapshot.object), code, path })) ?? [],
   );
   return {
     id: offer.id,
@@ -45,17 +46,17 @@ export function locateFix(file: OpenFile, part: YamlDocument, offer: Offer, amon
     ...(offer.shortTitle !== undefined && { shortTitle: offer.shortTitle }),
     preferred: offer.preferred,
     findings,
-    edits: offer.edits.map(({ range, newText }) => ({ range: moved(range, part.start), newText })),
+    edits: offer.edits.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText })),
     ...(offer.copies !== undefined && { copies: offer.copies }),
     version: file.version,
   };
 }
 
-function keyOf({ item, code, path }: Pick<LocatedFinding, "item" | "code" | "path">): string {
+function getFindingKey({ item, code, path }: Pick<LocatedFinding, "item" | "code" | "path">): string {
   return `${item} ${code} ${printPath(path)}`;
 }
 
-export function moved({ start, end }: Range, by: number): Range {
+export function shiftRange({ start, end }: Range, by: number): Range {
   return { start: start + by, end: end + by };
 }
 

@@ -2,29 +2,29 @@
 
 import { difference, intersection, isEmpty } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
-import { perhapsReset, removalTexts } from "../../shared/ownership/droppedFields.ts";
-import { isRecreated, outcomeOf } from "../../shared/ownership/outcome.ts";
-import { ownRecord, recordedLeaves } from "../../shared/ownership/owners.ts";
+import { describeRemovals, findPossibleResets } from "../../shared/ownership/droppedFields.ts";
+import { getOutcome, isRecreated } from "../../shared/ownership/outcome.ts";
+import { findOwnEntry, listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingDemandedKey } from "../../shared/ownership/unknownInputs.ts";
 import { needsLastRelease } from "../../shared/ownership/unpatchedFields.ts";
 import type { NotChecked } from "../deployers/applyUnit.ts";
-import { decidingRelease, findReadableRelease } from "../live/releases.ts";
+import { findDecidingRelease, findReadableRelease } from "../live/releases.ts";
 import type { LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { reportsFailure } from "../rules/check.ts";
 
 /** `isParsed`: false where parts of the document were skipped because they do not parse. */
 export function summarizeOutcome(snapshot: Snapshot, isParsed: boolean, hasError: boolean): ObjectOutcome {
   const { applier, live, kind } = snapshot;
-  const outcome = outcomeOf(snapshot);
+  const outcome = getOutcome(snapshot);
   // Without a live object to compare with, only a refusal can be known.
   const isKnown = outcome.verdict === "refused" || live.state === "live" || live.state === "absent";
   const verdict = isKnown && isParsed ? outcome.verdict : undefined;
   const action = chooseAction(snapshot, verdict);
-  const release = decidingRelease(snapshot);
+  const release = findDecidingRelease(snapshot);
   const readableRelease = findReadableRelease(snapshot);
   const missingKey = findMissingDemandedKey(snapshot);
-  const [mayReset] = release === undefined ? [] : removalTexts(snapshot, perhapsReset(snapshot));
+  const [mayReset] = release === undefined ? [] : describeRemovals(snapshot, findPossibleResets(snapshot));
   return {
     action,
     ...(action === "fail" && !hasError && reportsFailure(snapshot) && { isFailureWaived: true }),
@@ -48,8 +48,8 @@ function findOtherWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"] {
   const others = entries.filter((entry) => entry.subresource !== "status" && !isHelmManager(entry.manager));
   if (others.length === 0) return undefined;
   // Only a server-side apply records every field that it sends.
-  const own = applier.decided && applier.with === "server-side" ? ownRecord(snapshot) : undefined;
-  const lost = own && difference(recordedLeaves([object.value], kind), own.fields);
+  const own = applier.decided && applier.with === "server-side" ? findOwnEntry(snapshot) : undefined;
+  const lost = own && difference(listAppliedLeaves([object.value], kind), own.fields);
   return lost && others.some(({ fields }) => !isEmpty(intersection(lost, fields))) ? "displaced" : "elsewhere";
 }
 

@@ -7,18 +7,18 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
-import { keyName, listed } from "../../shared/ownership/words.ts";
+import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, type Graph, isSameText } from "../common/graph.ts";
 import type { ApplyUnit, NotChecked } from "../deployers/applyUnit.ts";
-import { isBy, readDeployerConfig } from "../deployers/deployedBy.ts";
+import { isTrackedBy, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { Deployer, Tracker } from "../deployers/deployer.ts";
 import { diffInventory, type InventoryDiff } from "../deployers/inventory.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import { type Targeted, targetId } from "../documents/targets.ts";
+import { type TargetedKey, targetId } from "../documents/targets.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import { type Inventories, type Inventory, isMemberOf } from "../live/inventories.ts";
 import type { LiveStore } from "../live/liveStore.ts";
@@ -30,7 +30,7 @@ export interface Pruning extends RemovalFindings {
   /** A text changed, here or on disk. Returns whether anything must be rendered again. */
   outdate(): boolean;
   /** The objects that a file's unit no longer has, which the caller reads. */
-  missing(file: OpenFile): readonly Targeted[];
+  missing(file: OpenFile): readonly TargetedKey[];
   /** Keeps its identity while its content is the same. Undefined where no deployer applies the file. */
   of(file: OpenFile): Removals | undefined;
   /** Returns the live objects that the given object replaces. */
@@ -104,12 +104,12 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
     const config = readDeployerConfig(live, subject, controller);
     const summary = summaries.get(subject.id);
     const isTracked = (object: Value): boolean =>
-      release === undefined ? controller !== undefined && isBy(controller, object, config.settings) : isMemberOf(release, object);
+      release === undefined ? controller !== undefined && isTrackedBy(controller, object, config.settings) : isMemberOf(release, object);
     const unread: string[] = [];
     const objects = missing.flatMap(({ key, successor }): readonly Removal[] => {
       const answer = live.answer(target, key);
       const object = currentObject(answer);
-      if (object === undefined && answer.state !== "absent" && answer.state !== "noSuchKind") unread.push(keyName(key));
+      if (object === undefined && answer.state !== "absent" && answer.state !== "noSuchKind") unread.push(formatObjectKey(key));
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
       const cause = summary.findCause?.(key);
@@ -180,7 +180,7 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
 function describeUnread(names: readonly string[]): NotChecked | undefined {
   if (names.length === 0) return undefined;
   return {
-    reason: `${listed(names)}, no longer in the files, could not be read`,
+    reason: `${formatList(names)}, no longer in the files, could not be read`,
     nextStep: "Check with kubectl whether that still exists",
   };
 }

@@ -10,11 +10,11 @@ import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { MissingObject, RenderedKey } from "../deployers/inventory.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import { escaped } from "../features/markdown.ts";
+import { escapeMarkdown } from "../features/markdown.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { LocatedFinding, LocatedHover } from "../model/session.ts";
 import { createDisablingValueFinder } from "../render/helm/disablingValue.ts";
-import { foundInText } from "../rules/check.ts";
+import { createTextFinding } from "../rules/check.ts";
 import { describeRemoval, explainRemoval, removesObject } from "../rules/removesObject.ts";
 
 /** Without a range, the finding stands at the head of the file. */
@@ -86,7 +86,13 @@ export function createRemovalFindings(
       const finding = findingsIn(file, applied).find(({ range }) => range.start <= offset && offset <= range.end);
       const removal = removalsOf(applied).find(({ key }) => key === finding?.object);
       if (finding === undefined || removal === undefined) return undefined;
-      return { markdown: explainRemoval(removal).map(escaped).join("  \n"), range: finding.range, actions: [], fixes: [], linksAt: offset };
+      return {
+        markdown: explainRemoval(removal).map(escapeMarkdown).join("  \n"),
+        range: finding.range,
+        actions: [],
+        fixes: [],
+        linksAt: offset,
+      };
     },
     deletedOf(applied) {
       const deleted = removalsOf(applied).filter(({ keptBecause }) => keptBecause === undefined);
@@ -97,7 +103,7 @@ export function createRemovalFindings(
 
 /** Undefined where the user ignores the finding. */
 export function locateRemoval(file: OpenFile, removal: Removal): LocatedFinding | undefined {
-  const finding = foundInText(file, removesObject, {
+  const finding = createTextFinding(file, removesObject, {
     ...describeRemoval([removal], removal.source),
     range: removal.range ?? findHead(file),
   });

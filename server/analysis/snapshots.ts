@@ -5,9 +5,9 @@
 
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
-import { namespaceIn } from "../../shared/ownership/sentObject.ts";
+import { resolveNamespace } from "../../shared/ownership/sentObject.ts";
 import type { Applier, LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { age } from "../../shared/ownership/words.ts";
+import { formatAge } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { areSame, isSameText } from "../common/graph.ts";
 import { isSameConfig, readDeployerConfig } from "../deployers/deployedBy.ts";
@@ -18,12 +18,12 @@ import { resolvePolicy, resolveRemovals } from "../deployers/policy.ts";
 import { type DocumentCache, isCompared, kindId, namespaceId } from "../documents/documentCache.ts";
 import type { History } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import { idOf } from "../documents/targets.ts";
-import type { Definitions } from "../live/crds.ts";
+import { getObjectId } from "../documents/targets.ts";
+import type { CrdLookup } from "../live/crds.ts";
 import { isReadOnlyView } from "../live/dumps.ts";
 import type { Kinds } from "../live/kinds.ts";
-import type { WithObject } from "../live/liveAnswers.ts";
-import type { Known, LiveStore } from "../live/liveStore.ts";
+import type { AnswerWithObject } from "../live/liveAnswers.ts";
+import type { LiveStore, StoredAnswer } from "../live/liveStore.ts";
 import type { Namespaces } from "../live/namespaces.ts";
 import type { Releases } from "../live/releases.ts";
 import type { Appliers } from "./appliers.ts";
@@ -36,7 +36,7 @@ export interface SnapshotSources {
   readonly documentCache: DocumentCache;
   readonly appliers: Appliers;
   readonly namespaces: Namespaces;
-  readonly definitions: Definitions;
+  readonly definitions: CrdLookup;
   readonly history: History;
   readonly pruning: Pruning;
   /** See `Snapshot.namespaceFlag`. */
@@ -47,18 +47,18 @@ export interface SnapshotSources {
 }
 
 /** An object's applier, and the timestamps that its findings show as ages. */
-export interface Who {
+export interface ResolvedApplier {
   readonly applier: Applier;
   /** Index into the file's `deployers`; -1 if none is known to apply the object. */
   readonly deployer: number;
   readonly times: readonly (string | number)[];
 }
 
-export interface Facts extends Pick<Snapshot, "applier" | "namespaceTrouble" | "definesKind"> {
+export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceTrouble" | "definesKind"> {
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
-  readonly known: Known;
+  readonly known: StoredAnswer;
   readonly duplicate: DuplicateObject | undefined;
   /** When these facts were computed. */
   readonly now: number;
@@ -70,7 +70,7 @@ export interface Facts extends Pick<Snapshot, "applier" | "namespaceTrouble" | "
  * Resolves an object's applier; undefined if the object is neither compared nor validated. Separate from the other facts because
  * it needs the parsed text and the full live object, which a clock tick should not reload.
  */
-export function whoApplies({ live, appliers }: SnapshotSources, object: LocatedObject): Who | undefined {
+export function resolveObjectApplier({ live, appliers }: SnapshotSources, object: LocatedObject): ResolvedApplier | undefined {
   const { file, summary } = object;
   if (isReadOnlyView(live, file, summary)) return undefined;
   if (isCompared(summary, file.role)) {
@@ -79,7 +79,7 @@ export function whoApplies({ live, appliers }: SnapshotSources, object: LocatedO
     return {
       applier: appliers.of(object),
       deployer: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
-      times: "live" in answer ? toldTimes(answer) : [],
+      times: "live" in answer ? listShownTimestamps(answer) : [],
     };
   }
   const { nameless } = summary;
@@ -88,17 +88,17 @@ export function whoApplies({ live, appliers }: SnapshotSources, object: LocatedO
 }
 
 /** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
-function toldTimes({ live, readAt, ...answer }: WithObject): readonly (string | number)[] {
+function listShownTimestamps({ live, readAt, ...answer }: AnswerWithObject): readonly (string | number)[] {
   const deletedAt = stringAt(live.object, "metadata", "deletionTimestamp");
   return [...(deletedAt === undefined ? [] : [deletedAt]), ...(answer.state === "live" && answer.stale !== undefined ? [readAt] : [])];
 }
 
-export function factsOf(
+export function collectSnapshotFacts(
   sources: SnapshotSources,
   object: LocatedObject,
-  { applier, deployer, times }: Who,
+  { applier, deployer, times }: ResolvedApplier,
   { duplicates, provided }: ApplySet,
-): Facts {
+): SnapshotFacts {
   const { live, definitions, namespaces, pruning } = sources;
   const now = sources.clock();
   const { file, part, item, summary } = object;
@@ -119,7 +119,7 @@ export function factsOf(
     known,
     duplicate: duplicates.get(part)?.get(item),
     now,
-    ages: times.map((time) => age(time, now)).join(),
+    ages: times.map((time) => formatAge(time, now)).join(),
     config: sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployer]), { target: file.target, key }),
     ...(replaces.length > 0 && { replaces }),
     ...(trouble !== undefined && { namespaceTrouble: trouble }),
@@ -129,11 +129,11 @@ export function factsOf(
 
 /** Whether the object's CRD is one that only the first install applies, while the release already has live objects. */
 function skipsCrd({ live, documentCache }: SnapshotSources, { file, summary }: LocatedObject): boolean {
-  if (file.renderFacts?.[idOf(summary.key)]?.crdOnUpgrade !== "skip") return false;
+  if (file.renderFacts?.[getObjectId(summary.key)]?.crdOnUpgrade !== "skip") return false;
   return file.parts.some((part) => documentCache.summary(part).objects.some(({ key }) => "live" in live.answer(file.target, key)));
 }
 
-export function isSameFacts(a: Facts | undefined, b: Facts | undefined): boolean {
+export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return (
     (a.known === b.known || ("state" in a.known && a.known.state === "off" && isSameText(a.known, b.known))) &&
@@ -147,7 +147,11 @@ export function isSameFacts(a: Facts | undefined, b: Facts | undefined): boolean
   );
 }
 
-export function snapshotOf(sources: SnapshotSources, { file, part, item, summary }: LocatedObject, facts: Facts): Snapshot | undefined {
+export function buildSnapshot(
+  sources: SnapshotSources,
+  { file, part, item, summary }: LocatedObject,
+  facts: SnapshotFacts,
+): Snapshot | undefined {
   const { live, kinds, documentCache, history, namespaceFlag } = sources;
   const document = documentCache.document(part);
   const written = document.objects[item];
@@ -155,8 +159,8 @@ export function snapshotOf(sources: SnapshotSources, { file, part, item, summary
   const { levels, ignores, names, target, rendered } = file;
   const { applier, duplicate, known, now, definesKind } = facts;
   const answer = "state" in known && known.state === "off" ? known : live.answer(target, summary.key);
-  const renderFacts = file.renderFacts?.[idOf(summary.key)];
-  const compared = comparedWith(answer, applier);
+  const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
+  const compared = chooseLiveAnswer(answer, applier);
   return {
     document,
     object:
@@ -173,10 +177,10 @@ export function snapshotOf(sources: SnapshotSources, { file, part, item, summary
     ...resolveDeployment(facts, written.value, compared),
     ...(rendered !== undefined && { rendered }),
     ...(renderFacts !== undefined && { renderFacts }),
-    ...(duplicate !== undefined && { duplicates: duplicatesAt(documentCache, file, duplicate) }),
+    ...(duplicate !== undefined && { duplicates: findDuplicates(documentCache, file, duplicate) }),
     ...(namespaceFlag !== undefined && { namespaceFlag }),
     ...findInLastRelease(facts.config, summary.key, written.value),
-    sharedWith: "live" in compared ? findOtherUnit(withOnlyController(live, file, facts.config), compared.live) : undefined,
+    sharedWith: "live" in compared ? findOtherUnit(restrictToController(live, file, facts.config), compared.live) : undefined,
   };
 }
 
@@ -192,19 +196,20 @@ function findInLastRelease(
 }
 
 /** A file's controller is not taken for the deployer of an object that another one tracks, yet that is how a shared object looks. */
-function withOnlyController(live: LiveStore, file: OpenFile, config: DeployerConfig): DeployerConfig {
+function restrictToController(live: LiveStore, file: OpenFile, config: DeployerConfig): DeployerConfig {
   return config.controller === undefined && file.deployers.length === 1 ? readDeployerConfig(live, file, file.deployers[0]) : config;
 }
 
 /** The parts of a snapshot that depend on the deployer. */
 function resolveDeployment(
-  { applier, config, replaces, namespaceTrouble }: Facts,
+  { applier, config, replaces, namespaceTrouble }: SnapshotFacts,
   manifest: Value,
   answer: LiveAnswer,
 ): Pick<Snapshot, "policy" | "possiblePolicies" | "replaces" | "namespaceTrouble"> {
   const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
   const policy = resolvePolicy(applier, request);
-  const isCreated = namespaceTrouble === "missing" && answer.state === "absent" && policy?.createdNamespace === namespaceIn(answer.source);
+  const isCreated =
+    namespaceTrouble === "missing" && answer.state === "absent" && policy?.createdNamespace === resolveNamespace(answer.source);
   return {
     policy,
     ...(!applier.decided && applier.possible && { possiblePolicies: applier.possible.map((one) => resolvePolicy(one, request)) }),
@@ -214,7 +219,7 @@ function resolveDeployment(
 }
 
 /** Client-side apply ignores ownership, so a saved object without managedFields is sufficient. */
-function comparedWith(answer: LiveAnswer, applier: Applier): LiveAnswer {
+function chooseLiveAnswer(answer: LiveAnswer, applier: Applier): LiveAnswer {
   const isEnough = answer.state === "ownersUnknown" && applier.decided && applier.with !== "server-side";
   return isEnough ? { ...answer, state: "live" } : answer;
 }
@@ -225,7 +230,7 @@ function isSubstituted({ definitions }: SnapshotSources, { path }: OpenFile, { s
   return !optsOutOfVariables(value) && definitions.hasVariables(path);
 }
 
-function duplicatesAt(
+function findDuplicates(
   documentCache: DocumentCache,
   file: OpenFile,
   { before, after }: DuplicateObject,

@@ -2,10 +2,10 @@
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { cached, createUniqueNames } from "../common/maps.ts";
+import { createUniqueNames, getOrCompute } from "../common/maps.ts";
 import { discoveries } from "../deployers/registry.ts";
-import { findWrittenObjects, objectKeyOf, type WrittenObject } from "../files/indexedFile.ts";
-import { partOfRendered } from "../render/kustomize/sources.ts";
+import { findWrittenObjects, getIndexKey, type WrittenObject } from "../files/indexedFile.ts";
+import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { RenderedObject, Rendering } from "../render/model.ts";
 
@@ -29,12 +29,12 @@ export const listBuiltObjects: (rendering: Rendering) => readonly BuiltObject[] 
     const { file = files.keys().next().value ?? "", value: range = { start: 0, end: 0 } } = origin ?? {};
     const all = origin?.isDeclaration
       ? []
-      : cached(writtenByFile, file, () => findWrittenObjects(files.get(file) ?? "", file, discoveries));
+      : getOrCompute(writtenByFile, file, () => findWrittenObjects(files.get(file) ?? "", file, discoveries));
     const start = all.findLast((one) => one.start <= range.start)?.start;
     const inDocument = all.filter((one) => one.start === start && stringAt(one.value, "kind") === kind && !one.key.includes("{{"));
     const written = inDocument.find(({ value }) => stringAt(value, "metadata", "name") === name) ?? inDocument[0];
-    const key = unique(`${file}${written?.key ?? objectKeyOf(object.value)}`).slice(file.length);
+    const key = unique(`${file}${written?.key ?? getIndexKey(object.value)}`).slice(file.length);
     let located: LocatedValue | undefined;
-    return { object, file, key, range: written?.range ?? range, locate: () => (located ??= partOfRendered(object, files)) };
+    return { object, file, key, range: written?.range ?? range, locate: () => (located ??= toLocatedValue(object, files)) };
   });
 });

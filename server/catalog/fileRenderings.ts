@@ -4,7 +4,7 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
-import { cached, indexBy } from "../common/maps.ts";
+import { getOrCompute, indexBy } from "../common/maps.ts";
 import { type ApplyUnit, relativeName } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
 import { kindAndName } from "../files/indexedFile.ts";
@@ -24,7 +24,7 @@ const choose = 'choose one with "overlay" in .field-ownership.yaml';
 export function createFileRenderings(files: Files, finder: UnitFinder, catalog: UnitCatalog): Renderings {
   const renderedWith = memoize((_open: Texts) => new Map<string, Promise<RenderedUnit>>());
   const render = (unit: ApplyUnit, open: Texts): Promise<RenderedUnit> =>
-    cached(renderedWith(open), unit.id, () => catalog.render(unit, { open }));
+    getOrCompute(renderedWith(open), unit.id, () => catalog.render(unit, { open }));
   const nameOf = (place: string): string => relativeName(place, files.reach().repositoryRoots);
   const isPart: Renderings["isPart"] = (file, role) =>
     role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0;
@@ -115,7 +115,7 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
           const { rendering, ...rendered } = await render(unit, texts);
           const objects = rendering.objects.filter((object) => rendered.release !== undefined || setsContent(object, file));
           const omittedObjects = rendering.objects.length - objects.length;
-          cached(found, file, () => []).push({ ...rendered, omittedObjects, rendering: { ...rendering, objects } });
+          getOrCompute(found, file, () => []).push({ ...rendered, omittedObjects, rendering: { ...rendering, objects } });
         }
       }
       return found;

@@ -9,8 +9,8 @@ import { discoveries } from "../deployers/registry.ts";
 import type { Declaration } from "../files/declarations.ts";
 import type { Files } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
-import { kindAndName, objectKeyOf } from "../files/indexedFile.ts";
-import { placesOf } from "../files/repositoryIndex.ts";
+import { getIndexKey, kindAndName } from "../files/indexedFile.ts";
+import { listDeclaredPaths } from "../files/repositoryIndex.ts";
 import type { Refusal } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
@@ -150,9 +150,9 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   /** It is located at the object that generates it, or else at the first file that it applies. */
   async function declareLive(value: Value, owner: Declaration | undefined, root: string): Promise<Declaration | undefined> {
     const declareIn = async (file: string): Promise<Declaration | undefined> =>
-      (await index.declare({ value, key: objectKeyOf(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
+      (await index.declare({ value, key: getIndexKey(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
     const atRoot = await declareIn(path.join(root, ".git"));
-    const [place] = atRoot === undefined ? [] : placesOf(atRoot);
+    const [place] = atRoot === undefined ? [] : listDeclaredPaths(atRoot);
     const file = owner?.file ?? (place && index.findFirstFile(place));
     const declaration = file ? await declareIn(file) : undefined;
     return declaration && { ...declaration, isLive: true };

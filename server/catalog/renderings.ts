@@ -5,7 +5,7 @@ import type { FileRole } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { Release } from "../render/helm/release.ts";
 import { readLayers } from "../render/kustomize/layers.ts";
-import { standsAlone } from "../render/kustomize/renderer.ts";
+import { canRenderLocalPart } from "../render/kustomize/renderer.ts";
 import { type Refusal, Refused, type Rendering } from "../render/model.ts";
 
 /** What a chart is told of the cluster that its unit goes to. */
@@ -63,13 +63,15 @@ export interface RenderedUnit {
 }
 
 /** Lists a kustomization's file and all files that it references, or returns why it can't be read. */
-export async function filesOfKustomization(
+export async function listKustomizationFiles(
   folder: string,
   top: string,
 ): Promise<{ readonly files: readonly string[] } | { readonly problem: string; readonly code: Refusal["code"] }> {
   try {
     const { root, files, leftOut } = await readLayers(folder, { top });
-    return leftOut === undefined || standsAlone(root) ? { files: [...files.keys()] } : { problem: leftOut.refusal.message, code: "remote" };
+    return leftOut === undefined || canRenderLocalPart(root)
+      ? { files: [...files.keys()] }
+      : { problem: leftOut.refusal.message, code: "remote" };
   } catch (error) {
     if (error instanceof Refused) return { problem: error.refusal.message, code: error.refusal.code };
     throw error;

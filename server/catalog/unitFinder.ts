@@ -1,7 +1,7 @@
 /** Finds units from the index alone. A deployer object that several overlays build is one unit for each of them. */
 import path from "node:path";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { cached } from "../common/maps.ts";
+import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { findConfiguredUnits, findUnreleasedChart } from "../deployers/helm/discovery.ts";
 import { type AppliedFolder, findChartDeclarations } from "../files/appliedFolders.ts";
@@ -76,7 +76,7 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
     const { instances } = cachesAt(files.revision());
     const known = bound.get(declaration);
     if (known !== undefined) return [known];
-    return cached(instances, declaration, () => {
+    return getOrCompute(instances, declaration, () => {
       // Ends the recursion where objects apply each other.
       instances.set(declaration, []);
       const appliesItself = files.appliedFoldersOf(declaration.file).some((one) => one.declaration === declaration);
@@ -90,7 +90,7 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
 
   return {
     findUnitsUsing: (file) =>
-      cached(cachesAt(files.revision()).users, file, () => {
+      getOrCompute(cachesAt(files.revision()).users, file, () => {
         const users = findUsers(file, true);
         const chart = users.length > 0 ? [] : findUnreleasedChart(file, files);
         // A kustomization that inflates a chart is indexed under its Chart.yaml.
@@ -100,7 +100,7 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
         const isReleased = chart.some(({ declaredAt }) => findReleasesUsing(declaredAt.file).length > 0);
         return [users, inflating].find(({ length }) => length > 0) ?? (isReleased ? [createUnusedValuesUnit(file, roots())] : chart);
       }),
-    findAllUnitsUsing: (file) => cached(cachesAt(files.revision()).allUsers, file, () => findUsers(file, false)),
+    findAllUnitsUsing: (file) => getOrCompute(cachesAt(files.revision()).allUsers, file, () => findUsers(file, false)),
     findReleasesUsing,
     findInstances,
     findWritten,

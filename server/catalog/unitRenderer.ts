@@ -4,7 +4,7 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
-import { cached } from "../common/maps.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { type ApplyUnit, relativeName } from "../deployers/applyUnit.ts";
 import type { DeployedRendering, UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
@@ -21,7 +21,7 @@ import type { RenderContext } from "../render/renderer.ts";
 import { type BuiltObject, listBuiltObjects } from "./builtObjects.ts";
 import type { ChartTargets, RenderedUnit } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
-import { entryPathOf, toChartSource, withDeclaration } from "./units.ts";
+import { getEntryPath, toChartSource, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
 import { createObjectReader, locateUnwritten } from "./writtenObjects.ts";
 
@@ -85,7 +85,7 @@ export function createUnitRenderer(
     const { file, objectKey: key, range } = written;
     const run = runOf(context.open ?? context);
     const ancestors = await Promise.all(
-      listAncestors(unit.parent).map((above) => cached(run.parents, above.id, () => render(above, { ...context, trace: "fields" }))),
+      listAncestors(unit.parent).map((above) => getOrCompute(run.parents, above.id, () => render(above, { ...context, trace: "fields" }))),
     );
     const repository = await files.index.repositoryOf(file);
     const notes: string[] = [];
@@ -106,7 +106,8 @@ export function createUnitRenderer(
     const isOwn = (built: BuiltObject): boolean => built.file === file && built.key === key;
 
     async function renderObject(object: LocatedValue | undefined): Promise<Outcome> {
-      const declared = object && (await cached(run.declared, object, () => files.index.declare({ value: object.value, key, range }, file)));
+      const declared =
+        object && (await getOrCompute(run.declared, object, () => files.index.declare({ value: object.value, key, range }, file)));
       const declaration = declared?.find(({ variant }) => variant === written.variant);
       const discovery = declaration && discoveries.find((one) => one.accepts(declaration));
       // An overlay deletes the object, so it applies nothing.
@@ -165,7 +166,7 @@ export function createUnitRenderer(
     return {
       unit: release === undefined ? unit : { ...unit, source: unit.declaration ? toChartSource(release) : { kind: "chart", release } },
       name: unit.name,
-      path: entryPathOf(unit),
+      path: getEntryPath(unit),
       by: unit.deployer,
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside },

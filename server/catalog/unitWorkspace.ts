@@ -5,11 +5,11 @@ import { stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { markUnresolvedValues } from "../deployers/chartValues.ts";
 import type { UnitWorkspace } from "../deployers/discovery.ts";
 import type { Files } from "../files/files.ts";
-import { isWithin, levelsBetween } from "../files/findFiles.ts";
-import { codeOf } from "../files/regularFile.ts";
+import { countLevelsBetween, isWithin } from "../files/findFiles.ts";
+import { getErrorCode } from "../files/regularFile.ts";
 import { readTextWithin } from "../files/repository.ts";
-import { unreadWords } from "../render/kustomize/inputFiles.ts";
-import { partOfRendered } from "../render/kustomize/sources.ts";
+import { describeReadError } from "../render/kustomize/inputFiles.ts";
+import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import { Refused, type RenderedObject, type Rendering } from "../render/model.ts";
 import { refuseAt, throwRefusal, toRefusal } from "../render/refusals.ts";
@@ -46,8 +46,8 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
     try {
       text = isWithin(file, top) ? (open.get(file) ?? (await readTextWithin(file, top, maxBytes - bytes))) : undefined;
     } catch (error) {
-      if (["ENOENT", "ENOTDIR", "ENOTFILE"].includes(codeOf(error))) return undefined;
-      throw new Refused("broken", `${name} ${unreadWords(error)}`, inputs.file);
+      if (["ENOENT", "ENOTDIR", "ENOTFILE"].includes(getErrorCode(error))) return undefined;
+      throw new Refused("broken", `${name} ${describeReadError(error)}`, inputs.file);
     }
     if (text === undefined) throw new Refused("outside", `${name} lies outside of the repository`, inputs.file);
     bytes += text.length;
@@ -57,7 +57,7 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
 
   /** Undefined where a patch may change the object, or the nearest ones differ. */
   async function findWritten(candidates: readonly string[], matches: (object: Value) => boolean): Promise<LocatedValue | undefined> {
-    const distanceOf = (file: string): number => (file === inputs.file ? -1 : levelsBetween(inputs.file, file));
+    const distanceOf = (file: string): number => (file === inputs.file ? -1 : countLevelsBetween(inputs.file, file));
     const byDistance = candidates.map((file) => ({ file, distance: distanceOf(file) })).sort((a, b) => a.distance - b.distance);
     const found: LocatedValue[] = [];
     let nearest = Number.POSITIVE_INFINITY;
@@ -68,7 +68,7 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
       found.push(...inputs.parse(file, text).filter(({ value }) => matches(value)));
       if (found.length > 0) nearest = distance;
     }
-    return onlyOne(found);
+    return findUniqueDeclaration(found);
   }
 
   function accept(rendering: Rendering): Rendering {
@@ -91,7 +91,7 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
         const built = rendering.objects.find(({ value }) => matches(value));
         if (built === undefined) continue;
         recordSourceTexts(built, rendering, texts);
-        return partOfRendered(built, rendering.files);
+        return toLocatedValue(built, rendering.files);
       }
       const indexed = files.index.findFilesWith(kind, name).filter((file) => isWithin(file, repository.top));
       const candidates = new Set([...(ancestors.length === 0 ? [inputs.file] : []), ...indexed]);
@@ -125,7 +125,7 @@ export function recordSourceTexts({ sources }: RenderedObject, { files }: Render
 }
 
 /** Copies for several clusters count as one where they have the same content. */
-function onlyOne([first, ...others]: readonly LocatedValue[]): LocatedValue | undefined {
+function findUniqueDeclaration([first, ...others]: readonly LocatedValue[]): LocatedValue | undefined {
   const contentOf = (object: LocatedValue | undefined): Value =>
     ["spec", "data", "stringData"].map((key) => valueAt(object?.value, key) ?? null);
   return others.every((other) => equalValues(contentOf(other), contentOf(first))) ? first : undefined;

@@ -40,7 +40,7 @@ export function withDeclaration({ id, parent }: Pick<ApplyUnit, "id" | "parent">
     id,
     name,
     tool,
-    source: sourceOf(declaration),
+    source: toUnitSource(declaration),
     declaredAt: { file, range },
     declaration,
     ...(deployer && { deployer }),
@@ -53,7 +53,7 @@ export function isSameDeclaration(a: Declaration, b: Declaration): boolean {
   return a.file === b.file && a.objectKey === b.objectKey && a.variant === b.variant;
 }
 
-function sourceOf({ name, sources, unavailable }: Declaration): UnitSource {
+function toUnitSource({ name, sources, unavailable }: Declaration): UnitSource {
   if (unavailable !== undefined) return { kind: "unavailable", ...unavailable };
   const chart = sources.find(({ reads }) => reads === "chart");
   if (chart !== undefined)
@@ -68,7 +68,7 @@ export function toChartSource(release: ReleaseRequest): UnitSource {
 }
 
 /** The path by which `.field-ownership.yaml` configures the unit. */
-export function entryPathOf({ source, declaredAt }: ApplyUnit): string {
+export function getEntryPath({ source, declaredAt }: ApplyUnit): string {
   if (source.kind === "kustomization") return path.join(source.folder, "kustomization.yaml");
   return source.kind === "chart" && path.isAbsolute(source.release.chart) ? findChartFile(source.release.chart) : declaredAt.file;
 }

@@ -6,7 +6,7 @@ import { parseObjects } from "../deployers/locatedFields.ts";
 import { discoveries } from "../deployers/registry.ts";
 import type { Declaration } from "../files/declarations.ts";
 import { findWrittenObjects, type WrittenObject } from "../files/indexedFile.ts";
-import { documentsIn, type LocatedValue, wholeFile } from "../render/locatedValues.ts";
+import { type LocatedValue, locateWholeFile, parseLocatedDocuments } from "../render/locatedValues.ts";
 import { Refused } from "../render/model.ts";
 
 /** Both methods throw `Refused`. */
@@ -44,8 +44,8 @@ export function createObjectReader(): ObjectReader {
 
 /** An object that exists in the cluster only: all its fields are located at its declaration. */
 export function locateUnwritten(declaration: Declaration, text: string): LocatedValue {
-  const place = { ...wholeFile(declaration.file, text), isOnePlace: true, rangeOf: () => declaration.range };
-  return documentsIn(printJson(declaration.value), place)[0] ?? refuseMissing(declaration);
+  const place = { ...locateWholeFile(declaration.file, text), isOnePlace: true, rangeOf: () => declaration.range };
+  return parseLocatedDocuments(printJson(declaration.value), place)[0] ?? refuseMissing(declaration);
 }
 
 function refuseMissing({ name, file }: Declaration): never {

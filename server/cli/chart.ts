@@ -12,10 +12,10 @@ import { listSentObjects } from "../plan/summary.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { ChartFlags, CheckOptions } from "./arguments.ts";
 import { type Input, readInputs } from "./inputs.ts";
-import type { Environment, Subject } from "./model.ts";
+import type { CheckSubject, Environment } from "./model.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
-export async function readRelease(flags: ChartFlags, options: CheckOptions, environment: Environment): Promise<Subject> {
+export async function readRelease(flags: ChartFlags, options: CheckOptions, environment: Environment): Promise<CheckSubject> {
   const { cwd } = environment;
   const { inputs, problems } = await readInputs(flags.values, { ...environment, recursive: false });
   if (problems.length > 0) return { inputs: [], problems };
@@ -72,7 +72,7 @@ function chooseConfigured(
 }
 
 /** Better flags for a release whose name was guessed, if the live objects contradict the guess. The plan must have states. */
-export function correctGuess(flags: ChartFlags, { unit, objects }: Plan): ChartFlags | undefined {
+export function correctGuessedRelease(flags: ChartFlags, { unit, objects }: Plan): ChartFlags | undefined {
   const existing = objects.flatMap(({ states }) => states?.before ?? []);
   const names = existing.flatMap(({ object }) => stringAt(object, "metadata", "annotations", "meta.helm.sh/release-name") ?? []);
   if (names.length > 0) return names.includes(unit.name) ? undefined : { ...flags, release: names[0] };

@@ -8,8 +8,8 @@ import { readdir, stat } from "node:fs/promises";
 import { Socket } from "node:net";
 import path from "node:path";
 import type { Readable } from "node:stream";
-import { type Definition, definitionsIn } from "../files/customKinds.ts";
-import { codeOf, readRegularFile, statRegularFile, withCode } from "../files/regularFile.ts";
+import { type Crd, parseCrds } from "../files/customKinds.ts";
+import { createErrorWithCode, getErrorCode, readRegularFile, statRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 
 export interface Input {
@@ -37,17 +37,17 @@ const maxBytes = maxMegabytes * 1024 * 1024;
 /** The number of concurrent reads, which are I/O-bound. */
 const maxAtOnce = 16;
 
-export interface Reading {
+export interface ReadOptions {
   readonly cwd: string;
   readonly recursive: boolean;
   readonly stdin: () => Promise<Uint8Array>;
 }
 
-type Named = Omit<Input, "text">;
+type InputName = Omit<Input, "text">;
 
 /** Reads every name: a file, a folder, or `-` for stdin. A file named twice is read once. */
-export async function readInputs(names: readonly string[], reading: Reading): Promise<Inputs> {
-  const listed: (Named | { readonly problem: string })[] = [];
+export async function readInputs(names: readonly string[], reading: ReadOptions): Promise<Inputs> {
+  const listed: (InputName | { readonly problem: string })[] = [];
   const seen = new Set<string | undefined>();
   for (const name of names) {
     for (const found of await listFiles(name, reading)) {
@@ -72,19 +72,19 @@ export async function readInputs(names: readonly string[], reading: Reading): Pr
 }
 
 interface GivenDefinitions {
-  readonly definitions: readonly Definition[];
+  readonly definitions: readonly Crd[];
   /** One message for each input that is unreadable or contains no CRD. */
   readonly problems: readonly string[];
 }
 
 /** Reads the CRDs in these files and folders. */
-export async function givenDefinitions(names: readonly string[], reading: Reading): Promise<GivenDefinitions> {
-  const definitions: Definition[] = [];
+export async function readCrdFiles(names: readonly string[], reading: ReadOptions): Promise<GivenDefinitions> {
+  const definitions: Crd[] = [];
   const problems: string[] = [];
   for (const name of names) {
     const { inputs, problems: unread } = await readInputs([name], reading);
-    const found = inputs.map((input) => ({ ...definitionsIn(input.text, undefined), file: input.name }));
-    const broken = found.flatMap(({ file, problem }) => (problem === undefined ? [] : [cannotReadAll(file, problem)]));
+    const found = inputs.map((input) => ({ ...parseCrds(input.text, undefined), file: input.name }));
+    const broken = found.flatMap(({ file, problem }) => (problem === undefined ? [] : [describePartlyUnreadable(file, problem)]));
     const own = found.flatMap((one) => one.definitions);
     const wrong = [...unread, ...broken];
     if (own.length + wrong.length === 0) wrong.push(`no CustomResourceDefinition (apiextensions.k8s.io/v1) in ${name}`);
@@ -94,17 +94,18 @@ export async function givenDefinitions(names: readonly string[], reading: Readin
   return { definitions, problems };
 }
 
-async function readOne(named: Named, { stdin }: Reading): Promise<Input | { readonly problem: string }> {
+async function readOne(named: InputName, { stdin }: ReadOptions): Promise<Input | { readonly problem: string }> {
   const { name, path: file, isNamed } = named;
   try {
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
     const text = decodeText(bytes, { fatal: true });
     // Empty stdin usually means that the upstream command failed, so it must not pass the check.
-    if (file === undefined && text.trim() === "") return { problem: cannotRead(name, "it is empty; did the previous command fail?") };
+    if (file === undefined && text.trim() === "")
+      return { problem: describeUnreadable(name, "it is empty; did the previous command fail?") };
     // UTF-16 without a BOM decodes as UTF-8 full of NUL characters, which is not YAML.
-    return text.includes("\0") ? { problem: cannotRead(name, notUtf8) } : { ...named, text };
+    return text.includes("\0") ? { problem: describeUnreadable(name, notUtf8) } : { ...named, text };
   } catch (error) {
-    return { problem: cannotRead(name, reasonOf(error)) };
+    return { problem: describeUnreadable(name, describeReadError(error)) };
   }
 }
 
@@ -128,7 +129,7 @@ function readNow(fd: number, into: Buffer): number | undefined {
   try {
     return readSync(fd, into);
   } catch (error) {
-    if (codeOf(error) === "EAGAIN") return undefined;
+    if (getErrorCode(error) === "EAGAIN") return undefined;
     throw error;
   }
 }
@@ -140,12 +141,12 @@ export async function readStream(stream: Readable): Promise<Buffer> {
   for await (const chunk of stream) {
     chunks.push(chunk);
     size += chunk.length;
-    if (size > maxBytes) throw withCode("EFBIG");
+    if (size > maxBytes) throw createErrorWithCode("EFBIG");
   }
   return Buffer.concat(chunks);
 }
 
-async function listFiles(name: string, { cwd, recursive }: Reading): Promise<readonly (Named | { readonly problem: string })[]> {
+async function listFiles(name: string, { cwd, recursive }: ReadOptions): Promise<readonly (InputName | { readonly problem: string })[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const given = path.resolve(cwd, name);
   try {
@@ -157,14 +158,14 @@ async function listFiles(name: string, { cwd, recursive }: Reading): Promise<rea
       .sort();
     if (files.length > 0) return files.map((file) => ({ name: file, path: path.resolve(cwd, file), isNamed: false }));
     const hint = recursive ? "" : "; add -R to include subfolders";
-    return [{ problem: cannotRead(name, `no ${extensions.join(", ")} file in this folder${hint}`) }];
+    return [{ problem: describeUnreadable(name, `no ${extensions.join(", ")} file in this folder${hint}`) }];
   } catch (error) {
-    return [{ problem: cannotRead(name, reasonOf(error)) }];
+    return [{ problem: describeUnreadable(name, describeReadError(error)) }];
   }
 }
 
-function reasonOf(error: unknown): string {
-  const code = codeOf(error);
+function describeReadError(error: unknown): string {
+  const code = getErrorCode(error);
   switch (code) {
     case "ENOENT":
       return noSuchFile;
@@ -187,9 +188,9 @@ function reasonOf(error: unknown): string {
 export const noSuchFile = "no such file or folder";
 const notUtf8 = "not UTF-8 text";
 
-export const cannotRead = (name: string, reason: string): string => `cannot read ${name}: ${reason}`;
+export const describeUnreadable = (name: string, reason: string): string => `cannot read ${name}: ${reason}`;
 
-export const cannotReadAll = (name: string, reason: string): string => `cannot read all of ${name}: ${reason}`;
+export const describePartlyUnreadable = (name: string, reason: string): string => `cannot read all of ${name}: ${reason}`;
 
 /** kubectl skips such a file, but it deploys releases, which must not go unmentioned. */
 function isHelmfileTemplate({ name, parentPath }: { readonly name: string; readonly parentPath: string }): boolean {

@@ -10,7 +10,7 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotChecked, SourceLocation } from "../deployers/applyUnit.ts";
 import type { DecidingRelease, Plan, PlanAction, PlannedFinding, VerifyReport } from "../model/plan.ts";
 import { type ActionCounts, countActions, listFindings, listSentObjects, listSkipped, type SentObject } from "../plan/summary.ts";
-import { type PlanRun, type Tally, tally } from "./model.ts";
+import { countRun, type PlanRun, type RunCounts } from "./model.ts";
 
 /** The JSON output of `check`. */
 export interface JsonReport {
@@ -19,7 +19,7 @@ export interface JsonReport {
   /** Documents that are not checked, and why. */
   readonly leftOut: readonly JsonLeftOut[];
   readonly units: readonly JsonUnit[];
-  readonly summary: Tally;
+  readonly summary: RunCounts;
 }
 
 /** One apply and what it does to each object. */
@@ -91,41 +91,41 @@ export interface JsonObjectReport {
 }
 
 /** Builds the report: all findings, including hints, and how each object was compared. */
-export function jsonReport(run: PlanRun): JsonReport {
+export function buildJsonReport(run: PlanRun): JsonReport {
   const { plans, nameOf } = run;
   return {
-    findings: plans.flatMap((plan) => listFindings([plan]).map((finding) => jsonFinding(run, plan, finding))),
-    objects: listSentObjects(plans).map((object) => jsonObject(nameOf(object.file), object)),
-    leftOut: plans.flatMap((plan) => listSkipped(plan).map((one) => ({ ...jsonLocation(run, plan, one), reason: one.reason }))),
-    units: plans.map((plan) => jsonUnit(run, plan)),
-    summary: tally(run),
+    findings: plans.flatMap((plan) => listFindings([plan]).map((finding) => toJsonFinding(run, plan, finding))),
+    objects: listSentObjects(plans).map((object) => toJsonObject(nameOf(object.file), object)),
+    leftOut: plans.flatMap((plan) => listSkipped(plan).map((one) => ({ ...toJsonLocation(run, plan, one), reason: one.reason }))),
+    units: plans.map((plan) => toJsonUnit(run, plan)),
+    summary: countRun(run),
   };
 }
 
-function jsonUnit(run: PlanRun, plan: Plan): JsonUnit {
+function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
   const { id, name, tool, source, declaredAt } = plan.unit;
   return {
     id,
     name,
     tool,
     source: source.kind,
-    ...jsonLocation(run, plan, declaredAt),
+    ...toJsonLocation(run, plan, declaredAt),
     objects: plan.objects.map((one) => ({
-      object: jsonKey(one.object),
+      object: toJsonKey(one.object),
       action: one.action,
-      ...jsonLocation(run, plan, one),
+      ...toJsonLocation(run, plan, one),
       ...one.notChecked,
     })),
-    notChecked: plan.gaps.map(({ file, range, ...why }) => ({ ...jsonLocation(run, plan, { file, range }), ...why })),
+    notChecked: plan.gaps.map(({ file, range, ...why }) => ({ ...toJsonLocation(run, plan, { file, range }), ...why })),
     summary: countActions([plan]),
   };
 }
 
-function jsonLocation({ nameOf }: PlanRun, plan: Plan, { file, range }: SourceLocation): JsonLocation {
-  return { file: nameOf(file), line: jsonPosition(plan, file, range.start).line };
+function toJsonLocation({ nameOf }: PlanRun, plan: Plan, { file, range }: SourceLocation): JsonLocation {
+  return { file: nameOf(file), line: toJsonPosition(plan, file, range.start).line };
 }
 
-function jsonFinding({ nameOf }: PlanRun, plan: Plan, finding: PlannedFinding): JsonFinding {
+function toJsonFinding({ nameOf }: PlanRun, plan: Plan, finding: PlannedFinding): JsonFinding {
   return {
     code: finding.code,
     severity: finding.severity,
@@ -133,29 +133,29 @@ function jsonFinding({ nameOf }: PlanRun, plan: Plan, finding: PlannedFinding): 
     advice: finding.advice,
     unit: plan.unit.id,
     file: nameOf(finding.file),
-    range: { start: jsonPosition(plan, finding.file, finding.range.start), end: jsonPosition(plan, finding.file, finding.range.end) },
+    range: { start: toJsonPosition(plan, finding.file, finding.range.start), end: toJsonPosition(plan, finding.file, finding.range.end) },
     path: printPath(finding.path),
-    object: jsonKey(finding.object),
-    managers: finding.managers.map(jsonManager),
+    object: toJsonKey(finding.object),
+    managers: finding.managers.map(toJsonManager),
     certainty: finding.certainty,
   };
 }
 
-export function jsonManager({ manager, operation, apiVersion, subresource, time }: Omit<ManagedFieldsEntry, "fields">): JsonManager {
+export function toJsonManager({ manager, operation, apiVersion, subresource, time }: Omit<ManagedFieldsEntry, "fields">): JsonManager {
   return { manager, operation, apiVersion, subresource, time };
 }
 
-function jsonPosition({ texts }: Plan, file: string, offset: number): JsonPosition {
+function toJsonPosition({ texts }: Plan, file: string, offset: number): JsonPosition {
   const { line, column } = texts.positionAt(file, offset);
   return { line: line + 1, column: column + 1 };
 }
 
-function jsonObject(file: string, report: SentObject): JsonObjectReport {
+function toJsonObject(file: string, report: SentObject): JsonObjectReport {
   const { object, applier, live, verdict, serverMessage, notJudged, release, verified } = report;
   return {
-    object: jsonKey(object),
+    object: toJsonKey(object),
     file,
-    as: jsonApplier(applier),
+    as: toJsonApplier(applier),
     live: live.state,
     verdict: verdict ?? null,
     message: serverMessage ?? null,
@@ -165,11 +165,11 @@ function jsonObject(file: string, report: SentObject): JsonObjectReport {
   };
 }
 
-function jsonApplier(as: Applier): JsonObjectReport["as"] {
+function toJsonApplier(as: Applier): JsonObjectReport["as"] {
   if (!as.decided) return { manager: null, with: null, force: null, inferred: true, evidence: as.evidence };
   return { manager: as.manager, with: as.with, force: as.force, inferred: as.inferred, evidence: as.evidence };
 }
 
-function jsonKey({ apiVersion, kind, namespace, name }: ObjectKey): ObjectKey {
+function toJsonKey({ apiVersion, kind, namespace, name }: ObjectKey): ObjectKey {
   return { apiVersion, kind, namespace, name };
 }

@@ -4,10 +4,10 @@ import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
-import { keyName, sourceName } from "../../shared/ownership/words.ts";
+import { formatObjectKey, nameLiveSource } from "../../shared/ownership/words.ts";
 import type { KnownLiveObject } from "../features/liveObject.ts";
 import { processDigest } from "../files/processDigest.ts";
-import { savedAnswer } from "../live/liveAnswers.ts";
+import { toSavedAnswer } from "../live/liveAnswers.ts";
 import type { Plan } from "../model/plan.ts";
 import { explainNoLiveObject } from "../queries/liveDocuments.ts";
 import type { CheckOptions, ClusterOptions } from "./arguments.ts";
@@ -82,7 +82,7 @@ export async function readLiveObjects(options: ObjectOptions, original: Environm
   if (!areSaved) return collect(plans, options, environment);
   const objects = written.flatMap(({ name, value }, index) => {
     const snapshot = plans[0]?.objects[index]?.snapshot;
-    return snapshot === undefined ? [] : { ...snapshot, live: savedAnswer(maskSecret(value, processDigest), name, Number.NaN) };
+    return snapshot === undefined ? [] : { ...snapshot, live: toSavedAnswer(maskSecret(value, processDigest), name, Number.NaN) };
   });
   return { objects, exitCode: exitCodes.clean };
 }
@@ -97,7 +97,7 @@ function collect(plans: readonly Plan[], options: ObjectOptions, { stderr }: Env
       objects.push({ ...snapshot, live });
       continue;
     }
-    printLine(stderr, `error: ${describeUnavailable(live, keyName(object))}`);
+    printLine(stderr, `error: ${describeUnavailable(live, formatObjectKey(object))}`);
     exitCode = Math.max(exitCode, live.state === "absent" || options.live !== undefined ? exitCodes.findings : exitCodes.unreachable);
   }
   return { objects, exitCode };
@@ -105,6 +105,6 @@ function collect(plans: readonly Plan[], options: ObjectOptions, { stderr }: Env
 
 function describeUnavailable(live: LiveAnswer, name: string): string {
   if ("live" in live) return `${name} was saved without --show-managed-fields`;
-  if (live.state === "absent") return `${name} was not found in ${sourceName(live.source)}. Check its name, -n and --context`;
+  if (live.state === "absent") return `${name} was not found in ${nameLiveSource(live.source)}. Check its name, -n and --context`;
   return explainNoLiveObject(live, name).problem;
 }

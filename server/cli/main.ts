@@ -8,7 +8,7 @@ import path from "node:path";
 import { setFlagsFromString } from "node:v8";
 import type { Cluster } from "../cluster/ports.ts";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
-import { cannotRead, noSuchFile, readStream } from "./inputs.ts";
+import { describeUnreadable, noSuchFile, readStream } from "./inputs.ts";
 import { type Environment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
 import { run } from "./run.ts";
@@ -31,8 +31,8 @@ const environment: Omit<Environment, "cwd"> = {
   stderr: (text) => process.stderr.write(text),
   stdin: () => readStream(process.stdin),
   now: Date.now,
-  cluster,
-  version: () => packageVersion(realpathSync(process.argv[1] ?? ".")),
+  cluster: loadCluster,
+  version: () => findPackageVersion(realpathSync(process.argv[1] ?? ".")),
 };
 
 start().then(
@@ -50,14 +50,14 @@ start().then(
 );
 
 async function start(): Promise<number> {
-  const cwd = currentFolder();
+  const cwd = getWorkingDirectory();
   if (cwd !== undefined) return run(process.argv.slice(2), { ...environment, cwd });
-  printLine(environment.stderr, `error: ${cannotRead(".", noSuchFile)}`);
+  printLine(environment.stderr, `error: ${describeUnreadable(".", noSuchFile)}`);
   return exitCodes.usage;
 }
 
 /** Returns undefined if the working directory was deleted. */
-function currentFolder(): string | undefined {
+function getWorkingDirectory(): string | undefined {
   try {
     return process.cwd();
   } catch {
@@ -65,7 +65,7 @@ function currentFolder(): string | undefined {
   }
 }
 
-async function cluster(requestTimeoutMs?: number): Promise<Cluster> {
+async function loadCluster(requestTimeoutMs?: number): Promise<Cluster> {
   try {
     return (await import("../cluster/main.ts")).createBatchCluster(requestTimeoutMs);
   } catch (error) {
@@ -76,15 +76,15 @@ async function cluster(requestTimeoutMs?: number): Promise<Cluster> {
 }
 
 /** Reads the version from the nearest package.json above a file, which works for the sources, the bundle and the npm package. */
-function packageVersion(file: string): string {
+function findPackageVersion(file: string): string {
   for (let folder = path.dirname(file); ; folder = path.dirname(folder)) {
-    const version = versionIn(path.join(folder, "package.json"));
+    const version = readPackageVersion(path.join(folder, "package.json"));
     if (version !== undefined) return version;
     if (folder === path.dirname(folder)) return "unknown";
   }
 }
 
-function versionIn(file: string): string | undefined {
+function readPackageVersion(file: string): string | undefined {
   try {
     const content: unknown = JSON.parse(readFileSync(file, "utf8"));
     const version = typeof content === "object" && content !== null && "version" in content ? content.version : undefined;

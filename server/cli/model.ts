@@ -40,7 +40,7 @@ export const exitCodes = {
 } as const;
 
 /** The files that a command line names. */
-export interface Subject extends Inputs {
+export interface CheckSubject extends Inputs {
   /** The unit that `-k` or `--helm` names. */
   readonly unit?: ApplyUnit;
   /** Only rendering shows whether the kustomization can be read: it needs charts or remote bases. */
@@ -63,7 +63,7 @@ export interface PlanRun {
 }
 
 /** The summary counts of a check. */
-export interface Tally {
+export interface RunCounts {
   readonly files: number;
   readonly objects: number;
   /** Objects that were compared with a live object, or found to be new. */
@@ -76,7 +76,7 @@ export interface Tally {
   readonly hints: number;
 }
 
-export function tally({ plans, fileCount }: PlanRun): Tally {
+export function countRun({ plans, fileCount }: PlanRun): RunCounts {
   const objects = listSentObjects(plans);
   const findings = listFindings(plans);
   const count = (severity: Severity): number => findings.filter((finding) => finding.severity === severity).length;

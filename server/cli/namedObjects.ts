@@ -1,15 +1,15 @@
 /** Opens a session on objects that are known only by name, as a manifest that holds just their identities. */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
-import { kindsOfCrd } from "../../shared/schema/fromCrd.ts";
-import { bundledKindCalled, isCalled, type NamedKind } from "../../shared/schema/kindNames.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
+import { findBundledKindByName, isCalled, type NamedKind } from "../../shared/schema/kindNames.ts";
 import type { KindName } from "../cluster/ports.ts";
 import type { Session } from "../model/session.ts";
 import { openSession } from "../service/factory.ts";
 import type { ClusterOptions } from "./arguments.ts";
-import { givenDefinitions, readInputs } from "./inputs.ts";
+import { readCrdFiles, readInputs } from "./inputs.ts";
 import type { Environment } from "./model.ts";
-import { savedFiles, toWorkspaceOptions } from "./workspaceOptions.ts";
+import { toSavedFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
 
 export const stubUri = "object";
 
@@ -23,22 +23,22 @@ export async function openNamedObjects(
 ): Promise<Session | Problem> {
   const reading = { ...environment, recursive: false };
   const saved = await readInputs(options.live === undefined ? [] : [options.live], reading);
-  const { definitions, problems } = await givenDefinitions(options.crds, reading);
+  const { definitions, problems } = await readCrdFiles(options.crds, reading);
   const [problem] = [...saved.problems, ...problems];
   if (problem !== undefined) return { problem };
   const offline: readonly NamedKind[] = [
-    ...definitions.flatMap(({ crd }) => kindsOfCrd(crd)),
-    ...saved.inputs.flatMap((input) => documentsAsKubectl(input.text).documents.map(kindOf)),
+    ...definitions.flatMap(({ crd }) => readCrdKinds(crd)),
+    ...saved.inputs.flatMap((input) => readDocumentsAsKubectl(input.text).documents.map(resolveKind)),
   ];
   const asked = { ...options, recursive: false, fieldManager: undefined, applyWith: undefined, forceConflicts: false };
-  const workspace = toWorkspaceOptions(asked, { ...(await savedFiles(asked, environment.cwd)), definitions }, environment);
+  const workspace = toWorkspaceOptions(asked, { ...(await toSavedFilesOptions(asked, environment.cwd)), definitions }, environment);
   const session = openSession(
     options.isOffline ? { ...workspace, settings: { ...workspace.settings, "cluster.connect": "off" } } : workspace,
   );
   const open = (text: string): void => session.open({ uri: stubUri, path: undefined, text, version: 1 });
   open("");
   const findKind = async (type: string): Promise<KindName | undefined> =>
-    bundledKindCalled(type) ?? offline.find((kind) => isCalled(type, kind)) ?? session.findKind(stubUri, type);
+    findBundledKindByName(type) ?? offline.find((kind) => isCalled(type, kind)) ?? session.findKind(stubUri, type);
   const stubs = typeof named === "string" ? [await resolveReference(named, findKind)] : named.map(toStub);
   const failed = stubs.find((stub): stub is Problem => "problem" in stub);
   if (failed !== undefined) {
@@ -57,7 +57,7 @@ export async function openNamedObjects(
 }
 
 function toStub(object: Value): object | Problem {
-  const { apiVersion, kind } = kindOf(object);
+  const { apiVersion, kind } = resolveKind(object);
   const [name, namespace] = ["name", "namespace"].map((key) => stringAt(object, "metadata", key));
   if (apiVersion === "" || kind === "" || name === undefined) return { problem: "name the object as TYPE/NAME" };
   return { apiVersion, kind, metadata: { name, namespace } };
@@ -72,6 +72,6 @@ async function resolveReference(reference: string, findKind: (type: string) => P
     : { apiVersion: found.apiVersion, kind: found.kind, metadata: { name } };
 }
 
-function kindOf(object: Value): KindName {
+function resolveKind(object: Value): KindName {
   return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "" };
 }

@@ -1,26 +1,28 @@
 /** The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check. */
 
 import type { Applier } from "../../shared/ownership/snapshot.ts";
-import { keyName, likelyApplier } from "../../shared/ownership/words.ts";
+import { describeLikelyApplier, formatObjectKey } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
-import { applyText } from "../features/objectStatus.ts";
+import { describeApplier } from "../features/objectStatus.ts";
 import type { LiveStatus, Plan } from "../model/plan.ts";
 import { listSentObjects, listSkipped, type SentObject } from "../plan/summary.ts";
 import type { PlanRun } from "./model.ts";
 
 /** All notes, in the order of the files. `saved`: where the live objects were looked for, if not in a cluster. */
-export function notes({ plans, nameOf }: PlanRun, saved: string | undefined): string[] {
+export function listNotes({ plans, nameOf }: PlanRun, saved: string | undefined): string[] {
   const reports = listSentObjects(plans);
   const broken = plans.flatMap(({ leftOut }) => leftOut.filter((one) => one.broken));
   return [
     ...new Set(broken.map(({ file, reason }) => `error: ${nameOf(file)}: ${reason}`)),
     ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
     ...new Set(plans.flatMap((plan) => plan.notes ?? []).map((text) => `note: ${text}`)),
-    ...gathered(reports.flatMap(({ object, applier, live }) => (live.state === "live" ? applierNote(keyName(object), applier) : []))),
-    ...gathered(reports.flatMap(releaseNote)),
-    ...gathered(reports.flatMap(schemaNote)),
-    ...gathered(reports.flatMap(({ object, live }) => liveNote(keyName(object), live, saved))),
-    ...gathered(plans.flatMap((plan) => skippedNotes(plan, nameOf))),
+    ...groupNotes(
+      reports.flatMap(({ object, applier, live }) => (live.state === "live" ? noteApplier(formatObjectKey(object), applier) : [])),
+    ),
+    ...groupNotes(reports.flatMap(noteUnreadRelease)),
+    ...groupNotes(reports.flatMap(noteMissingSchema)),
+    ...groupNotes(reports.flatMap(({ object, live }) => noteMissingLiveObject(formatObjectKey(object), live, saved))),
+    ...groupNotes(plans.flatMap((plan) => noteSkipped(plan, nameOf))),
   ];
 }
 
@@ -31,51 +33,51 @@ interface Note {
   readonly text: (subject: string) => string;
 }
 
-function gathered(all: readonly Note[]): string[] {
+function groupNotes(all: readonly Note[]): string[] {
   const groups = [...groupBy(all, ({ group }) => group).values()];
   return groups.map(([{ subject, text }, ...others]) => text(others.length === 0 ? subject : `${subject} and ${others.length} more`));
 }
 
 /** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */
-function applierNote(subject: string, as: Applier): Note[] {
+function noteApplier(subject: string, as: Applier): Note[] {
   if (as.decided) {
     if (!as.inferred) return [];
-    const way = applyText(as);
+    const way = describeApplier(as);
     return [{ group: way, subject, text: (of) => `applies ${way}: ${of} (${as.evidence})` }];
   }
   if (as.isExempt) return [{ group: as.evidence, subject, text: (of) => `not applied: ${of}; ${as.evidence}` }];
   if (!as.ask) return [{ group: as.evidence, subject, text: (of) => `not checked: ${of}; ${as.evidence}` }];
   const [likely] = as.candidates;
-  const because = likely === undefined ? as.evidence : likelyApplier(likely);
+  const because = likely === undefined ? as.evidence : describeLikelyApplier(likely);
   return [
     { group: because, subject, text: (of) => `not checked: ${of}; name the tool that applies it with --field-manager=NAME (${because})` },
   ];
 }
 
 /** Helm removes fields based on its last release, which the live object doesn't reveal. */
-function releaseNote({ object, release }: SentObject): Note[] {
+function noteUnreadRelease({ object, release }: SentObject): Note[] {
   if (release === undefined || release.isKnown) return [];
   const { mayReset } = release;
   const text = (of: string): string =>
     mayReset === undefined
       ? `removed fields are estimated: ${of}; for exact results, pass --read-release or --released FILE`
       : `may also ${mayReset}: ${of}; Helm 3 does so if its last release set them. To find out, pass --read-release or --released FILE`;
-  return [{ group: mayReset ?? "release", subject: keyName(object), text }];
+  return [{ group: mayReset ?? "release", subject: formatObjectKey(object), text }];
 }
 
 /** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */
-function schemaNote({ object, live, schemaSource }: SentObject): Note[] {
+function noteMissingSchema({ object, live, schemaSource }: SentObject): Note[] {
   if (live.state !== "live" || schemaSource !== "deduced") return [];
   const text = (of: string): string => `lists not checked: ${of}; no schema found, give the CustomResourceDefinition with --crds FILE`;
-  return [{ group: "schema", subject: keyName(object), text }];
+  return [{ group: "schema", subject: formatObjectKey(object), text }];
 }
 
-function liveNote(subject: string, live: LiveStatus, saved: string | undefined): Note[] {
-  const reason = whyNotChecked(live, saved);
+function noteMissingLiveObject(subject: string, live: LiveStatus, saved: string | undefined): Note[] {
+  const reason = describeNotChecked(live, saved);
   return reason === undefined ? [] : [{ group: reason, subject, text: (of) => `not checked: ${of}; ${reason}` }];
 }
 
-function whyNotChecked(live: LiveStatus, saved: string | undefined): string | undefined {
+function describeNotChecked(live: LiveStatus, saved: string | undefined): string | undefined {
   switch (live.state) {
     case "live":
     case "absent":
@@ -91,7 +93,7 @@ function whyNotChecked(live: LiveStatus, saved: string | undefined): string | un
   }
 }
 
-function skippedNotes(plan: Plan, nameOf: PlanRun["nameOf"]): Note[] {
+function noteSkipped(plan: Plan, nameOf: PlanRun["nameOf"]): Note[] {
   return listSkipped(plan)
     .filter(({ broken }) => broken !== true)
     .map(({ file, range, reason, nextStep }) => ({

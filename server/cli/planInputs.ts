@@ -3,24 +3,24 @@
 import path from "node:path";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { counted } from "../../shared/ownership/words.ts";
-import { definitionsIn } from "../files/customKinds.ts";
-import { nameWithin } from "../files/findFiles.ts";
+import { formatCount } from "../../shared/ownership/words.ts";
+import { parseCrds } from "../files/customKinds.ts";
+import { getDisplayName } from "../files/findFiles.ts";
 import { listChangedFiles } from "../files/gitChanges.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import { openService } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
-import { correctGuess, noteMissingRelease } from "./chart.ts";
-import { cannotRead, cannotReadAll, givenDefinitions, type Input, type Inputs, readInputs } from "./inputs.ts";
+import { correctGuessedRelease, noteMissingRelease } from "./chart.ts";
+import { describePartlyUnreadable, describeUnreadable, type Input, type Inputs, readCrdFiles, readInputs } from "./inputs.ts";
 import type { Environment, PlanRun } from "./model.ts";
-import { notes } from "./notes.ts";
+import { listNotes } from "./notes.ts";
 import { printLine } from "./printable.ts";
 import { createProgress } from "./progress.ts";
 import { isSavedCluster, parseSavedCluster } from "./saved/format.ts";
 import { createMaskedValueFilter, replayCluster } from "./saved/replay.ts";
 import { readSubject } from "./subject.ts";
-import { findRepositoryRoots, savedFiles, toWorkspaceOptions } from "./workspaceOptions.ts";
+import { findRepositoryRoots, toSavedFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
 
 export interface PlanRequest extends PlanOptions {
   /** Plans all objects of a unit even where only one of its manifests is named. */
@@ -36,7 +36,7 @@ export async function planInputs(options: CheckOptions, environment: Environment
   if (recording === undefined) return planWith(saved, options, environment, request);
   const cluster =
     saved.inputs.length === 1 ? parseSavedCluster(recording.text) : { problem: "save wrote it, so give it to --live by itself" };
-  if ("problem" in cluster) return void printLine(environment.stderr, `error: ${cannotRead(recording.name, cluster.problem)}`);
+  if ("problem" in cluster) return void printLine(environment.stderr, `error: ${describeUnreadable(recording.name, cluster.problem)}`);
   const withoutMasked = createMaskedValueFilter(cluster);
   const { reduce = (plan) => plan } = request;
   return planWith(
@@ -62,7 +62,7 @@ async function planWith(
   };
   const reading = { ...environment, recursive: options.recursive };
   const subject = await readSubject(options, environment);
-  const crds = await givenDefinitions(options.crds, reading);
+  const crds = await readCrdFiles(options.crds, reading);
   const released = await readInputs(options.released === undefined ? [] : [options.released], reading);
   const fatal = [...saved.problems, ...crds.problems, ...released.problems];
   for (const problem of [...subject.problems, ...fatal]) say(`error: ${problem}`);
@@ -77,8 +77,8 @@ async function planWith(
   const changed = await findChanges(options, repositoryRoots, environment);
   if ("problem" in changed) return void say(`error: --changed-since: ${changed.problem}`);
   // A custom resource that is applied together with its CRD is judged by it.
-  const own = inputs.flatMap(({ text, name, path = name }) => definitionsIn(text, nameWithin(path, repositoryRoots)).definitions);
-  const disk = { ...(await savedFiles(options, cwd)), repositoryRoots, definitions: [...crds.definitions, ...own] };
+  const own = inputs.flatMap(({ text, name, path = name }) => parseCrds(text, getDisplayName(path, repositoryRoots)).definitions);
+  const disk = { ...(await toSavedFilesOptions(options, cwd)), repositoryRoots, definitions: [...crds.definitions, ...own] };
   const service = openService({
     ...toWorkspaceOptions(options, disk, environment),
     released: released.inputs.map(({ text }) => text).join("\n---\n"),
@@ -94,16 +94,17 @@ async function planWith(
       changed: changed.files,
       shard: options.shard,
     });
-    if (changed.files !== undefined) say(`the changes since ${options.changedSince} affect ${counted(units.length, "apply unit")}`);
+    if (changed.files !== undefined) say(`the changes since ${options.changedSince} affect ${formatCount(units.length, "apply unit")}`);
     const planOptions = { ...request, ...toClusterOptions(options, say), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
       const isSubject = plan.unit.id === unit?.id && (options.chart !== undefined || subject.mustRender === true);
       const [gap] = isSubject && plan.objects.length === 0 ? plan.gaps : [];
       if (gap !== undefined)
         return void say(
-          `error: ${cannotRead(options.chart?.folder ?? options.kustomize ?? "", [gap.reason, gap.nextStep ?? []].flat().join(". "))}`,
+          `error: ${describeUnreadable(options.chart?.folder ?? options.kustomize ?? "", [gap.reason, gap.nextStep ?? []].flat().join(". "))}`,
         );
-      const chart = isSubject && subject.isReleaseGuessed && options.chart !== undefined ? correctGuess(options.chart, plan) : undefined;
+      const chart =
+        isSubject && subject.isReleaseGuessed && options.chart !== undefined ? correctGuessedRelease(options.chart, plan) : undefined;
       if (chart !== undefined && chart.release === undefined)
         say(
           "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, pass --release NAME",
@@ -119,7 +120,7 @@ async function planWith(
   const malformed = findMalformedSaved(plans, saved.inputs);
   const fileCount = new Set([...names.keys(), ...plans.flatMap(({ objects }) => objects.map(({ file }) => file))]).size;
   const run = { plans, nameOf, repositoryRoots, fileCount, isComplete: subject.problems.length + malformed.length === 0 };
-  for (const line of [...malformed, ...notes(run, options.live)]) say(line);
+  for (const line of [...malformed, ...listNotes(run, options.live)]) say(line);
   return run;
 }
 
@@ -157,6 +158,6 @@ function findMalformedSaved(plans: readonly Plan[], saved: readonly Input[]): re
     splitDocuments(text)
       .map((document) => parseDocument(document.text))
       .filter(({ kind }) => kind === "broken")
-      .map(({ problems }) => `error: ${cannotReadAll(name, problems[0]?.message ?? "it does not parse")}`),
+      .map(({ problems }) => `error: ${describePartlyUnreadable(name, problems[0]?.message ?? "it does not parse")}`),
   );
 }

@@ -1,25 +1,25 @@
-import { visible } from "../../shared/ownership/words.ts";
-import { withoutInvisible } from "../common/invisible.ts";
+import { sanitizeText } from "../../shared/ownership/words.ts";
+import { escapeInvisible } from "../common/invisible.ts";
 
 /** Text that came from outside, made fit for a line of a terminal. CI runners take `##[` anywhere, and a leading `::`, for a command. */
-export function printable(text: string): string {
-  return visible(text.replaceAll("\t", "  "))
+export function sanitizeLine(text: string): string {
+  return sanitizeText(text.replaceAll("\t", "  "))
     .replaceAll("##[", "#\ufffd[")
     .replace(/^(\s*):(?=:[a-z])/i, "$1\ufffd");
 }
 
 /** Prints one sanitized line. All stderr messages go through here, since file names and flags may contain control characters. */
 export function printLine(print: (text: string) => void, text: string): void {
-  print(`${printable(text)}\n`);
+  print(`${sanitizeLine(text)}\n`);
 }
 
 /** Serializes JSON with terminal control characters escaped. */
-export function printableJson(value: unknown): string {
-  return withoutInvisible(JSON.stringify(value, null, 2));
+export function printSafeJson(value: unknown): string {
+  return escapeInvisible(JSON.stringify(value, null, 2));
 }
 
 /** How many columns of a terminal a printable text takes. */
-export function columns(text: string): number {
+export function countColumns(text: string): number {
   let width = 0;
   for (const character of text) width += zeroWidth.test(character) ? 0 : doubleWidth.test(character) ? 2 : 1;
   return width;

@@ -2,7 +2,7 @@
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { touches } from "../analysis/locations.ts";
-import { codeOf, readRegularFile } from "../files/regularFile.ts";
+import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { encodeLike } from "../files/textEncoding.ts";
 import { writeAtomically } from "../files/writeAtomically.ts";
 import type { FileRewrite, Plan, PlannedFinding } from "../model/plan.ts";
@@ -59,6 +59,6 @@ export async function writeRewrite({ file, text, edits }: FileRewrite): Promise<
     writeAtomically(file, encode(applyEdits(text, edits)));
     return undefined;
   } catch (error) {
-    return `${codeOf(error)}. Check the free space, and the permissions of the file and its folder`;
+    return `${getErrorCode(error)}. Check the free space, and the permissions of the file and its folder`;
   }
 }

@@ -3,14 +3,14 @@ import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import { composeHeadline } from "../../shared/ownership/finding.ts";
-import { commonest, counted, keyName } from "../../shared/ownership/words.ts";
+import { findMostCommon, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlannedFinding, PlannedObject } from "../model/plan.ts";
 import { countActions, describeActions, listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
-import { codeFrame } from "./codeFrame.ts";
-import { type PlanRun, tally } from "./model.ts";
-import { printable } from "./printable.ts";
+import { formatCodeFrame } from "./codeFrame.ts";
+import { countRun, type PlanRun } from "./model.ts";
+import { sanitizeLine } from "./printable.ts";
 
 interface Occurrence {
   readonly plan: Plan;
@@ -21,8 +21,8 @@ interface Occurrence {
 const maxRepeats = 10;
 
 /** Each object's findings, then the API server's answer to it. Equal findings are printed once, and hints not at all. */
-export function textReport(run: PlanRun, colored: boolean): string {
-  const paint = paintFor(colored);
+export function printTextReport(run: PlanRun, colored: boolean): string {
+  const paint = createPaint(colored);
   const shown = run.plans.flatMap((plan) =>
     listFindings([plan]).flatMap((finding) => (finding.severity === "hint" ? [] : { plan, finding })),
   );
@@ -49,7 +49,7 @@ export function textReport(run: PlanRun, colored: boolean): string {
 }
 
 function formatAnswer(object: PlannedObject["object"], head: string, lines: readonly string[]): string {
-  return [`${keyName(object)}: ${head}`, ...lines.map((line) => `  ${line}`)].map(printable).join("\n");
+  return [`${formatObjectKey(object)}: ${head}`, ...lines.map((line) => `  ${line}`)].map(sanitizeLine).join("\n");
 }
 
 function formatGroup(run: PlanRun, [{ plan, finding }, ...repeats]: readonly [Occurrence, ...Occurrence[]], paint: Paint): string {
@@ -57,14 +57,14 @@ function formatGroup(run: PlanRun, [{ plan, finding }, ...repeats]: readonly [Oc
   const head = `${paint.strong(`${formatLocation(run, plan, finding)}:`)} ${paint.severity(severity, `${severity}:`)}`;
   const formatRepeat = (other: Occurrence): string => {
     const unit = other.plan === plan || other.finding.unitName === undefined ? "" : ` of ${other.finding.unitName}`;
-    return `${formatLocation(run, other.plan, other.finding)}: note: the same for ${printable(keyName(other.finding.object) + unit)}`;
+    return `${formatLocation(run, other.plan, other.finding)}: note: the same for ${sanitizeLine(formatObjectKey(other.finding.object) + unit)}`;
   };
   return [
-    `${head} ${paint.strong(printable(composeHeadline(finding)))} ${paint.faint(`[${code}]`)}`,
-    paint.faint(`  ${printable(`${keyName(finding.object)} ${printPath(finding.path)}`)}`),
-    ...codeFrame(plan.texts.redactedLines(file), range, { gutter: paint.faint, squiggle: (text) => paint.severity(severity, text) }),
-    ...(advice === undefined ? [] : [`  ${paint.strong("help:")} ${printable(advice)}`]),
-    ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${printable(note.message)}`),
+    `${head} ${paint.strong(sanitizeLine(composeHeadline(finding)))} ${paint.faint(`[${code}]`)}`,
+    paint.faint(`  ${sanitizeLine(`${formatObjectKey(finding.object)} ${printPath(finding.path)}`)}`),
+    ...formatCodeFrame(plan.texts.redactedLines(file), range, { gutter: paint.faint, squiggle: (text) => paint.severity(severity, text) }),
+    ...(advice === undefined ? [] : [`  ${paint.strong("help:")} ${sanitizeLine(advice)}`]),
+    ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`),
     ...repeats.slice(0, maxRepeats).map(formatRepeat),
     ...(repeats.length > maxRepeats ? [`  and for ${repeats.length - maxRepeats} more; -o json lists all`] : []),
   ].join("\n");
@@ -72,23 +72,23 @@ function formatGroup(run: PlanRun, [{ plan, finding }, ...repeats]: readonly [Oc
 
 function formatLocation({ nameOf }: PlanRun, { texts }: Plan, { file, range }: SourceLocation): string {
   const { line, column } = texts.positionAt(file, range.start);
-  return `${printable(nameOf(file))}:${line + 1}:${column + 1}`;
+  return `${sanitizeLine(nameOf(file))}:${line + 1}:${column + 1}`;
 }
 
 export function summarizeRun(run: PlanRun): string {
-  return formatSummary(run, paintFor(false));
+  return formatSummary(run, createPaint(false));
 }
 
 /** "no findings" is said only where there are objects, none fails and all were checked. */
 function formatSummary(run: PlanRun, paint: Paint): string {
-  const { files, errors, warnings, information } = tally(run);
+  const { files, errors, warnings, information } = countRun(run);
   const counts = countActions(run.plans);
   const total = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
   const outcome = describeActions({ ...counts, fail: 0 }) + formatReasons(run.plans);
   const findings = [
-    errors > 0 ? paint.severity("error", counted(errors, "error")) : [],
-    warnings > 0 ? paint.severity("warning", counted(warnings, "warning")) : [],
-    information > 0 ? paint.severity("information", counted(information, "note")) : [],
+    errors > 0 ? paint.severity("error", formatCount(errors, "error")) : [],
+    warnings > 0 ? paint.severity("warning", formatCount(warnings, "warning")) : [],
+    information > 0 ? paint.severity("information", formatCount(information, "note")) : [],
     ...describeDryRuns(run.plans),
   ]
     .flat()
@@ -101,7 +101,7 @@ function formatSummary(run: PlanRun, paint: Paint): string {
       join("; ", findings, outcome),
     );
   const allClear = total > 0 && counts.notChecked === 0 && run.isComplete ? "no findings" : "";
-  return `${counted(total, "object")} in ${counted(files, "file")}: ${join("; ", outcome, findings || allClear) || "nothing was checked"}`;
+  return `${formatCount(total, "object")} in ${formatCount(files, "file")}: ${join("; ", outcome, findings || allClear) || "nothing was checked"}`;
 }
 
 /** "2 refused by the server", "1 without a dry run" */
@@ -117,9 +117,9 @@ function describeDryRuns(plans: readonly Plan[]): readonly string[] {
 /** The most common reason for "not checked" stands for all. */
 function formatReasons(plans: readonly Plan[]): string {
   const reasons = listReasonsNotChecked(plans);
-  const { text, count } = commonest(reasons);
+  const { text, count } = findMostCommon(reasons);
   const others = reasons.length - count;
-  return count === 0 ? "" : printable(` (${text}${others === 0 ? "" : `; ${others} for other reasons`})`);
+  return count === 0 ? "" : sanitizeLine(` (${text}${others === 0 ? "" : `; ${others} for other reasons`})`);
 }
 
 /** Colours of the text output; without colour each returns its text. */
@@ -129,7 +129,7 @@ interface Paint {
   severity(severity: Severity, text: string): string;
 }
 
-function paintFor(colored: boolean): Paint {
+function createPaint(colored: boolean): Paint {
   const style = (format: Format, text: string): string => (colored ? styleText(format, text, { validateStream: false }) : text);
   return {
     strong: (text) => style("bold", text),

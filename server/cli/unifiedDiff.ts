@@ -1,6 +1,6 @@
 /** Prints a unified diff for a terminal. */
 import { type StructuredPatchHunk, structuredPatch } from "diff";
-import { printable } from "./printable.ts";
+import { sanitizeLine } from "./printable.ts";
 
 export interface DiffSide {
   readonly name: string;
@@ -24,7 +24,7 @@ export function printUnifiedDiff(before: DiffSide, after: DiffSide, colored: boo
     const color = index < 2 ? 1 : colors[line.charAt(0)];
     return colored && color !== undefined ? `\u001b[${color}m${line}\u001b[0m\n` : `${line}\n`;
   };
-  return lines.map(printable).map(paint).join("");
+  return lines.map(sanitizeLine).map(paint).join("");
 }
 
 function printHunk({ oldStart, oldLines, newStart, newLines, lines }: StructuredPatchHunk, before: DiffSide, after: DiffSide): string[] {

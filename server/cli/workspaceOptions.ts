@@ -27,7 +27,7 @@ export function toWorkspaceOptions(
 ): WorkspaceOptions {
   const cluster = async (): Promise<Cluster> => {
     const whole = await environment.cluster(options.requestTimeoutMs);
-    return options.useFileContext ? whole : ownContextsOnly(whole);
+    return options.useFileContext ? whole : refuseRepositoryContexts(whole);
   };
   const env = { ...process.env, ...environment.variables };
   // `--helm` asks for the user's helm, wherever their PATH has it. A chart that is merely found never runs one from the repository.
@@ -61,7 +61,7 @@ export function toWorkspaceOptions(
 }
 
 /** Refuses contexts chosen by the repository, so that credentials are sent there only with the user's consent. */
-function ownContextsOnly(cluster: Cluster): Cluster {
+function refuseRepositoryContexts(cluster: Cluster): Cluster {
   const describe: Cluster["describe"] = (target) => {
     const { context = "", chosenBy } = target;
     return chosenBy?.of === "context" ? { problem: `belongs to ${context}; add --context ${context}` } : cluster.describe(target);
@@ -70,7 +70,10 @@ function ownContextsOnly(cluster: Cluster): Cluster {
 }
 
 /** `--live` as globs: a file, or the manifests' extensions in a folder. */
-export async function savedFiles({ live, recursive }: Pick<CheckOptions, "live" | "recursive">, cwd: string): Promise<FilesOptions> {
+export async function toSavedFilesOptions(
+  { live, recursive }: Pick<CheckOptions, "live" | "recursive">,
+  cwd: string,
+): Promise<FilesOptions> {
   if (live === undefined) return { roots: [cwd], liveGlobs: [] };
   const given = path.resolve(cwd, live);
   const isFolder = await stat(given).then(
@@ -87,10 +90,10 @@ export async function savedFiles({ live, recursive }: Pick<CheckOptions, "live" 
  */
 export function findRepositoryRoots(files: readonly (string | undefined)[], cwd: string): readonly string[] {
   const folders = new Set(files.flatMap((file) => (file === undefined ? [] : [path.dirname(file)])));
-  return [...new Set([...folders].map((folder) => repositoryTop(folder) ?? (isWithin(folder, cwd) ? cwd : folder)))];
+  return [...new Set([...folders].map((folder) => findRepositoryRoot(folder) ?? (isWithin(folder, cwd) ? cwd : folder)))];
 }
 
-function repositoryTop(folder: string): string | undefined {
+function findRepositoryRoot(folder: string): string | undefined {
   for (let at = folder; ; at = path.dirname(at)) {
     if (existsSync(path.join(at, ".git"))) return at;
     if (at === path.dirname(at)) return undefined;

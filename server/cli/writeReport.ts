@@ -2,14 +2,14 @@
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { fieldLines, type WriteExplanation } from "../features/explainWrite.ts";
-import { withWords } from "../features/liveObject.ts";
+import { describeChangedFields, type WriteExplanation } from "../features/explainWrite.ts";
+import { replaceMaskTokens } from "../features/liveObject.ts";
 import type { ExplainedWrite } from "../model/session.ts";
 import type { CheckOptions } from "./arguments.ts";
-import { type JsonManager, jsonManager } from "./jsonReport.ts";
-import { printable, printableJson } from "./printable.ts";
+import { type JsonManager, toJsonManager } from "./jsonReport.ts";
+import { printSafeJson, sanitizeLine } from "./printable.ts";
 
-type Explained = Exclude<ExplainedWrite, { readonly problem: string }>;
+type PredictedWrite = Exclude<ExplainedWrite, { readonly problem: string }>;
 
 /** The JSON output of `explain-write`. */
 export interface JsonWriteReport {
@@ -35,17 +35,19 @@ export interface JsonWriteReport {
   readonly next: readonly string[];
 }
 
-export function writeReport(explained: Explained, { output }: Pick<CheckOptions, "output">): string {
-  return output === "json" ? `${printableJson(jsonWriteReport(explained))}\n` : `${linesOf(explained).map(printable).join("\n")}\n`;
+export function writeReport(explained: PredictedWrite, { output }: Pick<CheckOptions, "output">): string {
+  return output === "json"
+    ? `${printSafeJson(toJsonWriteReport(explained))}\n`
+    : `${formatWriteLines(explained).map(sanitizeLine).join("\n")}\n`;
 }
 
-function linesOf({ snapshot, explanation }: Explained): readonly string[] {
+function formatWriteLines({ snapshot, explanation }: PredictedWrite): readonly string[] {
   const { summary, refusal, fields, next } = explanation;
   const message = refusal === undefined ? [] : refusal.message.split("\n");
-  return [summary, ...message.map((line) => `  ${line}`), ...fieldLines(snapshot, fields).map((line) => `  ${line}`), ...next];
+  return [summary, ...message.map((line) => `  ${line}`), ...describeChangedFields(snapshot, fields).map((line) => `  ${line}`), ...next];
 }
 
-function jsonWriteReport({ snapshot, explanation }: Explained): JsonWriteReport {
+function toJsonWriteReport({ snapshot, explanation }: PredictedWrite): JsonWriteReport {
   const { verdict, refusal, fields, next } = explanation;
   const { apiVersion, kind, namespace, name } = snapshot.object;
   return {
@@ -54,15 +56,15 @@ function jsonWriteReport({ snapshot, explanation }: Explained): JsonWriteReport 
     ...(refusal !== undefined && { code: refusal.code, message: refusal.message }),
     fields: fields.map(({ path, before, after, setBefore, setAfter }) => ({
       path: printPath(path),
-      ...(before !== undefined && { before: plain(before) }),
-      ...(after !== undefined && { after: plain(after) }),
-      setBefore: setBefore.map(jsonManager),
-      setAfter: setAfter.map(jsonManager),
+      ...(before !== undefined && { before: toPlainJson(before) }),
+      ...(after !== undefined && { after: toPlainJson(after) }),
+      setBefore: setBefore.map(toJsonManager),
+      setAfter: setAfter.map(toJsonManager),
     })),
     next,
   };
 }
 
-function plain(value: Value): unknown {
-  return JSON.parse(printJson(withWords(value)));
+function toPlainJson(value: Value): unknown {
+  return JSON.parse(printJson(replaceMaskTokens(value)));
 }

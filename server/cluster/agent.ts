@@ -8,7 +8,7 @@ import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import tls from "node:tls";
 import { callbackify } from "node:util";
-import { hostOf, type Route } from "./route.ts";
+import { getBareHost, type Route } from "./route.ts";
 
 /** TLS material in PEM format. An empty string means absent. */
 export interface Certificates {
@@ -31,22 +31,22 @@ type Trust = Pick<https.AgentOptions, "secureContext" | "rejectUnauthorized">;
 export function createAgent(route: Route, certificates: Certificates): http.Agent {
   const { server, proxy, cluster } = route;
   const secure = server.protocol === "https:";
-  const trust = secure ? { secureContext: secureContext(route, certificates), rejectUnauthorized: !cluster.insecure } : {};
-  const servername = cluster.tlsServerName || nameOf(server);
+  const trust = secure ? { secureContext: buildSecureContext(route, certificates), rejectUnauthorized: !cluster.insecure } : {};
+  const servername = cluster.tlsServerName || getServerName(server);
   const agent = secure ? new https.Agent({ ...kept, ...trust, servername }) : new http.Agent(kept);
   if (proxy === undefined) return agent;
   // Node asks the agent for each new connection.
   const connect = callbackify(async (): Promise<Duplex> => {
     const socket = await openTunnel(proxy, server, trust);
-    return secure ? tls.connect({ socket, host: hostOf(server), servername, ...trust }) : socket;
+    return secure ? tls.connect({ socket, host: getBareHost(server), servername, ...trust }) : socket;
   });
   agent.createConnection = (_, callback = () => undefined) => void connect(callback);
   return agent;
 }
 
 /** The SNI server name: the host, or empty for an IP address. */
-function nameOf(url: URL): string {
-  const host = hostOf(url);
+function getServerName(url: URL): string {
+  const host = getBareHost(url);
   return isIP(host) === 0 ? host : "";
 }
 
@@ -74,9 +74,9 @@ async function openTunnel(proxy: URL, server: URL, trust: Trust): Promise<Duplex
     // Loaded lazily, since SOCKS proxies are rare.
     const { SocksClient } = await import("socks");
     const { socket } = await SocksClient.createConnection({
-      proxy: { host: hostOf(proxy), port: Number(proxy.port) || 1080, type: 5, userId, password },
+      proxy: { host: getBareHost(proxy), port: Number(proxy.port) || 1080, type: 5, userId, password },
       command: "connect",
-      destination: { host: hostOf(server), port },
+      destination: { host: getBareHost(server), port },
       timeout: maxTunnelMs,
     });
     return socket;
@@ -93,7 +93,7 @@ async function openTunnel(proxy: URL, server: URL, trust: Trust): Promise<Duplex
       signal: AbortSignal.timeout(maxTunnelMs),
       ...trust,
       // Otherwise Node would verify the proxy's certificate against the Host header.
-      servername: nameOf(proxy),
+      servername: getServerName(proxy),
     });
     request.on("error", reject);
     request.on("connect", ({ statusCode = 0 }, socket) => {
@@ -106,11 +106,11 @@ async function openTunnel(proxy: URL, server: URL, trust: Trust): Promise<Duplex
 }
 
 /** Builds one TLS context for all connections, so that invalid certificates fail before the first request. */
-function secureContext({ cluster, user }: Route, { authority, certificate, key }: Certificates): tls.SecureContext {
+function buildSecureContext({ cluster, user }: Route, { authority, certificate, key }: Certificates): tls.SecureContext {
   if (authority !== "" && !authority.includes("-----BEGIN ")) {
     throw new Error(`certificate-authority of cluster "${cluster.name}" cannot be used: no PEM text`);
   }
-  const ca = authority === "" ? trustedBySystem() : authority;
+  const ca = authority === "" ? listSystemAuthorities() : authority;
   try {
     // Go trusts every certificate in the CA file, also an intermediate or the server's own. OpenSSL wants a root by default.
     return tls.createSecureContext({
@@ -122,17 +122,17 @@ function secureContext({ cluster, user }: Route, { authority, certificate, key }
       certificate === ""
         ? `certificate-authority of cluster "${cluster.name}"`
         : `client-certificate and client-key of user "${user?.name}"`;
-    throw new Error(`${at} cannot be used: ${problemOf(error)}`);
+    throw new Error(`${at} cannot be used: ${describeTlsProblem(error)}`);
   }
 }
 
 /** Like kubectl, also trusts the operating system's CAs if Node exposes them. By default Node trusts only its bundled list. */
-function trustedBySystem(): string[] | undefined {
+function listSystemAuthorities(): string[] | undefined {
   if (typeof tls.getCACertificates !== "function") return undefined;
   return [...tls.getCACertificates("default"), ...tls.getCACertificates("system")];
 }
 
-function problemOf(error: unknown): string {
+function describeTlsProblem(error: unknown): string {
   const { code = "", message } = error as NodeJS.ErrnoException;
   if (code.includes("KEY_VALUES_MISMATCH")) return "the certificate is of another key";
   if (code.includes("NO_START_LINE")) return "no PEM text";

@@ -2,12 +2,12 @@
 import type { IncomingMessage } from "node:http";
 import { createAgent } from "./agent.ts";
 import { sendRequest } from "./http.ts";
-import { clusterEntry } from "./kubeconfigFile.ts";
-import { routeOf } from "./route.ts";
+import { parseClusterEntry } from "./kubeconfigFile.ts";
+import { resolveRoute } from "./route.ts";
 
 /** Does not follow redirects. The caller reads or destroys the response. */
 export async function getAnonymously(url: URL, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<IncomingMessage> {
-  const route = routeOf({ cluster: clusterEntry(url.host, new Map([["server", url.origin]]), "", []), user: undefined }, env);
+  const route = resolveRoute({ cluster: parseClusterEntry(url.host, new Map([["server", url.origin]]), "", []), user: undefined }, env);
   if ("problem" in route) throw new Error(route.problem);
   const agent = createAgent(route.value, { authority: "", certificate: "", key: "" });
   const headers = { "User-Agent": "kubernetes-field-ownership", Connection: "close" };

@@ -23,9 +23,9 @@ export function readAnswer(
   if (problem === tooManyValues) return { state: "unreachable", message: `${place} sent more than ${maxValues} values`, status };
   if (status >= 200 && status < 300) {
     if (problem === undefined) return { state: "ok", body: value };
-    return { state: "unreachable", message: `${place} sent no valid JSON${notJson(response)}`, status };
+    return { state: "unreachable", message: `${place} sent no valid JSON${describeNonJson(response)}`, status };
   }
-  const said = stringAt(value, "message")?.slice(0, maxMessage) ?? plainText(response, text);
+  const said = stringAt(value, "message")?.slice(0, maxMessage) ?? extractPlainError(response, text);
   const failed = problem === undefined ? { status, body: value } : { status };
   if (status === 401) {
     const message = `${place} does not accept the credentials (401${said ? ` ${said}` : ""}): they are wrong, expired or of another cluster`;
@@ -33,38 +33,42 @@ export function readAnswer(
   }
   if (status === 403) return { state: "denied", message: said ?? `${place} answered HTTP 403`, ...failed };
   if (status === 404) return { state: "notFound", name: stringAt(value, "details", "name"), message: said ?? "HTTP 404" };
-  return { state: "unreachable", message: `${place} answered HTTP ${status}${said ? `: ${said}` : elsewhere(response)}`, ...failed };
+  return {
+    state: "unreachable",
+    message: `${place} answered HTTP ${status}${said ? `: ${said}` : describeForeignResponse(response)}`,
+    ...failed,
+  };
 }
 
 /** How long the server asks to wait, at most ten minutes; undefined where it does not. */
-export function retryAfterMs({ headers, statusCode = 0 }: Pick<IncomingMessage, "statusCode" | "headers">): number | undefined {
+export function readRetryAfterMs({ headers, statusCode = 0 }: Pick<IncomingMessage, "statusCode" | "headers">): number | undefined {
   const seconds = headers["retry-after"];
   if ((statusCode !== 429 && statusCode < 500) || seconds === undefined || !/^\d{1,9}$/.test(seconds)) return undefined;
   return Math.min(Number(seconds), 600) * 1000;
 }
 
-function notJson({ headers }: Pick<IncomingMessage, "headers">): string {
+function describeNonJson({ headers }: Pick<IncomingMessage, "headers">): string {
   const type = headers["content-type"] ?? "";
   return type.includes("json") || type === "" ? "" : ` but ${type.split(";", 1)[0]}: is this the address of an API server?`;
 }
 
 /** Extracts a plain-text error, as sent by load balancers and Go's HTTP server. */
-function plainText({ headers }: Pick<IncomingMessage, "headers">, text: string): string | undefined {
+function extractPlainError({ headers }: Pick<IncomingMessage, "headers">, text: string): string | undefined {
   const line = text.trim();
   return headers["content-type"]?.startsWith("text/plain") && line !== "" && line.length < 200 && !line.includes("\n") ? line : undefined;
 }
 
 /** Describes a response that came from a sign-in page or proxy instead of the API server. */
-function elsewhere({ statusCode = 0, headers }: Pick<IncomingMessage, "statusCode" | "headers">): string {
+function describeForeignResponse({ statusCode = 0, headers }: Pick<IncomingMessage, "statusCode" | "headers">): string {
   const to = headers.location;
   if (statusCode < 300 || statusCode >= 400 || to === undefined || !URL.canParse(to)) return "";
   return ` and sends to ${new URL(to).host}: is this the address of an API server?`;
 }
 
 /** Explains why a server is unreachable and what to do, without exposing Node or OpenSSL error codes. */
-export function reasonOf(error: unknown, route: Route): string {
-  const cause = causeOf(error);
-  const words = (route.proxy && proxyWords(cause, route.proxy)) ?? wordsFor(cause, route);
+export function describeNetworkError(error: unknown, route: Route): string {
+  const cause = unwrapCause(error);
+  const words = (route.proxy && describeProxyError(cause, route.proxy)) ?? describeErrorCode(cause, route);
   if (words !== undefined) return words;
   return (cause.message ?? "").trim().split("\n", 1)[0]?.slice(0, 300) || cause.code || "unknown reason";
 }
@@ -78,14 +82,14 @@ interface NodeError {
 }
 
 /** Unwraps the first error of an AggregateError from trying several addresses. */
-function causeOf(error: unknown): NodeError {
-  if (error instanceof AggregateError && error.errors.length > 0) return causeOf(error.errors[0]);
-  if (error instanceof Error && error.cause instanceof Error) return causeOf(error.cause);
+function unwrapCause(error: unknown): NodeError {
+  if (error instanceof AggregateError && error.errors.length > 0) return unwrapCause(error.errors[0]);
+  if (error instanceof Error && error.cause instanceof Error) return unwrapCause(error.cause);
   return error as NodeError;
 }
 
 /** Describes a proxy failure; undefined if the error concerns the server. `socks` errors can only be recognized by their message. */
-function proxyWords(error: NodeError, { host }: URL): string | undefined {
+function describeProxyError(error: NodeError, { host }: URL): string | undefined {
   if (error instanceof TunnelRefused) {
     const { status } = error;
     const advice = status === 407 ? ": put user and password into its address" : "";
@@ -117,7 +121,7 @@ const proxyMessages: readonly (readonly [part: string, words: string])[] = [
   ["Received invalid Socks5", "does not speak SOCKS5"],
 ];
 
-function wordsFor({ code, message = "", host, cert }: NodeError, { server, proxy, cluster, user }: Route): string | undefined {
+function describeErrorCode({ code, message = "", host, cert }: NodeError, { server, proxy, cluster, user }: Route): string | undefined {
   const its = proxy?.protocol === "https:" ? "its or its proxy's" : "its";
   switch (code) {
     case "ECONNREFUSED":
@@ -144,7 +148,7 @@ function wordsFor({ code, message = "", host, cert }: NodeError, { server, proxy
     case "INVALID_CA":
       return `${its} certificate is signed by an unknown authority: check certificate-authority of cluster "${cluster.name}"`;
     case "ERR_TLS_CERT_ALTNAME_INVALID":
-      return `${its} certificate is not for ${host ?? server.hostname} but for ${namesOf(cert?.subjectaltname)}: check server and tls-server-name of cluster "${cluster.name}"`;
+      return `${its} certificate is not for ${host ?? server.hostname} but for ${listCertificateNames(cert?.subjectaltname)}: check server and tls-server-name of cluster "${cluster.name}"`;
     case "CERT_HAS_EXPIRED":
       return `${its} certificate expired: renew it, or check this computer's clock`;
     case "CERT_NOT_YET_VALID":
@@ -158,7 +162,7 @@ function wordsFor({ code, message = "", host, cert }: NodeError, { server, proxy
   return alert && `it refused the TLS connection (${alert}): check client-certificate of user "${user?.name ?? ""}"`;
 }
 
-function namesOf(list: string | undefined): string {
+function listCertificateNames(list: string | undefined): string {
   const names = (list ?? "")
     .split(", ")
     .map((name) => name.replace(/^(DNS|IP Address):/, ""))

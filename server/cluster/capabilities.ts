@@ -3,13 +3,13 @@ import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { Connection } from "./connection.ts";
 import type { Discovery } from "./discovery.ts";
 import type { Capabilities } from "./ports.ts";
-import { singleFlightCache } from "./singleFlightCache.ts";
+import { createSingleFlightCache } from "./singleFlightCache.ts";
 
 const keepMs = 600_000;
 const keepFailureMs = 5_000;
 
 export function createCapabilityReader(connection: Connection, discovery: Discovery): (signal: AbortSignal) => Promise<Capabilities> {
-  const versions = singleFlightCache<Capabilities>(({ kubeVersion }) => (kubeVersion === undefined ? keepFailureMs : keepMs), 1);
+  const versions = createSingleFlightCache<Capabilities>(({ kubeVersion }) => (kubeVersion === undefined ? keepFailureMs : keepMs), 1);
 
   async function readVersion(signal: AbortSignal): Promise<Capabilities> {
     const response = await connection.get("/version", signal);

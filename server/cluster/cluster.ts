@@ -1,26 +1,26 @@
 /** Implements the `Cluster` interface: one connection per cluster and user, read-only, returning failures as states instead of throwing. */
 
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { createSemaphore, type Semaphore } from "../common/semaphore.ts";
 import { createCapabilityReader } from "./capabilities.ts";
 import { type Connection, connect } from "./connection.ts";
 import { createDiscovery, type Discovery, type FoundResource } from "./discovery.ts";
 import { createDryRuns, type DryRuns } from "./dryRun.ts";
-import { endpointOf } from "./endpoint.ts";
-import { helmReleases, releasedManifest } from "./helmReleases.ts";
-import { createKubeconfigs, type Surroundings, type UsableTarget } from "./kubeconfig.ts";
+import { resolveEndpoint } from "./endpoint.ts";
+import { listHelmReleases, releasedManifest } from "./helmReleases.ts";
+import { createKubeconfigs, type KubeconfigEnvironment, type UsableTarget } from "./kubeconfig.ts";
 import { listObjects } from "./listObjects.ts";
 import { createLiveObjects, type LiveObjects } from "./liveObjects.ts";
 import { defaultLimits, type Limits, type OrProblem } from "./model.ts";
-import { abandoned, type Place, placeOf } from "./objectPlace.ts";
 import { createOpenApi, type OpenApi } from "./openapi.ts";
 import type { Cluster, ClusterAnswer, ClusterKind, ClusterTarget, Log, ObjectKey } from "./ports.ts";
 import { createReleaseObjectFinder, type ReleaseObjectFinder } from "./releaseObjects.ts";
 import { withRequestLog } from "./requestLog.ts";
+import { abandoned, type RestLocation, resolveRestLocation } from "./restLocation.ts";
 import type { SchemaFiles } from "./schemaFiles.ts";
-import { type SingleFlightCache, singleFlightCache } from "./singleFlightCache.ts";
-import { createWatching, type Watching } from "./watching.ts";
+import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
+import { createWatching, type Watcher } from "./watching.ts";
 
 interface ClusterLink {
   readonly connection: Connection;
@@ -28,7 +28,7 @@ interface ClusterLink {
   readonly readCapabilities: ReturnType<typeof createCapabilityReader>;
   readonly openApi: OpenApi;
   readonly objects: LiveObjects;
-  readonly watching: Watching;
+  readonly watching: Watcher;
   readonly dryRuns: DryRuns;
   readonly releaseObjects: ReleaseObjectFinder;
 }
@@ -37,7 +37,7 @@ interface ClusterLink {
 const maxLinks = 16;
 const maxWatches = 32;
 
-export interface ClusterOptions extends Surroundings {
+export interface ClusterOptions extends KubeconfigEnvironment {
   readonly limits: Limits;
   /** The on-disk schema cache. */
   readonly schemas?: SchemaFiles;
@@ -55,7 +55,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
   const options = { ...defaults, ...changed };
   const kubeconfigs = createKubeconfigs(options);
   const links = createLruCache<string, ClusterLink>(maxLinks, close);
-  const flights: SingleFlightCache<ClusterAnswer> = singleFlightCache(() => 0, 0);
+  const flights: SingleFlightCache<ClusterAnswer> = createSingleFlightCache(() => 0, 0);
   const slots = createSemaphore(maxWatches);
   const watches = new Set<AbortController>();
   const never = new AbortController().signal;
@@ -66,9 +66,9 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
     if (target.identity !== undefined && target.identity !== resolved.value.identity) {
       return { problem: "The kubeconfig changed a moment ago: refresh to use it as it is now" };
     }
-    const id = identityOf(resolved.value);
+    const id = getConnectionKey(resolved.value);
     const known = links.get(id);
-    const link = known === undefined ? linkTo(resolved.value, options, slots) : { value: known };
+    const link = known === undefined ? openLink(resolved.value, options, slots) : { value: known };
     if ("problem" in link) return link;
     links.set(id, link.value);
     return { value: { id, resolved: resolved.value, link: link.value } };
@@ -79,11 +79,11 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
     target: ClusterTarget,
     key: ObjectKey,
     signal: AbortSignal,
-  ): Promise<{ readonly place: Place; readonly link: ClusterLink } | { readonly answer: ClusterAnswer }> {
+  ): Promise<{ readonly place: RestLocation; readonly link: ClusterLink } | { readonly answer: ClusterAnswer }> {
     const opened = open(target);
     if ("problem" in opened) return { answer: { state: "off", message: opened.problem } };
     const { resolved, link } = opened.value;
-    const place = await placeOf(link.discovery, resolved, key, signal);
+    const place = await resolveRestLocation(link.discovery, resolved, key, signal);
     return "answer" in place ? place : { place, link };
   }
 
@@ -96,7 +96,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
       const { id, resolved, link } = opened.value;
       const flight = [id, resolved.context, resolved.namespace, key.apiVersion, key.kind, key.namespace, key.name].join("\n");
       const answer = await flights.get(flight, signal, async (stop) => {
-        const place = await placeOf(link.discovery, resolved, key, stop);
+        const place = await resolveRestLocation(link.discovery, resolved, key, stop);
         return "answer" in place ? place.answer : link.objects.get(place, stop);
       });
       return answer ?? abandoned;
@@ -122,7 +122,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
     async kind(target, apiVersion, kind, signal) {
       const opened = open(target);
       if ("problem" in opened) return undefined;
-      return kindOf(opened.value.link, apiVersion, kind, signal);
+      return findKind(opened.value.link, apiVersion, kind, signal);
     },
     async kindCalled(target, name, signal) {
       const opened = open(target);
@@ -145,7 +145,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
       const opened = open(target);
       if ("problem" in opened) return [];
       const { link, resolved } = opened.value;
-      return helmReleases(link.connection, resolved.namespace, signal);
+      return listHelmReleases(link.connection, resolved.namespace, signal);
     },
     async releaseObjects(target, release, namespaces, signal) {
       const opened = open(target);
@@ -178,8 +178,8 @@ function close({ connection }: ClusterLink): void {
   connection.close();
 }
 
-function linkTo(target: UsableTarget, { env, limits, log, schemas }: ClusterOptions, slots: Semaphore): OrProblem<ClusterLink> {
-  const endpoint = endpointOf(target, env, limits);
+function openLink(target: UsableTarget, { env, limits, log, schemas }: ClusterOptions, slots: Semaphore): OrProblem<ClusterLink> {
+  const endpoint = resolveEndpoint(target, env, limits);
   if ("problem" in endpoint) return endpoint;
   const { place } = endpoint.value;
   log?.("info", `Context ${target.context} is read from ${place}`);
@@ -203,7 +203,7 @@ function linkTo(target: UsableTarget, { env, limits, log, schemas }: ClusterOpti
 }
 
 /** The connection cache key. It changes with the cluster entry, the user entry or the credential plugin. */
-function identityOf({ identity, cluster, user }: UsableTarget): string {
+function getConnectionKey({ identity, cluster, user }: UsableTarget): string {
   return `${identity}\n${cluster.identity}\n${user?.identity ?? ""}`;
 }
 
@@ -211,21 +211,21 @@ function identityOf({ identity, cluster, user }: UsableTarget): string {
 const everyVerb = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
 /** Returns undefined if the server doesn't know the kind or is unavailable. */
-async function kindOf(
+async function findKind(
   link: { readonly discovery: Discovery; readonly openApi: OpenApi },
   apiVersion: string,
   kind: string,
   signal: AbortSignal,
 ): Promise<ClusterKind | undefined> {
-  const bundled = bundledKind(apiVersion, kind);
+  const bundled = findBundledKind(apiVersion, kind);
   const [found, type] = await Promise.all([
-    bundled === undefined ? link.discovery.find(apiVersion, kind, signal) : builtIn(bundled),
+    bundled === undefined ? link.discovery.find(apiVersion, kind, signal) : toBuiltInResource(bundled),
     link.openApi.typeOf(apiVersion, kind, signal),
   ]);
   if (found?.state !== "found" || type === "unknown") return undefined;
   return { ...found.resource, type };
 }
 
-function builtIn({ resource, namespaced, subresources }: NonNullable<ReturnType<typeof bundledKind>>): FoundResource {
+function toBuiltInResource({ resource, namespaced, subresources }: NonNullable<ReturnType<typeof findBundledKind>>): FoundResource {
   return { state: "found", resource: { resource, namespaced, subresources, verbs: everyVerb } };
 }

@@ -8,9 +8,9 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createBackoff } from "../common/backoff.ts";
-import { orAborted } from "../common/orAborted.ts";
+import { raceAbort } from "../common/orAborted.ts";
 import { createSemaphore } from "../common/semaphore.ts";
-import { readAnswer, reasonOf, retryAfterMs } from "./answers.ts";
+import { describeNetworkError, readAnswer, readRetryAfterMs } from "./answers.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { readBody, readLines, sendRequest, TooLarge } from "./http.ts";
@@ -29,7 +29,7 @@ export interface Connection {
   close(): void;
 }
 
-interface Opened {
+interface OpenResponse {
   readonly response: IncomingMessage;
   readonly used: Credentials;
 }
@@ -44,7 +44,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
   const health = createHealth(limits);
 
   /** Sends a request, follows redirects, honours `Retry-After` for up to `retryMs`, and renews refused credentials once. */
-  async function open(request: ApiRequest, encoding: string, stop: AbortSignal, retryMs = 0): Promise<Opened | Failed> {
+  async function open(request: ApiRequest, encoding: string, stop: AbortSignal, retryMs = 0): Promise<OpenResponse | Failed> {
     const { method = "GET", path, body, contentType, accept = "application/json" } = request;
     let url = new URL(server.origin + server.pathname.replace(/\/$/, "") + path);
     // The User-Agent identifies us in the audit log.
@@ -61,7 +61,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
       const response = await sendRequest({ method, url, body, ...used, headers }, stop);
       if (repeats >= maxRepeats) return { response, used };
       const redirect = findRedirect(response, url, request);
-      const waitMs = retryAfterMs(response);
+      const waitMs = readRetryAfterMs(response);
       if (redirect !== undefined) url = redirect;
       // `Retry-After: 0` uses up the budget too.
       else if (waitMs !== undefined && waitedMs + waitMs < retryMs) waitedMs += Math.max(waitMs, 1_000);
@@ -73,9 +73,9 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
   }
 
   /** Updates the connection's health from a response. */
-  function onAnswer(got: ApiAnswer, { response, used }: Opened): ApiAnswer {
+  function onAnswer(got: ApiAnswer, { response, used }: OpenResponse): ApiAnswer {
     if (got.state === "signedOut") return health.refused({ ...got, message: `${got.message}: ${endpoint.signIn}` }, used);
-    const wait = retryAfterMs(response);
+    const wait = readRetryAfterMs(response);
     if (got.state === "unreachable" && (response.statusCode === 429 || wait !== undefined)) return health.asksToWait(got, wait);
     health.answered();
     return got;
@@ -83,12 +83,12 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
 
   function onFailure(error: unknown, late: boolean, ms: number): Failed {
     if (late) return health.late({ state: "slow", message: `${place} did not answer within ${ms / 1000} s` });
-    return health.unreached({ state: "unreachable", message: `${place} cannot be reached: ${reasonOf(error, endpoint)}` });
+    return health.unreached({ state: "unreachable", message: `${place} cannot be reached: ${describeNetworkError(error, endpoint)}` });
   }
 
   /** A truncated or oversized body fails only this request and starts no backoff. */
   function brokenOff(error: unknown): Failed {
-    const what = error instanceof TooLarge ? error.message : `the answer broke off (${reasonOf(error, endpoint)})`;
+    const what = error instanceof TooLarge ? error.message : `the answer broke off (${describeNetworkError(error, endpoint)})`;
     return { state: "unreachable", message: `${place}: ${what}` };
   }
 
@@ -97,7 +97,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     const { answerMs: ms, signInMs = ms } = limits;
     // Wait for the plugin without holding a request slot. Its credentials may be replaced by the time a slot is free.
     const waited = AbortSignal.timeout(signInMs);
-    const ready = await orAborted(endpoint.credentials(), AbortSignal.any([signal, waited]));
+    const ready = await raceAbort(endpoint.credentials(), AbortSignal.any([signal, waited]));
     if (signal.aborted) return notWaitedFor;
     if (ready === undefined) return { state: "slow", message: `${place} was not asked within ${signInMs / 1000} s: ${endpoint.waitsFor}` };
     if ("state" in ready) return ready;
@@ -105,9 +105,9 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     if (end === undefined) return notWaitedFor;
     const late = AbortSignal.timeout(ms);
     const stop = AbortSignal.any([signal, late]);
-    let opened: Opened | undefined;
+    let opened: OpenResponse | undefined;
     try {
-      const answer = await orAborted(open(request, endpoint.cluster.compress ? "gzip" : "identity", stop, limits.retryMs), stop);
+      const answer = await raceAbort(open(request, endpoint.cluster.compress ? "gzip" : "identity", stop, limits.retryMs), stop);
       if (answer === undefined) throw stop.reason;
       if ("state" in answer) return answer;
       opened = answer;
@@ -127,11 +127,11 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     const silence = new AbortController();
     const stop = AbortSignal.any([signal, silence.signal]);
     let timer = setTimeout(() => silence.abort(), limits.answerMs);
-    let opened: Opened | undefined;
+    let opened: OpenResponse | undefined;
     try {
-      const ready = await orAborted(endpoint.credentials(), stop);
+      const ready = await raceAbort(endpoint.credentials(), stop);
       if (ready === undefined) throw stop.reason;
-      const answer = "state" in ready ? ready : await orAborted(open({ path }, "identity", stop), stop);
+      const answer = "state" in ready ? ready : await raceAbort(open({ path }, "identity", stop), stop);
       if (answer === undefined) throw stop.reason;
       if ("state" in answer) return answer;
       const { response } = answer;

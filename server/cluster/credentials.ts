@@ -5,7 +5,7 @@
  */
 import type http from "node:http";
 import { type Certificates, createAgent } from "./agent.ts";
-import type { Issued } from "./execPlugin.ts";
+import type { IssuedCredentials } from "./execPlugin.ts";
 import type { FileContents } from "./fileContents.ts";
 import type { UserEntry } from "./kubeconfigFile.ts";
 import type { Route } from "./route.ts";
@@ -22,29 +22,29 @@ export interface CredentialData extends Certificates {
 }
 
 /** Throws where a certificate cannot be used. */
-export function credentialsFrom(data: CredentialData, route: Route): Credentials {
+export function createCredentials(data: CredentialData, route: Route): Credentials {
   const { user } = route;
   // Basic authentication takes precedence over a plugin's token.
   const basic = user?.username ? `Basic ${Buffer.from(`${user.username}:${user.password}`).toString("base64")}` : undefined;
   const authorization = basic ?? (data.token && `Bearer ${data.token}`);
   return {
-    headers: { ...(authorization && { Authorization: authorization }), ...(user?.as && impersonation(user)) },
+    headers: { ...(authorization && { Authorization: authorization }), ...(user?.as && buildImpersonationHeaders(user)) },
     agent: createAgent(route, data),
   };
 }
 
 /** Builds the impersonation headers. Counterpart in Go: client-go transport.impersonatingRoundTripper. */
-function impersonation({ as, asUid, asGroups, asExtra }: UserEntry): http.OutgoingHttpHeaders {
+function buildImpersonationHeaders({ as, asUid, asGroups, asExtra }: UserEntry): http.OutgoingHttpHeaders {
   return {
     "Impersonate-User": as,
     ...(asUid === "" ? {} : { "Impersonate-Uid": asUid }),
     ...(asGroups.length === 0 ? {} : { "Impersonate-Group": [...asGroups] }),
-    ...Object.fromEntries(asExtra.map(([key, values]) => [`Impersonate-Extra-${escapedKey(key)}`, [...values]])),
+    ...Object.fromEntries(asExtra.map(([key, values]) => [`Impersonate-Extra-${escapeHeaderKey(key)}`, [...values]])),
   };
 }
 
 /** Percent-encodes `%` and characters that are not allowed in header names. */
-function escapedKey(key: string): string {
+function escapeHeaderKey(key: string): string {
   return [...Buffer.from(key)]
     .map((byte) => {
       const character = String.fromCharCode(byte);
@@ -56,27 +56,27 @@ function escapedKey(key: string): string {
 /** Rejects where a file cannot be read or a token cannot be had. */
 export async function readCredentialData(
   { server, cluster, user }: Route,
-  issued: Issued | undefined,
+  issued: IssuedCredentials | undefined,
   files: FileContents,
 ): Promise<CredentialData> {
   if (server.protocol === "http:") return { authority: "", certificate: "", key: "", token: "" };
   return {
-    authority: await pem(cluster.authorityData, cluster.authorityFile, files),
-    certificate: issued?.certificate || (await pem(user?.certificateData, user?.certificateFile, files)),
-    key: issued?.key || (await pem(user?.keyData, user?.keyFile, files)),
-    token: (user && (await ownToken(user, files))) || issued?.token || "",
+    authority: await readPem(cluster.authorityData, cluster.authorityFile, files),
+    certificate: issued?.certificate || (await readPem(user?.certificateData, user?.certificateFile, files)),
+    key: issued?.key || (await readPem(user?.keyData, user?.keyFile, files)),
+    token: (user && (await readToken(user, files))) || issued?.token || "",
   };
 }
 
 /** `data` is in base64, as kubeconfigs hold it. */
-async function pem(data = "", file = "", files: FileContents): Promise<string> {
+async function readPem(data = "", file = "", files: FileContents): Promise<string> {
   if (data !== "") return Buffer.from(data, "base64").toString("utf8");
   return file === "" ? "" : files.text(file);
 }
 
 /** Prefers the token file, which is fresher, and falls back to the inline token if the file is unreadable. */
-async function ownToken(user: UserEntry, files: FileContents): Promise<string> {
-  if (user.authProvider !== undefined) return oidcToken(user.name, user.authProvider.config);
+async function readToken(user: UserEntry, files: FileContents): Promise<string> {
+  if (user.authProvider !== undefined) return readOidcToken(user.name, user.authProvider.config);
   if (user.tokenFile === "") return user.token;
   try {
     const token = (await files.text(user.tokenFile)).trim();
@@ -93,17 +93,17 @@ async function ownToken(user: UserEntry, files: FileContents): Promise<string> {
  * refresh token at each use, and since a kubeconfig is never written, kubectl would be left with a token that no longer works.
  * Counterpart in Go: client-go plugin/pkg/client/auth/oidc.
  */
-function oidcToken(user: string, config: ReadonlyMap<string, string>): string {
+function readOidcToken(user: string, config: ReadonlyMap<string, string>): string {
   const token = config.get("id-token") ?? "";
   const renew = "run any kubectl command with this context, which renews it and saves it in the kubeconfig";
   if (token === "") throw new Error(`user "${user}" has no id-token yet (auth-provider oidc): ${renew}`);
-  const until = expiryOf(token);
+  const until = readExpiry(token);
   if (until === undefined) throw new Error(`the id-token of user "${user}" (auth-provider oidc) is no JSON web token`);
   if (until <= Date.now()) throw new Error(`the id-token of user "${user}" (auth-provider oidc) ran out: ${renew}`);
   return token;
 }
 
-function expiryOf(token: string): number | undefined {
+function readExpiry(token: string): number | undefined {
   try {
     const claims: unknown = JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8"));
     const { exp } = claims as { readonly exp?: unknown };

@@ -10,7 +10,7 @@ import { groupVersionPath, isGroupVersion, isSegment } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
 import type { NotOk } from "./model.ts";
 import type { KindName } from "./ports.ts";
-import { type SingleFlightCache, singleFlightCache } from "./singleFlightCache.ts";
+import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 
 export interface Resource {
   /** Path of the resource, for example "deployments". */
@@ -44,7 +44,7 @@ export interface Discovery {
 type Kinds = ReadonlyMap<string, Resource> | "stale";
 
 /** A discovery result, with kinds keyed by apiVersion. */
-type Listed = { readonly state: "ok"; readonly versions: ReadonlyMap<string, Kinds>; readonly readAt: number } | NotOk;
+type DiscoveryResult = { readonly state: "ok"; readonly versions: ReadonlyMap<string, Kinds>; readonly readAt: number } | NotOk;
 
 /** A long TTL is safe because the OpenAPI index reveals changes much sooner; see `forget`. */
 const keepMs = 600_000;
@@ -55,10 +55,10 @@ const aggregated = ["v2", "v2beta1"].map((version) => `application/json;g=apidis
 const accept = [...aggregated, "application/json"].join(",");
 
 export function createDiscovery(connection: Connection): Discovery {
-  const lists: SingleFlightCache<Listed> = singleFlightCache((list) => (list.state === "ok" ? keepMs : keepFailureMs), 200);
+  const lists: SingleFlightCache<DiscoveryResult> = createSingleFlightCache((list) => (list.state === "ok" ? keepMs : keepFailureMs), 200);
 
   /** All kinds below a root, or of the one group-version. */
-  async function list(apiVersion: string, signal: AbortSignal): Promise<Listed | undefined> {
+  async function list(apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult | undefined> {
     const root = apiVersion.includes("/") ? "/apis" : "/api";
     const all = await lists.get(root, signal, (flight) => listAll(connection, root, flight));
     // If aggregated discovery is unsupported or forbidden, fall back to the single group-version.
@@ -77,7 +77,7 @@ export function createDiscovery(connection: Connection): Discovery {
         const kinds = found.state === "ok" ? found.versions.get(apiVersion) : undefined;
         const resource = kinds === "stale" ? undefined : kinds?.get(kind);
         if (resource !== undefined) {
-          const served = found.state === "ok" ? servedVersions(found.versions, apiVersion, kind) : undefined;
+          const served = found.state === "ok" ? listServedVersions(found.versions, apiVersion, kind) : undefined;
           return { state: "found", resource: served === undefined ? resource : { ...resource, served } };
         }
         if (found.state === "ok" && performance.now() - found.readAt > missingMs) lists.forget(found);
@@ -123,7 +123,7 @@ export function createDiscovery(connection: Connection): Discovery {
   };
 }
 
-async function listAll(connection: Connection, root: string, signal: AbortSignal): Promise<Listed> {
+async function listAll(connection: Connection, root: string, signal: AbortSignal): Promise<DiscoveryResult> {
   const got = await connection.send({ path: root, accept }, signal);
   if (got.state !== "ok") return got;
   if (stringAt(got.body, "kind") !== "APIGroupDiscoveryList") return { state: "notFound", name: undefined, message: "not aggregated" };
@@ -135,7 +135,7 @@ async function listAll(connection: Connection, root: string, signal: AbortSignal
       if (!isGroupVersion(apiVersion)) continue;
       const resources = listAt(version, "resources");
       const stale = stringAt(version, "freshness") === "Stale" && resources.length === 0;
-      versions.set(apiVersion, stale ? "stale" : kindsOf(resources.map(fromAggregated)));
+      versions.set(apiVersion, stale ? "stale" : indexByKind(resources.map(fromAggregated)));
     }
   }
   return { state: "ok", versions, readAt: performance.now() };
@@ -145,16 +145,16 @@ function fromAggregated(item: Value): readonly [kind: string, Resource] {
   const subresources = listAt(item, "subresources").map((one) => stringAt(one, "subresource") ?? "");
   const resource = stringAt(item, "resource") ?? "";
   const namespaced = stringAt(item, "scope") === "Namespaced";
-  return [stringAt(item, "responseKind", "kind") ?? "", { resource, ...verbsAndNames(item), namespaced, subresources }];
+  return [stringAt(item, "responseKind", "kind") ?? "", { resource, ...readResourceFields(item), namespaced, subresources }];
 }
 
 /** Reads the fields common to aggregated and legacy discovery. */
-function verbsAndNames(item: Value): Pick<Resource, "verbs" | "shortNames"> {
+function readResourceFields(item: Value): Pick<Resource, "verbs" | "shortNames"> {
   const shortNames = textsAt(item, "shortNames");
   return { verbs: textsAt(item, "verbs"), ...(shortNames.length > 0 && { shortNames }) };
 }
 
-async function listOne(connection: Connection, apiVersion: string, signal: AbortSignal): Promise<Listed> {
+async function listOne(connection: Connection, apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult> {
   const got = await connection.get(groupVersionPath(apiVersion), signal);
   if (got.state !== "ok") return got;
   const items = listAt(got.body, "resources");
@@ -164,17 +164,17 @@ async function listOne(connection: Connection, apiVersion: string, signal: Abort
     if (resource.includes("/")) return [];
     const subresources = names.filter((name) => name.startsWith(`${resource}/`)).map((name) => name.slice(resource.length + 1));
     const namespaced = valueAt(item, "namespaced") === true;
-    return [[stringAt(item, "kind") ?? "", { resource, ...verbsAndNames(item), namespaced, subresources }]];
+    return [[stringAt(item, "kind") ?? "", { resource, ...readResourceFields(item), namespaced, subresources }]];
   });
-  return { state: "ok", versions: new Map([[apiVersion, kindsOf(resources)]]), readAt: performance.now() };
+  return { state: "ok", versions: new Map([[apiVersion, indexByKind(resources)]]), readAt: performance.now() };
 }
 
 /** Keeps the first resource of each kind, since the others are views of it. A resource without verbs only has subresources. */
-function kindsOf(resources: readonly (readonly [kind: string, Resource])[]): ReadonlyMap<string, Resource> {
+function indexByKind(resources: readonly (readonly [kind: string, Resource])[]): ReadonlyMap<string, Resource> {
   return new Map(resources.filter(([kind, { resource, verbs }]) => kind !== "" && isSegment(resource) && verbs.length > 0).toReversed());
 }
 
-function missing(list: Listed, apiVersion: string, kind: string): string {
+function missing(list: DiscoveryResult, apiVersion: string, kind: string): string {
   const group = groupOf(apiVersion);
   const elsewhere = [...(list.state === "ok" ? list.versions : [])].filter(([other]) => groupOf(other) === group);
   const having = elsewhere.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([other]) => other);
@@ -189,7 +189,7 @@ function first(versions: readonly string[]): string {
 }
 
 /** Undefined where only a part of the group was listed, or did not answer. */
-function servedVersions(versions: ReadonlyMap<string, Kinds>, apiVersion: string, kind: string): readonly string[] | undefined {
+function listServedVersions(versions: ReadonlyMap<string, Kinds>, apiVersion: string, kind: string): readonly string[] | undefined {
   if (versions.size < 2) return undefined;
   const group = [...versions].filter(([other]) => groupOf(other) === groupOf(apiVersion));
   if (group.some(([, kinds]) => kinds === "stale")) return undefined;

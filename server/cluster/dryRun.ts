@@ -9,14 +9,14 @@ import type { DryRunOutcome } from "../../shared/ownership/snapshot.ts";
 import { groupVersionPath } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
 import { type ApiAnswer, type Failed, notWaitedFor } from "./model.ts";
-import { type Place, pathOf } from "./objectPlace.ts";
 import type { OpenApi } from "./openapi.ts";
 import type { DryRun, DryRunAnswer } from "./ports.ts";
 import { accessReviews } from "./refuseWrites.ts";
-import { type SingleFlightCache, singleFlightCache } from "./singleFlightCache.ts";
+import { getObjectPath, type RestLocation } from "./restLocation.ts";
+import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 
 export interface DryRuns {
-  run(place: Place, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
+  run(place: RestLocation, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
 }
 
 /** Cache access reviews: permissions seldom change, and saves come in bursts. */
@@ -24,7 +24,10 @@ const keepRightsMs = 60_000;
 const maxRights = 100;
 
 export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "takesDryRun">): DryRuns {
-  const rights: SingleFlightCache<"allowed" | ApiAnswer> = singleFlightCache((told) => (told === "allowed" ? keepRightsMs : 0), maxRights);
+  const rights: SingleFlightCache<"allowed" | ApiAnswer> = createSingleFlightCache(
+    (told) => (told === "allowed" ? keepRightsMs : 0),
+    maxRights,
+  );
 
   async function ask(review: string, signal: AbortSignal): Promise<"allowed" | ApiAnswer> {
     const got = await connection.send({ method: "POST", path: accessReviews, body: review, contentType: "application/json" }, signal);
@@ -32,12 +35,12 @@ export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "ta
   }
 
   /** Why the request may not be sent; undefined where it may. */
-  async function refusal(place: Place, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer | undefined> {
-    const declared = await openApi.takesDryRun(place.key.apiVersion, templateOf(place), signal);
-    if (declared === false) return { state: "off", message: storesInstead(place) };
-    if (declared !== true) return declared.state === "notFound" ? { state: "off", message: storesInstead(place) } : declared;
+  async function refusal(place: RestLocation, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer | undefined> {
+    const declared = await openApi.takesDryRun(place.key.apiVersion, getPathTemplate(place), signal);
+    if (declared === false) return { state: "off", message: describeUnsupportedDryRun(place) };
+    if (declared !== true) return declared.state === "notFound" ? { state: "off", message: describeUnsupportedDryRun(place) } : declared;
     for (const verb of request.creates ? ["patch", "create"] : ["patch"]) {
-      const review = printJson(reviewOf(place, verb));
+      const review = printJson(buildAccessReview(place, verb));
       const told = await rights.get(review, signal, (stop) => ask(review, stop));
       if (told === "allowed") continue;
       if (told === undefined) return notWaitedFor;
@@ -54,7 +57,7 @@ export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "ta
       if (refused !== undefined) return refused;
       const { manager, force, object } = request;
       const query = new URLSearchParams({ dryRun: "All", fieldManager: manager, force: String(force), fieldValidation: "Strict" });
-      const path = `${pathOf(place)}?${query}`;
+      const path = `${getObjectPath(place)}?${query}`;
       const got = await connection.send(
         {
           method: "PATCH",
@@ -65,40 +68,40 @@ export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "ta
         },
         signal,
       );
-      return dryRunAnswer(got);
+      return toDryRunAnswer(got);
     },
   };
 }
 
-function dryRunAnswer(got: ApiAnswer): DryRunAnswer {
+function toDryRunAnswer(got: ApiAnswer): DryRunAnswer {
   if (got.state === "ok") return { state: "answered", outcome: { kind: "accepted", object: got.body } };
   if (got.state === "notFound") return { state: "answered", outcome: { kind: "refused", code: 404, message: got.message, causes: [] } };
-  const outcome = refusedBy(got);
+  const outcome = readRejection(got);
   return outcome === undefined ? { state: got.state, message: got.message } : { state: "answered", outcome };
 }
 
 /** Recognizes a rejection of the object itself, as opposed to overload or an authentication failure. */
-function refusedBy({ state, status = 0, body }: Failed): DryRunOutcome | undefined {
+function readRejection({ state, status = 0, body }: Failed): DryRunOutcome | undefined {
   const message = stringAt(body, "message");
   if (message === undefined || state === "signedOut" || status === 429 || status === 503) return undefined;
   const causes = valueAt(body, "details", "causes");
-  return { kind: "refused", code: status, message, causes: isList(causes) ? causes.map(causeOf) : [] };
+  return { kind: "refused", code: status, message, causes: isList(causes) ? causes.map(readCause) : [] };
 }
 
-function causeOf(cause: Value): { readonly message: string; readonly field: string } {
+function readCause(cause: Value): { readonly message: string; readonly field: string } {
   return { message: stringAt(cause, "message") ?? "", field: stringAt(cause, "field") ?? "" };
 }
 
 /** Returns the OpenAPI path template for the object's kind. */
-function templateOf({ key, resource, source }: Place): string {
+function getPathTemplate({ key, resource, source }: RestLocation): string {
   return `${groupVersionPath(key.apiVersion)}${source.namespace === undefined ? "" : "/namespaces/{namespace}"}/${resource}/{name}`;
 }
 
-function storesInstead({ resource }: Place): string {
+function describeUnsupportedDryRun({ resource }: RestLocation): string {
   return `The server doesn't say that it can only try an apply of ${resource}, and might store it: nothing was sent`;
 }
 
-function reviewOf({ key, resource, source }: Place, verb: string): Value {
+function buildAccessReview({ key, resource, source }: RestLocation, verb: string): Value {
   const [version = "", group = ""] = key.apiVersion.split("/").reverse();
   const attributes = new Map<string, Value>([
     ["group", group],
@@ -115,6 +118,6 @@ function reviewOf({ key, resource, source }: Place, verb: string): Value {
   ]);
 }
 
-function nameOf({ key, resource, source }: Place): string {
+function nameOf({ key, resource, source }: RestLocation): string {
   return `${resource} "${key.name}"${source.namespace === undefined ? "" : ` in namespace ${source.namespace}`}`;
 }

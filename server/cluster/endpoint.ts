@@ -4,13 +4,13 @@
  * Counterpart in Go: client-go clientcmd.ClientConfig.
  */
 import { dropIdle } from "./agent.ts";
-import { type Credentials, credentialsFrom, readCredentialData } from "./credentials.ts";
-import { type Issued, type PluginCredentials, pluginCluster, pluginCredentials } from "./execPlugin.ts";
-import { fileContents } from "./fileContents.ts";
+import { type Credentials, createCredentials, readCredentialData } from "./credentials.ts";
+import { buildPluginClusterInfo, createPluginCredentials, type IssuedCredentials, type PluginCredentials } from "./execPlugin.ts";
+import { createFileContents } from "./fileContents.ts";
 import type { UsableTarget } from "./kubeconfig.ts";
 import type { ClusterEntry, ExecSpec, UserEntry } from "./kubeconfigFile.ts";
 import type { Failed, Limits, OrProblem } from "./model.ts";
-import { type Route, routeOf } from "./route.ts";
+import { type Route, resolveRoute } from "./route.ts";
 
 /** Where a target's requests go, and with which credentials. */
 export interface Endpoint extends Route {
@@ -29,27 +29,27 @@ export interface Endpoint extends Route {
   close(): void;
 }
 
-export function endpointOf(target: UsableTarget, env: NodeJS.ProcessEnv, limits: Limits): OrProblem<Endpoint> {
-  const found = routeOf(target, env);
+export function resolveEndpoint(target: UsableTarget, env: NodeJS.ProcessEnv, limits: Limits): OrProblem<Endpoint> {
+  const found = resolveRoute(target, env);
   if ("problem" in found) return found;
   const route = found.value;
   const { server, cluster, user } = route;
-  const problem = contradictionIn(cluster, user);
+  const problem = validateEntries(cluster, user);
   if (problem !== undefined) return { problem };
 
-  const files = fileContents();
+  const files = createFileContents();
   let plugin: PluginCredentials | undefined;
   /** The current credentials and the plugin output that they include. */
-  let last: { readonly data: string; readonly credentials: Credentials; issued: Issued | undefined } | undefined;
+  let last: { readonly data: string; readonly credentials: Credentials; issued: IssuedCredentials | undefined } | undefined;
   const place = `${server.host} (cluster "${cluster.name}")`;
 
   /** Gets credentials from the user's exec plugin; undefined if none applies. */
-  async function issue(): Promise<Issued | Failed | undefined> {
+  async function issue(): Promise<IssuedCredentials | Failed | undefined> {
     if (user?.exec === undefined || target.program === undefined) return undefined;
     if (plugin === undefined) {
-      const told = user.exec.provideClusterInfo ? await pluginCluster(cluster, files) : undefined;
+      const told = user.exec.provideClusterInfo ? await buildPluginClusterInfo(cluster, files) : undefined;
       const words = `No credentials for ${place}: the exec plugin ${user.exec.command} of user "${user.name}"`;
-      plugin ??= pluginCredentials({ spec: user.exec, program: target.program, cluster: told, env }, words, limits);
+      plugin ??= createPluginCredentials({ spec: user.exec, program: target.program, cluster: told, env }, words, limits);
     }
     return plugin.get();
   }
@@ -62,14 +62,14 @@ export function endpointOf(target: UsableTarget, env: NodeJS.ProcessEnv, limits:
       const data = JSON.stringify(read);
       if (last?.data !== data) {
         const old = last?.credentials.agent;
-        last = { data, credentials: credentialsFrom(read, route), issued };
+        last = { data, credentials: createCredentials(read, route), issued };
         // In-flight requests finish on the old connections; idle ones are closed.
         if (old !== undefined) dropIdle(old);
       }
       last.issued = issued;
       return last.credentials;
     } catch (error) {
-      return { state: "signedOut", message: `No credentials for ${place}: ${fileProblem(error)}` };
+      return { state: "signedOut", message: `No credentials for ${place}: ${describeFileProblem(error)}` };
     }
   }
 
@@ -77,7 +77,7 @@ export function endpointOf(target: UsableTarget, env: NodeJS.ProcessEnv, limits:
     value: {
       ...route,
       place,
-      signIn: user === undefined ? "the kubeconfig names no user" : signInOf(user.name, user.exec?.command, user.tokenFile),
+      signIn: user === undefined ? "the kubeconfig names no user" : describeSignIn(user.name, user.exec?.command, user.tokenFile),
       waitsFor:
         user?.exec === undefined
           ? "reading its credentials takes long"
@@ -98,14 +98,14 @@ export function endpointOf(target: UsableTarget, env: NodeJS.ProcessEnv, limits:
   };
 }
 
-function signInOf(user: string, command: string | undefined, tokenFile: string): string {
+function describeSignIn(user: string, command: string | undefined, tokenFile: string): string {
   if (command !== undefined)
     return `sign in again as the plugin ${command} of user "${user}" wants it, for example by running kubectl in a terminal`;
   if (tokenFile !== "") return `user "${user}" takes its token from ${tokenFile}`;
   return `renew the credentials of user "${user}" in the kubeconfig`;
 }
 
-function fileProblem(error: unknown): string {
+function describeFileProblem(error: unknown): string {
   const { code, message, path } = error as NodeJS.ErrnoException;
   if (path === undefined) return message;
   return code === "ENOENT" ? `${path} does not exist` : `${path} cannot be read (${code})`;
@@ -115,21 +115,21 @@ function fileProblem(error: unknown): string {
  * Validates the entries as kubectl does before any request. Returns the error, or undefined if they are usable.
  * Counterpart in Go: client-go clientcmd.ConfirmUsable, transport.TLSConfigFor, exec.
  */
-function contradictionIn(cluster: ClusterEntry, user: UserEntry | undefined): string | undefined {
-  const inCluster = clusterProblem(cluster);
+function validateEntries(cluster: ClusterEntry, user: UserEntry | undefined): string | undefined {
+  const inCluster = validateClusterEntry(cluster);
   if (inCluster !== undefined) return `Cluster "${cluster.name}" of the kubeconfig ${inCluster}`;
-  const inUser = user && userProblem(user);
+  const inUser = user && validateUserEntry(user);
   return inUser === undefined ? undefined : `User "${user?.name}" of the kubeconfig ${inUser}`;
 }
 
-function clusterProblem({ authorityData, authorityFile, insecure }: ClusterEntry): string | undefined {
+function validateClusterEntry({ authorityData, authorityFile, insecure }: ClusterEntry): string | undefined {
   const authority = authorityData !== "" || authorityFile !== "";
   if (insecure && authority) return "has insecure-skip-tls-verify and a certificate authority: keep one of both";
   if (authorityData !== "" && authorityFile !== "") return "has certificate-authority and certificate-authority-data: keep one of both";
   return undefined;
 }
 
-function userProblem(user: UserEntry): string | undefined {
+function validateUserEntry(user: UserEntry): string | undefined {
   const token = user.token !== "" || user.tokenFile !== "";
   const basic = user.username !== "" || user.password !== "";
   if (token && basic) return "has a token and a user name with password: keep one of both";
@@ -141,11 +141,11 @@ function userProblem(user: UserEntry): string | undefined {
   if (certificate !== key) return certificate ? "has a client-certificate but no client-key" : "has a client-key but no client-certificate";
   if (user.as === "" && (user.asUid !== "" || user.asGroups.length > 0 || user.asExtra.length > 0))
     return "impersonates groups, uid or extra without a user (as)";
-  if (user.authProvider !== undefined) return providerProblem(user.authProvider.name, user.exec);
-  return user.exec && execProblem(user.exec);
+  if (user.authProvider !== undefined) return validateAuthProvider(user.authProvider.name, user.exec);
+  return user.exec && validateExecSpec(user.exec);
 }
 
-function providerProblem(name: string, exec: ExecSpec | undefined): string | undefined {
+function validateAuthProvider(name: string, exec: ExecSpec | undefined): string | undefined {
   if (exec !== undefined) return "has an auth-provider and an exec plugin: keep one of both";
   if (name === "oidc") return undefined;
   if (name === "azure")
@@ -158,7 +158,7 @@ const group = "client.authentication.k8s.io";
 
 const modes = ["Never", "IfAvailable", "Always"];
 
-function execProblem({ command, apiVersion, env, interactiveMode }: ExecSpec): string | undefined {
+function validateExecSpec({ command, apiVersion, env, interactiveMode }: ExecSpec): string | undefined {
   if (command === "") return "has an exec plugin without command";
   if (apiVersion === "") return "has an exec plugin without apiVersion";
   if (apiVersion === `${group}/v1alpha1`)

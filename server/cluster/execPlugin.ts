@@ -14,7 +14,7 @@ import { runProgram } from "../files/runProgram.ts";
 import type { FileContents } from "./fileContents.ts";
 import type { ClusterEntry, ExecSpec } from "./kubeconfigFile.ts";
 import type { Failed, Limits, OrProblem } from "./model.ts";
-import { pluginRefusal } from "./pluginPolicy.ts";
+import { checkPluginPolicy } from "./pluginPolicy.ts";
 
 export interface Plugin {
   readonly spec: ExecSpec;
@@ -26,7 +26,7 @@ export interface Plugin {
 }
 
 /** Credentials of a plugin. */
-export interface Issued {
+export interface IssuedCredentials {
   readonly token: string;
   /** The client certificate in PEM format. */
   readonly certificate: string;
@@ -36,9 +36,9 @@ export interface Issued {
 }
 
 export interface PluginCredentials {
-  get(): Promise<Issued | Failed>;
+  get(): Promise<IssuedCredentials | Failed>;
   /** Invalidates rejected credentials so that the next `get` runs the plugin, unless they were just issued after another rejection. */
-  refuse(issued: Issued): void;
+  refuse(issued: IssuedCredentials): void;
   /** Clears the cached failure. */
   forget(): void;
   stop(): void;
@@ -48,15 +48,15 @@ export interface PluginCredentials {
 const refusedMs = 5_000;
 
 /** `named`: a message prefix that identifies the program and user. */
-export function pluginCredentials(plugin: Plugin, named: string, limits: Limits): PluginCredentials {
+export function createPluginCredentials(plugin: Plugin, named: string, limits: Limits): PluginCredentials {
   const backoff = createBackoff(limits.pluginRestMs, limits.maxPluginRestMs);
   const stopping = new AbortController();
-  let kept: Issued | undefined;
+  let kept: IssuedCredentials | undefined;
   let failure: Failed | undefined;
-  let running: Promise<Issued | Failed> | undefined;
+  let running: Promise<IssuedCredentials | Failed> | undefined;
   let refusedAt = Number.NEGATIVE_INFINITY;
 
-  async function run(): Promise<Issued | Failed> {
+  async function run(): Promise<IssuedCredentials | Failed> {
     const began = performance.now();
     const ended = await runPlugin(plugin, limits.pluginMs, stopping.signal);
     running = undefined;
@@ -97,17 +97,17 @@ async function runPlugin(
   { spec, program: looked, cluster, env }: Plugin,
   limitMs: number,
   signal: AbortSignal,
-): Promise<OrProblem<Issued>> {
+): Promise<OrProblem<IssuedCredentials>> {
   const program = "value" in looked ? findProgram(looked.value, env) : looked;
   if ("problem" in program)
-    return { problem: program.problem + (spec.installHint === "" ? "" : `. Its install hint: ${shownOutput(spec.installHint, 300)}`) };
-  const refusal = pluginRefusal(program.value, env);
+    return { problem: program.problem + (spec.installHint === "" ? "" : `. Its install hint: ${summarizeOutput(spec.installHint, 300)}`) };
+  const refusal = checkPluginPolicy(program.value, env);
   if (refusal !== undefined) return { problem: refusal };
   const info = { apiVersion: spec.apiVersion, kind: "ExecCredential", spec: new Map<string, Value>([["interactive", false]]) };
   if (cluster !== undefined) info.spec.set("cluster", cluster);
   const told = { KUBERNETES_EXEC_INFO: printJson(new Map<string, Value>(Object.entries(info))) };
   const ended = await run(program.value, spec.args, { ...env, ...Object.fromEntries(spec.env), ...told }, limitMs, signal);
-  return "problem" in ended ? ended : issuedBy(ended.value, spec.apiVersion);
+  return "problem" in ended ? ended : parseExecCredential(ended.value, spec.apiVersion);
 }
 
 async function run(
@@ -120,21 +120,21 @@ async function run(
   // The language server runs in the workspace, from where a Python plugin would import a repository's modules.
   const cwd = path.dirname(program);
   const { output, stderr, exitCode, failure } = await runProgram(program, args, { cwd, env, maxMs: limitMs, maxBytes, signal });
-  if (failure === "ETIMEDOUT") return { problem: tooLong(limitMs) };
+  if (failure === "ETIMEDOUT") return { problem: describeTimeout(limitMs) };
   if (failure === "ABORT_ERR") return { problem: "was stopped" };
   if (failure === "EFBIG") return { problem: "printed more than 1 MB" };
   if (failure !== undefined && !failure.startsWith("SIG")) return { problem: `cannot be started (${failure})` };
   if (exitCode === 0) return { value: output.toString("utf8") };
-  const message = shownOutput(stderr, 300);
+  const message = summarizeOutput(stderr, 300);
   return { problem: `ended with ${failure ?? `code ${exitCode}`}${message === "" ? ", saying nothing" : `: ${message}`}` };
 }
 
-function tooLong(limitMs: number): string {
+function describeTimeout(limitMs: number): string {
   return `did not end within ${limitMs / 1000} s and was stopped. If it waits for a sign-in, sign in from a terminal (run kubectl there once), then try again`;
 }
 
 /** Parses a plugin's ExecCredential. Errors never quote the text, which may contain a token. */
-function issuedBy(text: string, apiVersion: string): OrProblem<Issued> {
+function parseExecCredential(text: string, apiVersion: string): OrProblem<IssuedCredentials> {
   const { value, problem } = parseJson(text);
   if (problem !== undefined) return { problem: "printed no JSON: an ExecCredential was expected" };
   const kind = stringAt(value, "kind") ?? "";
@@ -154,7 +154,7 @@ function issuedBy(text: string, apiVersion: string): OrProblem<Issued> {
 }
 
 /** The end of what a program printed as one short line that can be shown: no control characters, nothing that looks like a secret. */
-function shownOutput(text: string, maxCharacters: number): string {
+function summarizeOutput(text: string, maxCharacters: number): string {
   const line = stripVTControlCharacters(text)
     .replace(/\p{Cc}+/gu, " ")
     .replace(/\b(bearer\s+|(?:token|secret|password|assertion|code)["']?\s*[:=]\s*["']?)[^\s"']+/gi, "$1[hidden]")
@@ -167,7 +167,7 @@ function shownOutput(text: string, maxCharacters: number): string {
  * Builds the cluster information for `provideClusterInfo`. Rejects if the CA file is unreadable.
  * Counterpart in Go: client-go rest.ConfigToExecCluster.
  */
-export async function pluginCluster(cluster: ClusterEntry, files: FileContents): Promise<ValueMap> {
+export async function buildPluginClusterInfo(cluster: ClusterEntry, files: FileContents): Promise<ValueMap> {
   const { authorityData, authorityFile } = cluster;
   const file = authorityData === "" && authorityFile !== "" ? Buffer.from(await files.text(authorityFile)).toString("base64") : "";
   const told: readonly (readonly [string, Value | undefined])[] = [

@@ -6,7 +6,7 @@
 
 import { type BigIntStats, readFileSync, statSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import { readRegularFile, withCode } from "../files/regularFile.ts";
+import { createErrorWithCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 
 export interface FileContents {
@@ -19,11 +19,11 @@ export interface FileContents {
 /** A kubeconfig of a thousand clusters has 4 MB. */
 const maxBytes = 8 * 1024 * 1024;
 
-export function fileContents(): FileContents {
+export function createFileContents(): FileContents {
   const known = new Map<string, { readonly stamp: string; readonly text: string }>();
   return {
     async text(file) {
-      const stamp = stampOf(await stat(file, { bigint: true }));
+      const stamp = fingerprintFile(await stat(file, { bigint: true }));
       const last = known.get(file);
       if (last?.stamp === stamp) return last.text;
       const content = await readRegularFile(file, maxBytes).catch((error: Error) => {
@@ -38,14 +38,14 @@ export function fileContents(): FileContents {
 }
 
 /** Reads a kubeconfig or similar file synchronously. Throws Node's errors. */
-export function textOf(file: string): string {
+export function readTextSync(file: string): string {
   const stats = statSync(file);
-  if (!stats.isFile() && !stats.isDirectory()) throw withCode("ENOTFILE");
-  if (stats.size > maxBytes) throw withCode("EFBIG");
+  if (!stats.isFile() && !stats.isDirectory()) throw createErrorWithCode("ENOTFILE");
+  if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
   return decodeText(readFileSync(file));
 }
 
 /** A fingerprint that changes when the file does. */
-export function stampOf({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
+export function fingerprintFile({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
   return `${ino} ${size} ${mtimeNs} ${ctimeNs}`;
 }

@@ -9,13 +9,13 @@ import { parseJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, listAt, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import type { Connection } from "./connection.ts";
 import type { NotOk, Size } from "./model.ts";
-import { withoutDetails } from "./objectPlace.ts";
 import type { HelmRelease, ReleaseAnswer, ReleaseQuery, SeenRelease, StoredRelease } from "./ports.ts";
+import { describeHttpFailure } from "./restLocation.ts";
 
 const maxListed = 500;
 
 /** The releases that workloads belong to, once for each chart label: of all namespaces, or where that is denied, of this one. */
-export async function helmReleases(
+export async function listHelmReleases(
   connection: Pick<Connection, "get">,
   namespace: string,
   signal: AbortSignal,
@@ -67,7 +67,7 @@ export async function releasedManifest(
 }
 
 function whyNot(got: NotOk, { name, namespace }: HelmRelease): string {
-  if (got.state !== "denied") return withoutDetails(got.message);
+  if (got.state !== "denied") return describeHttpFailure(got.message);
   return `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`;
 }
 

@@ -8,12 +8,19 @@ import { statSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import path from "node:path";
 import { createLruCache } from "../common/lruCache.ts";
-import { stampOf, textOf } from "./fileContents.ts";
+import { fingerprintFile, readTextSync } from "./fileContents.ts";
 import { findHomeFolder } from "./homeFolder.ts";
-import { type ClusterEntry, type ContextEntry, clusterEntry, readKubeconfigFile, type UserEntry, userEntry } from "./kubeconfigFile.ts";
+import {
+  type ClusterEntry,
+  type ContextEntry,
+  parseClusterEntry,
+  parseUserEntry,
+  readKubeconfigFile,
+  type UserEntry,
+} from "./kubeconfigFile.ts";
 import type { OrProblem } from "./model.ts";
 import type { ClusterTarget, NamespaceFrom, TargetDescription } from "./ports.ts";
-import { type Terms, termsOf } from "./reach.ts";
+import { type ConsentTerms, collectConsentTerms } from "./reach.ts";
 
 /** The merged content of all kubeconfig files. */
 export interface Kubeconfig {
@@ -48,16 +55,16 @@ interface Kubeconfigs {
 }
 
 /** A resolved target with its identity and plugin path pinned, so that neither is looked up again. */
-export type UsableTarget = ResolvedTarget & Pick<Terms, "identity" | "program">;
+export type UsableTarget = ResolvedTarget & Pick<ConsentTerms, "identity" | "program">;
 
 /** The process environment that kubeconfig loading depends on. */
-export interface Surroundings {
+export interface KubeconfigEnvironment {
   readonly env: NodeJS.ProcessEnv;
   /** Where a pod finds its service account. */
   readonly serviceAccount: string;
 }
 
-interface Known {
+interface CachedKubeconfig {
   readonly stamp: string;
   readonly read: OrProblem<Kubeconfig>;
 }
@@ -68,22 +75,22 @@ const maxKnown = 16;
 /** How long a plugin's PATH lookup is cached. */
 const keepReachMs = 1_000;
 
-export function createKubeconfigs(surroundings: Surroundings): Kubeconfigs {
-  const known = createLruCache<string, Known>(maxKnown);
-  const reaches = new WeakMap<ContextEntry, { readonly reaching: Terms; readonly until: number }>();
+export function createKubeconfigs(surroundings: KubeconfigEnvironment): Kubeconfigs {
+  const known = createLruCache<string, CachedKubeconfig>(maxKnown);
+  const reaches = new WeakMap<ContextEntry, { readonly reaching: ConsentTerms; readonly until: number }>();
 
   /** The context entry is a sufficient cache key, since any change reloads the whole kubeconfig. */
-  function reach({ entry, cluster, user }: ResolvedTarget): Terms {
+  function reach({ entry, cluster, user }: ResolvedTarget): ConsentTerms {
     const last = reaches.get(entry);
     if (last !== undefined && last.until > performance.now()) return last.reaching;
-    const reaching = termsOf({ context: entry, cluster, user }, surroundings.env);
+    const reaching = collectConsentTerms({ context: entry, cluster, user }, surroundings.env);
     reaches.set(entry, { reaching, until: performance.now() + keepReachMs });
     return reaching;
   }
 
   function readAgain(files: readonly string[]): OrProblem<Kubeconfig> {
     const id = files.join("\n");
-    const stamp = files.map(stampAt).join("\n");
+    const stamp = files.map(fingerprintPath).join("\n");
     const last = known.get(id);
     if (last?.stamp === stamp) return last.read;
     const fresh = readKubeconfig(files);
@@ -92,12 +99,12 @@ export function createKubeconfigs(surroundings: Surroundings): Kubeconfigs {
   }
 
   function find(target: ClusterTarget): OrProblem<{ readonly config: Kubeconfig; readonly resolved: ResolvedTarget }> {
-    const files = kubeconfigFiles(target.kubeconfig, surroundings.env);
+    const files = listKubeconfigFiles(target.kubeconfig, surroundings.env);
     // Merely accessing a network path would send the user's Windows credentials to that host.
     if (target.chosenBy?.of === "kubeconfig" && files.some(isOnOtherMachine)) return { problem: elsewhere };
     const read = readAgain(files);
     const none = target.kubeconfig === undefined && "value" in read && isEmpty(read.value);
-    const config = (none ? podConfig(surroundings, target.context) : undefined) ?? read;
+    const config = (none ? buildInClusterConfig(surroundings, target.context) : undefined) ?? read;
     if ("problem" in config) return config;
     const resolved = resolveTarget(config.value, target, files);
     return "problem" in resolved ? resolved : { value: { config: config.value, resolved: resolved.value } };
@@ -120,7 +127,7 @@ export function createKubeconfigs(surroundings: Surroundings): Kubeconfigs {
       return { ...place, contexts: config.contexts.size, identity, reach: reached };
     },
     contexts(kubeconfig) {
-      const read = readAgain(kubeconfigFiles(kubeconfig, surroundings.env));
+      const read = readAgain(listKubeconfigFiles(kubeconfig, surroundings.env));
       return "value" in read ? [...read.value.contexts.keys()].sort() : [];
     },
   };
@@ -138,16 +145,16 @@ function isEmpty({ clusters, users, contexts, currentContext }: Kubeconfig): boo
 }
 
 /** A fingerprint that changes when the file does. */
-function stampAt(file: string): string {
+function fingerprintPath(file: string): string {
   try {
-    return stampOf(statSync(file, { bigint: true }));
+    return fingerprintFile(statSync(file, { bigint: true }));
   } catch (error) {
     return (error as NodeJS.ErrnoException).code ?? "";
   }
 }
 
 /** The kubeconfig files of a target: the setting's, or KUBECONFIG's, or the one in the home folder. */
-export function kubeconfigFiles(setting: string | undefined, env: NodeJS.ProcessEnv = process.env): readonly string[] {
+export function listKubeconfigFiles(setting: string | undefined, env: NodeJS.ProcessEnv = process.env): readonly string[] {
   if (setting) return [/^~[\\/]/.test(setting) ? path.join(findHomeFolder(env), setting.slice(2)) : setting];
   const listed = env.KUBECONFIG ?? "";
   if (listed !== "") return [...new Set(listed.split(path.delimiter).filter((file) => file !== ""))];
@@ -199,10 +206,10 @@ export function resolveTarget(
   if (user === undefined && context.user !== "") {
     return { problem: `Context "${name}" needs user "${context.user}", and the ${where} lacks it: add it, or choose another context` };
   }
-  return { value: { context: name, entry: context, ...namespaceOf(target, context, config), cluster, user } };
+  return { value: { context: name, entry: context, ...resolveDefaultNamespace(target, context, config), cluster, user } };
 }
 
-function namespaceOf(
+function resolveDefaultNamespace(
   target: ClusterTarget,
   { namespace }: ContextEntry,
   { namespaceFrom }: Kubeconfig,
@@ -224,7 +231,10 @@ function known(contexts: ReadonlyMap<string, unknown>): string {
 const inCluster = "in-cluster";
 
 /** Builds the in-cluster configuration; undefined outside a pod with a service account. */
-function podConfig({ env, serviceAccount }: Surroundings, context: string | undefined): OrProblem<Kubeconfig> | undefined {
+function buildInClusterConfig(
+  { env, serviceAccount }: KubeconfigEnvironment,
+  context: string | undefined,
+): OrProblem<Kubeconfig> | undefined {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env;
   const tokenFile = path.join(serviceAccount, "token");
   if (!host || !port || !isFile(tokenFile)) return undefined;
@@ -236,9 +246,9 @@ function podConfig({ env, serviceAccount }: Surroundings, context: string | unde
   const authority = path.join(serviceAccount, "ca.crt");
   const server = `https://${isIPv6(host) ? `[${host}]` : host}:${port}`;
   const trusted: [string, string][] = isFile(authority) ? [["certificate-authority", authority]] : [];
-  const cluster = clusterEntry(inCluster, new Map([["server", server], ...trusted]), tokenFile, []);
-  const user = userEntry(inCluster, new Map([["tokenFile", tokenFile]]), tokenFile, []);
-  const namespace = env.POD_NAMESPACE || namespaceIn(path.join(serviceAccount, "namespace"));
+  const cluster = parseClusterEntry(inCluster, new Map([["server", server], ...trusted]), tokenFile, []);
+  const user = parseUserEntry(inCluster, new Map([["tokenFile", tokenFile]]), tokenFile, []);
+  const namespace = env.POD_NAMESPACE || readPodNamespace(path.join(serviceAccount, "namespace"));
   return {
     value: {
       clusters: new Map([[inCluster, cluster]]),
@@ -260,9 +270,9 @@ function isFile(file: string): boolean {
 }
 
 /** As in client-go, an unreadable namespace file means no namespace. */
-function namespaceIn(file: string): string {
+function readPodNamespace(file: string): string {
   try {
-    return textOf(file).trim();
+    return readTextSync(file).trim();
   } catch {
     return "";
   }

@@ -7,8 +7,8 @@ import path from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
-import { textOf } from "./fileContents.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readTextSync } from "./fileContents.ts";
 import type { OrProblem } from "./model.ts";
 
 export interface KubeconfigFile {
@@ -81,19 +81,19 @@ export interface ContextEntry {
 export function readKubeconfigFile(file: string): OrProblem<KubeconfigFile | undefined> {
   let text: string;
   try {
-    text = textOf(file);
+    text = readTextSync(file);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return code === "ENOENT" || code === "ENOTDIR" ? { value: undefined } : { problem: `cannot be read (${code ?? "error"})` };
   }
-  const config = firstDocument(text);
-  return "problem" in config ? config : entriesOf(config.value, path.resolve(file));
+  const config = parseFirstDocument(text);
+  return "problem" in config ? config : parseEntries(config.value, path.resolve(file));
 }
 
 /** The parser's message is not passed on: it may quote the text, which holds tokens. */
-function firstDocument(text: string): OrProblem<ValueMap> {
+function parseFirstDocument(text: string): OrProblem<ValueMap> {
   const [first] = splitDocuments(text);
-  const { documents, error } = documentsAsKubectl(first?.text ?? "");
+  const { documents, error } = readDocumentsAsKubectl(first?.text ?? "");
   const [config] = documents;
   // Unlike a manifest, a kubeconfig may omit `kind`, so report an error only if nothing was parsed.
   if (config === undefined) return error === undefined ? { value: new Map() } : { problem: "is not valid YAML" };
@@ -103,11 +103,11 @@ function firstDocument(text: string): OrProblem<ValueMap> {
   return kind === "Config" && version === "v1" ? { value: config } : { problem: `is a ${kind} of ${version}, not a Config of v1` };
 }
 
-function entriesOf(config: ValueMap, file: string): OrProblem<KubeconfigFile> {
+function parseEntries(config: ValueMap, file: string): OrProblem<KubeconfigFile> {
   const problems: string[] = [];
-  const clusters = named(config, "cluster", problems).map(([name, body]) => clusterEntry(name, body, file, problems));
-  const users = named(config, "user", problems).map(([name, body]) => userEntry(name, body, file, problems));
-  const contexts = named(config, "context", problems).map(([name, body]) => contextEntry(name, body, file, problems));
+  const clusters = readNamedEntries(config, "cluster", problems).map(([name, body]) => parseClusterEntry(name, body, file, problems));
+  const users = readNamedEntries(config, "user", problems).map(([name, body]) => parseUserEntry(name, body, file, problems));
+  const contexts = readNamedEntries(config, "context", problems).map(([name, body]) => parseContextEntry(name, body, file, problems));
   const currentContext = valueAt(config, "current-context") ?? "";
   if (typeof currentContext !== "string") return { problem: "is malformed: current-context is not a string" };
   const [problem] = problems;
@@ -116,7 +116,7 @@ function entriesOf(config: ValueMap, file: string): OrProblem<KubeconfigFile> {
 }
 
 /** The bodies of a list of named entries, such as `clusters`. */
-function named(config: Value, key: string, problems: string[]): readonly (readonly [name: string, body: ValueMap])[] {
+function readNamedEntries(config: Value, key: string, problems: string[]): readonly (readonly [name: string, body: ValueMap])[] {
   const list = valueAt(config, `${key}s`) ?? [];
   if (!isList(list)) {
     problems.push(`${key}s is not a list`);
@@ -137,9 +137,9 @@ function named(config: Value, key: string, problems: string[]): readonly (readon
 }
 
 /** Adds what is wrong to `problems`. */
-export function clusterEntry(name: string, body: ValueMap, file: string, problems: string[]): ClusterEntry {
+export function parseClusterEntry(name: string, body: ValueMap, file: string, problems: string[]): ClusterEntry {
   const folder = path.dirname(file);
-  const field = fieldsOf(body, folder, `cluster "${name}"`, problems);
+  const field = createFieldReaders(body, folder, `cluster "${name}"`, problems);
   const extensions = field.list("extensions").find((item) => stringAt(item, "name") === "client.authentication.k8s.io/exec");
   return {
     name,
@@ -156,13 +156,13 @@ export function clusterEntry(name: string, body: ValueMap, file: string, problem
   };
 }
 
-export function userEntry(name: string, body: ValueMap, file: string, problems: string[]): UserEntry {
+export function parseUserEntry(name: string, body: ValueMap, file: string, problems: string[]): UserEntry {
   const folder = path.dirname(file);
-  const field = fieldsOf(body, folder, `user "${name}"`, problems);
+  const field = createFieldReaders(body, folder, `user "${name}"`, problems);
   const provider = field.map("auth-provider");
-  const providerField = provider && fieldsOf(provider, folder, `auth-provider of user "${name}"`, problems);
+  const providerField = provider && createFieldReaders(provider, folder, `auth-provider of user "${name}"`, problems);
   const config = providerField?.map("config") ?? new Map<string, Value>();
-  const configField = fieldsOf(config, folder, `auth-provider of user "${name}"`, problems);
+  const configField = createFieldReaders(config, folder, `auth-provider of user "${name}"`, problems);
   const exec = field.map("exec");
   return {
     name,
@@ -179,17 +179,17 @@ export function userEntry(name: string, body: ValueMap, file: string, problems: 
     as: field.text("as"),
     asUid: field.text("as-uid"),
     asGroups: field.texts("as-groups"),
-    asExtra: extraOf(field.map("as-user-extra"), name, problems),
+    asExtra: parseImpersonationExtra(field.map("as-user-extra"), name, problems),
     authProvider: providerField && {
       name: providerField.text("name"),
       config: new Map([...config.keys()].map((key) => [key, configField.text(key)])),
     },
-    exec: exec && execSpec(exec, folder, name, problems),
+    exec: exec && parseExecSpec(exec, folder, name, problems),
   };
 }
 
-function contextEntry(name: string, body: ValueMap, file: string, problems: string[]): ContextEntry {
-  const field = fieldsOf(body, path.dirname(file), `context "${name}"`, problems);
+function parseContextEntry(name: string, body: ValueMap, file: string, problems: string[]): ContextEntry {
+  const field = createFieldReaders(body, path.dirname(file), `context "${name}"`, problems);
   return { name, file, cluster: field.text("cluster"), user: field.text("user"), namespace: field.text("namespace") };
 }
 
@@ -197,11 +197,11 @@ function identityOf(body: ValueMap, folder: string): string {
   return `${folder}\n${printJson(body)}`;
 }
 
-function execSpec(body: ValueMap, folder: string, user: string, problems: string[]): ExecSpec {
-  const field = fieldsOf(body, folder, `exec of user "${user}"`, problems);
+function parseExecSpec(body: ValueMap, folder: string, user: string, problems: string[]): ExecSpec {
+  const field = createFieldReaders(body, folder, `exec of user "${user}"`, problems);
   const command = field.text("command");
   const env = field.list("env").map((item) => {
-    const variable = fieldsOf(isMap(item) ? item : new Map(), folder, `exec env of user "${user}"`, problems);
+    const variable = createFieldReaders(isMap(item) ? item : new Map(), folder, `exec env of user "${user}"`, problems);
     return [variable.text("name"), variable.text("value")] as const;
   });
   return {
@@ -215,14 +215,14 @@ function execSpec(body: ValueMap, folder: string, user: string, problems: string
   };
 }
 
-function extraOf(body: ValueMap | undefined, user: string, problems: string[]): UserEntry["asExtra"] {
+function parseImpersonationExtra(body: ValueMap | undefined, user: string, problems: string[]): UserEntry["asExtra"] {
   if (body === undefined) return [];
-  const field = fieldsOf(body, "", `as-user-extra of user "${user}"`, problems);
+  const field = createFieldReaders(body, "", `as-user-extra of user "${user}"`, problems);
   return [...body.keys()].map((key) => [key, field.texts(key)]);
 }
 
 /** Creates typed field readers. A field of the wrong type reads as absent and adds an error that never quotes the value. */
-function fieldsOf(
+function createFieldReaders(
   body: ValueMap,
   folder: string,
   where: string,

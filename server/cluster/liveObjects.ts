@@ -6,20 +6,20 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/field
 import { createSemaphore } from "../common/semaphore.ts";
 import type { Connection } from "./connection.ts";
 import type { ApiAnswer, NotOk } from "./model.ts";
-import { abandoned, byCollection, clusterAnswer, liveAnswer, type Place, pathOf } from "./objectPlace.ts";
 import type { ClusterAnswer } from "./ports.ts";
+import { abandoned, getObjectPath, groupByCollection, type RestLocation, toClusterAnswer, toLiveAnswer } from "./restLocation.ts";
 
 export interface LiveObjects {
-  get(place: Place, signal: AbortSignal): Promise<ClusterAnswer>;
+  get(place: RestLocation, signal: AbortSignal): Promise<ClusterAnswer>;
   /** Moves the object to the front of the queue. */
-  prioritize(place: Place): void;
+  prioritize(place: RestLocation): void;
   /** The resourceVersion of the collection's last LIST, if any. */
   listedVersion(collection: string): string | undefined;
 }
 
 /** A pending request for one object. */
-interface Ask {
-  readonly place: Place;
+interface PendingRead {
+  readonly place: RestLocation;
   readonly signal: AbortSignal;
   readonly answer: (answer: ClusterAnswer) => void;
   /** True once its GET has started. */
@@ -50,10 +50,10 @@ type Job = () => Promise<void>;
 export function createLiveObjects(connection: Connection): LiveObjects {
   const turns = createSemaphore(maxRequests);
   let jobs: Job[] = [];
-  const waiting = new Map<string, Ask>();
+  const waiting = new Map<string, PendingRead>();
   const versions = new Map<string, string>();
   const denied = new Map<string, number>();
-  let gathered: Ask[] = [];
+  let gathered: PendingRead[] = [];
 
   /** New jobs go first, since they are for what the user is viewing now. */
   function add(added: readonly Job[]): void {
@@ -62,31 +62,31 @@ export function createLiveObjects(connection: Connection): LiveObjects {
     for (let turn = 0; turn < added.length; turn++) void turns.run(async () => jobs.shift()?.());
   }
 
-  function finish(ask: Ask, answer: ClusterAnswer): void {
+  function finish(ask: PendingRead, answer: ClusterAnswer): void {
     if (ask.done) return;
     ask.done = true;
-    const path = pathOf(ask.place);
+    const path = getObjectPath(ask.place);
     if (waiting.get(path) === ask) waiting.delete(path);
     ask.answer(answer);
   }
 
-  function getJob(ask: Ask, batch: Batch): Job {
+  function getJob(ask: PendingRead, batch: Batch): Job {
     return async () => {
       if (ask.done || ask.started) return;
       ask.started = true;
       if (ask.signal.aborted) return finish(ask, abandoned);
-      const got = batch.given ?? (await connection.get(pathOf(ask.place), ask.signal, "object"));
-      if (!ask.signal.aborted) note(batch, got);
-      finish(ask, clusterAnswer(got, ask.place));
+      const got = batch.given ?? (await connection.get(getObjectPath(ask.place), ask.signal, "object"));
+      if (!ask.signal.aborted) recordResponse(batch, got);
+      finish(ask, toClusterAnswer(got, ask.place));
     };
   }
 
-  function getJobs(asks: readonly Ask[]): readonly Job[] {
+  function getJobs(asks: readonly PendingRead[]): readonly Job[] {
     const batch: Batch = { failures: 0, answered: false, given: undefined };
     return asks.map((ask) => getJob(ask, batch));
   }
 
-  function listJob(collection: string, asks: readonly Ask[]): Job {
+  function listJob(collection: string, asks: readonly PendingRead[]): Job {
     return async () => {
       const byName = new Map(asks.filter(({ done, signal }) => !done && !signal.aborted).map((ask) => [ask.place.key.name, ask]));
       if (byName.size > 0) await list(collection, byName);
@@ -95,14 +95,14 @@ export function createLiveObjects(connection: Connection): LiveObjects {
     };
   }
 
-  async function list(collection: string, byName: ReadonlyMap<string, Ask>): Promise<void> {
+  async function list(collection: string, byName: ReadonlyMap<string, PendingRead>): Promise<void> {
     const found = (name: string, item: Value): void => {
       const ask = byName.get(name);
       if (ask === undefined) return;
       const { apiVersion, kind } = ask.place.key;
-      finish(ask, liveAnswer(itemAs(item, apiVersion, kind), ask.place));
+      finish(ask, toLiveAnswer(restoreTypeMeta(item, apiVersion, kind), ask.place));
     };
-    const signal = allAborted([...byName.values()].map((ask) => ask.signal));
+    const signal = abortWhenAllAbort([...byName.values()].map((ask) => ask.signal));
     const listed = await listObjects(connection, collection, new Set(byName.keys()), found, signal);
     if (listed.version !== undefined) versions.set(collection, listed.version);
     else if (listed.failure?.state === "denied") denied.set(collection, performance.now() + deniedMs);
@@ -110,7 +110,7 @@ export function createLiveObjects(connection: Connection): LiveObjects {
   }
 
   function flush(): void {
-    const collections = byCollection(gathered);
+    const collections = groupByCollection(gathered);
     gathered = [];
     add(
       collections.flatMap((asks) => {
@@ -122,19 +122,19 @@ export function createLiveObjects(connection: Connection): LiveObjects {
     );
   }
 
-  function mayList({ collection, key }: Place): boolean {
+  function mayList({ collection, key }: RestLocation): boolean {
     return key.kind !== "Secret" && (denied.get(collection) ?? 0) <= performance.now();
   }
 
   return {
     get: (place, signal) =>
       new Promise((resolve) => {
-        const ask: Ask = { place, signal, answer: resolve, started: false, done: false };
-        waiting.set(pathOf(place), ask);
+        const ask: PendingRead = { place, signal, answer: resolve, started: false, done: false };
+        waiting.set(getObjectPath(place), ask);
         if (gathered.push(ask) === 1) setImmediate(flush);
       }),
     prioritize(place) {
-      const ask = waiting.get(pathOf(place));
+      const ask = waiting.get(getObjectPath(place));
       if (ask !== undefined && !gathered.includes(ask)) add(getJobs([ask]));
     },
     listedVersion: (collection) => versions.get(collection),
@@ -142,13 +142,13 @@ export function createLiveObjects(connection: Connection): LiveObjects {
 }
 
 /** Records a response. One object can fail on its own, so the batch gives up only if no request was answered. */
-function note(batch: Batch, got: ApiAnswer): void {
+function recordResponse(batch: Batch, got: ApiAnswer): void {
   if (got.state !== "unreachable" && got.state !== "slow") [batch.answered, batch.given] = [true, undefined];
   else if (++batch.failures >= maxFailures && !batch.answered) batch.given = got;
 }
 
 /** Returns a signal that aborts once all of the given signals have. */
-function allAborted(signals: readonly AbortSignal[]): AbortSignal {
+function abortWhenAllAbort(signals: readonly AbortSignal[]): AbortSignal {
   const all = new AbortController();
   let left = signals.length;
   const one = (): void => {
@@ -162,7 +162,7 @@ function allAborted(signals: readonly AbortSignal[]): AbortSignal {
   return all.signal;
 }
 
-interface Listed {
+interface ListResult {
   /** True if all pages were read, so that objects not found are absent. */
   readonly complete: boolean;
   /** The list's resourceVersion, from which a watch can start; undefined if nothing was listed. */
@@ -188,7 +188,7 @@ async function listObjects(
   missing: Set<string>,
   onFound: (name: string, object: Value) => void,
   signal: AbortSignal,
-): Promise<Listed> {
+): Promise<ListResult> {
   const asked = missing.size;
   let limit = Math.min(maxPerPage, 2 * asked);
   let version: string | undefined;
@@ -223,6 +223,6 @@ async function listObjects(
 }
 
 /** Restores `apiVersion` and `kind`, which lists of built-in kinds omit from their items. */
-function itemAs(item: Value, apiVersion: string, kind: string): Value {
+function restoreTypeMeta(item: Value, apiVersion: string, kind: string): Value {
   return isMap(item) ? new Map<string, Value>([["apiVersion", apiVersion], ["kind", kind], ...item]) : item;
 }

@@ -6,16 +6,16 @@
  */
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { kindKey, type OpenApiSchema, schemaFromOpenApi } from "../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { sameType } from "../../shared/schema/sameType.ts";
+import { equalTypes } from "../../shared/schema/sameType.ts";
 import { groupVersionPath, isDirect } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
 import { type ApiAnswer, type NotOk, notWaitedFor } from "./model.ts";
 import type { Log } from "./ports.ts";
 import type { SchemaFiles } from "./schemaFiles.ts";
-import { singleFlightCache } from "./singleFlightCache.ts";
+import { createSingleFlightCache } from "./singleFlightCache.ts";
 
 export interface OpenApi {
   /** Returns a kind's schema; undefined if none is published. If the server is unavailable, returns the last result or "unknown". */
@@ -49,12 +49,12 @@ const missingMs = 1_000;
 const maxDocuments = 8;
 
 export function createOpenApi(connection: Connection, { files, identity, onChange, log }: OpenApiOptions): OpenApi {
-  const indexes = singleFlightCache<Index>(({ got }) => (got.state === "ok" ? keepIndexMs : keepFailureMs), 1);
-  const documents = singleFlightCache<Document>(
-    ({ schema, address }) => (schema === undefined ? keepFailureMs : lifeOf(address)),
+  const indexes = createSingleFlightCache<Index>(({ got }) => (got.state === "ok" ? keepIndexMs : keepFailureMs), 1);
+  const documents = createSingleFlightCache<Document>(
+    ({ schema, address }) => (schema === undefined ? keepFailureMs : getCacheTtl(address)),
     maxDocuments,
   );
-  const dryRuns = singleFlightCache<DryRunPaths>(({ got, address }) => (got.state === "ok" ? lifeOf(address) : 0), maxDocuments);
+  const dryRuns = createSingleFlightCache<DryRunPaths>(({ got, address }) => (got.state === "ok" ? getCacheTtl(address) : 0), maxDocuments);
   const types = new Map<string, { readonly address: string | undefined; readonly type: SchemaType | undefined }>();
   let lastIndex: string | undefined;
 
@@ -87,12 +87,12 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
     // Treat a missing or forbidden index as publishing no schema.
     if (index.state === "notFound" || index.state === "denied") return known?.type;
     if (index.state !== "ok") return last;
-    const address = addressIn(index, apiVersion);
+    const address = readDocumentAddress(index, apiVersion);
     if (known !== undefined && known.address === address && (address === undefined || isNamed(address))) return known.type;
     const document = address === undefined ? undefined : await documents.get(address, signal, (flight) => readDocument(address, flight));
     if (address !== undefined && document?.schema === undefined) return last;
-    const fresh = document?.schema && usable(document.schema, key, log);
-    const type = fresh && ([known?.type, bundledKind(apiVersion, kind)?.type].find((one) => one && sameType(one, fresh)) ?? fresh);
+    const fresh = document?.schema && discardUnusableSchema(document.schema, key, log);
+    const type = fresh && ([known?.type, findBundledKind(apiVersion, kind)?.type].find((one) => one && equalTypes(one, fresh)) ?? fresh);
     types.set(key, { address, type });
     return type;
   }
@@ -111,12 +111,12 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
       const index = await indexes.get(indexPath, signal, readIndex);
       const told = index?.got ?? notWaitedFor;
       if (told.state !== "ok") return told;
-      const address = addressIn(told, apiVersion);
+      const address = readDocumentAddress(told, apiVersion);
       if (address === undefined) return false;
       // Fetch from the server, since the disk cache holds only schemas, not paths.
       const found = await dryRuns.get(address, signal, async (flight) => {
         const got = await connection.get(address, flight);
-        return { address, got: got.state === "ok" ? { state: "ok", paths: dryRunPaths(got.body) } : got };
+        return { address, got: got.state === "ok" ? { state: "ok", paths: listDryRunPaths(got.body) } : got };
       });
       if (found === undefined) return notWaitedFor;
       return found.got.state === "ok" ? found.got.paths.has(path) : found.got;
@@ -131,7 +131,7 @@ interface DryRunPaths {
 }
 
 /** The paths whose PATCH has the parameter `dryRun`. */
-function dryRunPaths(document: Value): ReadonlySet<string> {
+function listDryRunPaths(document: Value): ReadonlySet<string> {
   const paths = valueAt(document, "paths");
   const declares = ([, item]: readonly [string, Value]): boolean => {
     const parameters = valueAt(item, "patch", "parameters");
@@ -154,7 +154,7 @@ interface Document {
 }
 
 /** Only an address of this server, below the index, is followed. A proxy's prefix is trimmed, since the connection adds it again. */
-function addressIn(index: Extract<ApiAnswer, { readonly state: "ok" }>, apiVersion: string): string | undefined {
+function readDocumentAddress(index: Extract<ApiAnswer, { readonly state: "ok" }>, apiVersion: string): string | undefined {
   const address = stringAt(index.body, "paths", groupVersionPath(apiVersion).slice(1), "serverRelativeURL");
   const start = address?.indexOf(`${indexPath}/`) ?? -1;
   return address !== undefined && start >= 0 && !address.startsWith("//") && isDirect(address) ? address.slice(start) : undefined;
@@ -164,12 +164,12 @@ function isNamed(address: string): boolean {
   return /[?&]hash=./.test(address);
 }
 
-function lifeOf(address: string): number {
+function getCacheTtl(address: string): number {
   return isNamed(address) ? keepDocumentMs : keepUnnamedMs;
 }
 
 /** Discards a schema that the server can't use either, since the server then deduces the kind's types. */
-function usable({ kinds, problems }: OpenApiSchema, key: string, log: Log | undefined): SchemaType | undefined {
+function discardUnusableSchema({ kinds, problems }: OpenApiSchema, key: string, log: Log | undefined): SchemaType | undefined {
   const type = kinds.get(key);
   const name = type?.type.named;
   const problem = problems.find((one) => one.startsWith(`${name}:`) || one.startsWith(`${name}.`));

@@ -5,13 +5,13 @@
 
 import path from "node:path";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { findProgram } from "../files/findProgram.ts";
-import { textOf } from "./fileContents.ts";
+import { readTextSync } from "./fileContents.ts";
 import { findHomeFolder } from "./homeFolder.ts";
 
 /** Returns why the program at this absolute path may not run, if so. An invalid kuberc forbids all plugins. */
-export function pluginRefusal(program: string, env: NodeJS.ProcessEnv): string | undefined {
+export function checkPluginPolicy(program: string, env: NodeJS.ProcessEnv): string | undefined {
   const file = env.KUBERC || path.join(findHomeFolder(env), ".kube", "kuberc");
   if (env.KUBERC === "off" || env.KUBECTL_KUBERC === "false") return undefined;
   const preference = read(file);
@@ -31,12 +31,12 @@ export function pluginRefusal(program: string, env: NodeJS.ProcessEnv): string |
 function read(file: string): Value | undefined | "broken" {
   let text: string;
   try {
-    text = textOf(file);
+    text = readTextSync(file);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return code === "ENOENT" || code === "ENOTDIR" ? undefined : "broken";
   }
-  const { documents, error } = documentsAsKubectl(text);
+  const { documents, error } = readDocumentsAsKubectl(text);
   const version = "kubectl.config.k8s.io/v1beta1";
   const preference = documents.find((item) => stringAt(item, "kind") === "Preference" && stringAt(item, "apiVersion") === version);
   return preference === undefined && error !== undefined ? "broken" : preference;

@@ -9,9 +9,9 @@ import { findProgram } from "../files/findProgram.ts";
 import type { ClusterEntry, ContextEntry, ExecSpec, UserEntry } from "./kubeconfigFile.ts";
 import type { OrProblem } from "./model.ts";
 import type { Reach } from "./ports.ts";
-import { routeOf } from "./route.ts";
+import { resolveRoute } from "./route.ts";
 
-export interface Terms {
+export interface ConsentTerms {
   readonly reach: Reach;
   readonly identity: string;
   /** The plugin's path, resolved once so that the approved program is the one that runs. Undefined without a plugin. */
@@ -24,8 +24,8 @@ interface Entries {
   readonly user: UserEntry | undefined;
 }
 
-export function termsOf({ context, cluster, user }: Entries, env: NodeJS.ProcessEnv): Terms {
-  const route = routeOf({ cluster, user }, env);
+export function collectConsentTerms({ context, cluster, user }: Entries, env: NodeJS.ProcessEnv): ConsentTerms {
+  const route = resolveRoute({ cluster, user }, env);
   const proxy = "value" in route ? route.value.proxy : undefined;
   const exec = user?.exec;
   // Don't access an absolute path before consent: on Windows that may send credentials to another machine.

@@ -9,7 +9,7 @@ import { groupVersionPath, isSegment } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
 import type { Discovery, ListableKind } from "./discovery.ts";
 import type { HelmRelease, ObjectKey, ReleaseObjects } from "./ports.ts";
-import { singleFlightCache } from "./singleFlightCache.ts";
+import { createSingleFlightCache } from "./singleFlightCache.ts";
 
 export interface ReleaseObjectFinder {
   /** `namespaces`: where to look for kinds that are not listed across all namespaces. */
@@ -38,7 +38,7 @@ export function createReleaseObjectFinder(
   connection: Pick<Connection, "send">,
   discovery: Pick<Discovery, "listableKinds">,
 ): ReleaseObjectFinder {
-  const listings = singleFlightCache<Listing>((listing) => (listing === "failed" ? 0 : cacheMs), 2 * maxKinds);
+  const listings = createSingleFlightCache<Listing>((listing) => (listing === "failed" ? 0 : cacheMs), 2 * maxKinds);
   // Leaves one of the connection's slots to the reads that a user is waiting for.
   const slots = createSemaphore(3);
 

@@ -19,7 +19,7 @@ export function withRequestLog(connection: Connection, place: string, log: Log):
     const got = await answer;
     // An aborted request says nothing about the cluster, so don't log it.
     if (signal.aborted) return got;
-    const outcome = outcomeOf(got, method, place);
+    const outcome = describeOutcome(got, method, place);
     const isNews = got.state !== "ok" && got.state !== "notFound" && warned.get(outcome) === undefined;
     if (isNews) warned.set(outcome, true);
     // Omit the query string, since the path identifies the resource.
@@ -41,7 +41,7 @@ export function withRequestLog(connection: Connection, place: string, log: Log):
   };
 }
 
-function outcomeOf(got: ApiAnswer, method: string, place: string): string {
+function describeOutcome(got: ApiAnswer, method: string, place: string): string {
   if (got.state === "ok") return `answered by ${place}`;
   if (got.state === "notFound") return `not found at ${place}`;
   const mayQuote = got.status !== undefined && (method === "PATCH" || got.state === "unreachable");

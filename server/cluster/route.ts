@@ -15,17 +15,17 @@ export interface Route {
   readonly user: UserEntry | undefined;
 }
 
-export function routeOf({ cluster, user }: Pick<Route, "cluster" | "user">, env: NodeJS.ProcessEnv): OrProblem<Route> {
-  const server = serverOf(cluster);
+export function resolveRoute({ cluster, user }: Pick<Route, "cluster" | "user">, env: NodeJS.ProcessEnv): OrProblem<Route> {
+  const server = parseServerUrl(cluster);
   if ("problem" in server) return server;
-  const proxy = proxyOf(cluster, server.value, env);
+  const proxy = chooseProxy(cluster, server.value, env);
   if ("problem" in proxy) return proxy;
   const secure = server.value.protocol === "https:";
   return { value: { server: server.value, proxy: proxy.value, cluster, user: secure ? user : undefined } };
 }
 
 /** A bare `HOST:PORT` means http, regardless of the entry's other fields. */
-function serverOf({ name, server }: ClusterEntry): OrProblem<URL> {
+function parseServerUrl({ name, server }: ClusterEntry): OrProblem<URL> {
   if (server === "") return { problem: `Cluster "${name}" of the kubeconfig has no server address: add "server: https://HOST:PORT"` };
   const address = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
   const url = URL.canParse(address) ? new URL(address) : undefined;
@@ -34,23 +34,23 @@ function serverOf({ name, server }: ClusterEntry): OrProblem<URL> {
 }
 
 /** Returns the cluster entry's proxy, else the environment's. The latter doesn't apply to loopback or NO_PROXY hosts. */
-function proxyOf(cluster: ClusterEntry, server: URL, env: NodeJS.ProcessEnv): OrProblem<URL | undefined> {
-  if (cluster.proxyUrl !== "") return proxyAt(cluster.proxyUrl, `proxy-url of cluster "${cluster.name}"`);
+function chooseProxy(cluster: ClusterEntry, server: URL, env: NodeJS.ProcessEnv): OrProblem<URL | undefined> {
+  if (cluster.proxyUrl !== "") return parseProxyUrl(cluster.proxyUrl, `proxy-url of cluster "${cluster.name}"`);
   const name = server.protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
   const setting = env[name] || env[name.toLowerCase()];
-  if (!setting || isLoopback(hostOf(server)) || isExcepted(server, env.NO_PROXY || env.no_proxy || "")) return { value: undefined };
-  return proxyAt(setting.includes("://") ? setting : `http://${setting}`, `the environment variable ${name}`);
+  if (!setting || isLoopback(getBareHost(server)) || isExcepted(server, env.NO_PROXY || env.no_proxy || "")) return { value: undefined };
+  return parseProxyUrl(setting.includes("://") ? setting : `http://${setting}`, `the environment variable ${name}`);
 }
 
 /** Parses a proxy URL. The error omits the URL, which may contain a password. */
-function proxyAt(text: string, where: string): OrProblem<URL> {
+function parseProxyUrl(text: string, where: string): OrProblem<URL> {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url !== undefined && url.hostname !== "" && ["http:", "https:", "socks5:", "socks5h:"].includes(url.protocol)) return { value: url };
   return { problem: `${where} is no http://, https:// or socks5://HOST:PORT` };
 }
 
 /** The host without the brackets of an IPv6 address. */
-export function hostOf({ hostname }: URL): string {
+export function getBareHost({ hostname }: URL): string {
   return hostname.replace(/^\[|\]$/g, "");
 }
 
@@ -62,18 +62,18 @@ function isExcepted(server: URL, list: string): boolean {
   return list
     .toLowerCase()
     .split(",")
-    .some((item) => item.trim() !== "" && excepts(item.trim(), server));
+    .some((item) => item.trim() !== "" && matchesNoProxy(item.trim(), server));
 }
 
 /**
  * Matches a NO_PROXY item: `*`, an IP, a CIDR range, or a domain with its subdomains (only subdomains with a leading dot). All
  * but ranges may have a port.
  */
-function excepts(item: string, server: URL): boolean {
+function matchesNoProxy(item: string, server: URL): boolean {
   if (item === "*") return true;
-  const host = hostOf(server);
+  const host = getBareHost(server);
   const [range = "", bits] = item.split("/");
-  if (bits !== undefined) return isIP(host) === isIP(range) && isIP(host) !== 0 && inRange(host, range, Number(bits));
+  if (bits !== undefined) return isIP(host) === isIP(range) && isIP(host) !== 0 && isInCidrRange(host, range, Number(bits));
   const [, name = item, port] = /^(\[.*\]|[^:]*):(\d+)$/.exec(item) ?? [];
   if (port !== undefined && port !== (server.port || (server.protocol === "https:" ? "443" : "80"))) return false;
   const domain = name.replace(/^\[|\]$/g, "").replace(/^\*\./, ".");
@@ -81,7 +81,7 @@ function excepts(item: string, server: URL): boolean {
   return host === domain || (isIP(domain) === 0 && host.endsWith(`.${domain}`));
 }
 
-function inRange(host: string, range: string, bits: number): boolean {
+function isInCidrRange(host: string, range: string, bits: number): boolean {
   const family = isIP(host) === 6 ? "ipv6" : "ipv4";
   if (!Number.isInteger(bits) || bits < 0 || bits > (family === "ipv6" ? 128 : 32)) return false;
   const list = new BlockList();

@@ -64,8 +64,8 @@ export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs 
     },
     async write(key, document) {
       try {
-        await write(fileOf(key), printJson(new Map([["components", withoutProse(valueAt(document, "components") ?? null)]])));
-        cleaning ??= clean(folder, maxBytes, keepMs).finally(() => {
+        await write(fileOf(key), printJson(new Map([["components", stripDescriptions(valueAt(document, "components") ?? null)]])));
+        cleaning ??= evictFiles(folder, maxBytes, keepMs).finally(() => {
           cleaning = undefined;
         });
         await cleaning;
@@ -79,7 +79,7 @@ export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs 
 }
 
 /** Returns the schema folder within the platform's user cache directory. */
-export function schemaFolder(
+export function findSchemaCacheFolder(
   env: NodeJS.ProcessEnv = process.env,
   platform: NodeJS.Platform = process.platform,
   home: string = os.homedir(),
@@ -88,18 +88,18 @@ export function schemaFolder(
 }
 
 /** Strips descriptions, which are half of a document. Properties named `description` are kept, since their values are not strings. */
-function withoutProse(document: Value): Value {
-  if (isList(document)) return document.map(withoutProse);
+function stripDescriptions(document: Value): Value {
+  if (isList(document)) return document.map(stripDescriptions);
   if (!isMap(document)) return document;
   const copy = new Map<string, Value>();
   for (const [key, value] of document) {
-    if (key !== "description" || typeof value !== "string") copy.set(key, key === "default" ? value : withoutProse(value));
+    if (key !== "description" || typeof value !== "string") copy.set(key, key === "default" ? value : stripDescriptions(value));
   }
   return copy;
 }
 
 /** Deletes expired files, then the least recently used until the cache fits. Leaves other programs' files alone. */
-async function clean(folder: string, maxBytes: number, keepMs: number): Promise<void> {
+async function evictFiles(folder: string, maxBytes: number, keepMs: number): Promise<void> {
   const names = (await readdir(folder)).filter((name) => name.includes(suffix));
   const files = await Promise.all(
     names.map(async (name) => {

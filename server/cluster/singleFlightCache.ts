@@ -21,7 +21,7 @@ interface Flight<T> {
 }
 
 /** `keepMs` returns a value's TTL. `max` limits the number of entries. */
-export function singleFlightCache<T>(keepMs: (answer: T) => number, max: number): SingleFlightCache<T> {
+export function createSingleFlightCache<T>(keepMs: (answer: T) => number, max: number): SingleFlightCache<T> {
   const kept = createLruCache<string, { readonly key: string; readonly answer: T; readonly until: number }>(max);
   const flights = new Map<string, Flight<T>>();
 

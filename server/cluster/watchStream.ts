@@ -4,7 +4,7 @@
  */
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { backoffMs } from "../common/backoff.ts";
+import { computeBackoffMs } from "../common/backoff.ts";
 import type { Connection } from "./connection.ts";
 import { type ApiAnswer, defaultLimits } from "./model.ts";
 
@@ -82,7 +82,7 @@ export async function keepWatching(connection: Connection, stream: WatchStream, 
     if (stream.beginsAnew) version = undefined;
     // Wait out the connection's backoff, during which a retry would fail immediately.
     const restMs = "retryAfterMs" in got ? (got.retryAfterMs ?? 0) : 0;
-    await pause(restMs > 0 ? restMs + backoffMs(0) : backoffMs(failures++), signal);
+    await pause(restMs > 0 ? restMs + computeBackoffMs(0) : computeBackoffMs(failures++), signal);
   }
 }
 

@@ -7,17 +7,17 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Semaphore } from "../common/semaphore.ts";
 import type { Connection } from "./connection.ts";
 import { type LiveObjects, listFrom } from "./liveObjects.ts";
-import { byCollection, liveAnswer, type Place } from "./objectPlace.ts";
 import type { WatchListener } from "./ports.ts";
+import { groupByCollection, type RestLocation, toLiveAnswer } from "./restLocation.ts";
 import { keepWatching, type WatchStream } from "./watchStream.ts";
 
-export interface Watching {
+export interface Watcher {
   /** Watches an object until `signal` aborts. */
-  watch(place: Place, listener: WatchListener, signal: AbortSignal): void;
+  watch(place: RestLocation, listener: WatchListener, signal: AbortSignal): void;
 }
 
 interface Watch {
-  readonly place: Place;
+  readonly place: RestLocation;
   readonly listener: WatchListener;
   readonly signal: AbortSignal;
 }
@@ -28,7 +28,7 @@ const firstMs = 2_000;
 /** The head start of a collection's first watch over the others. */
 const probeMs = 1_000;
 
-export function createWatching(connection: Connection, objects: LiveObjects, slots: Semaphore): Watching {
+export function createWatching(connection: Connection, objects: LiveObjects, slots: Semaphore): Watcher {
   const denied = new Map<string, number>();
   let gathered: Watch[] = [];
 
@@ -45,7 +45,7 @@ export function createWatching(connection: Connection, objects: LiveObjects, slo
     const all = gathered.filter(({ signal }) => !signal.aborted);
     gathered = [];
     for (const watch of all) if (!mayWatch(watch)) watch.listener.ended();
-    const collections = byCollection(all.filter(mayWatch));
+    const collections = groupByCollection(all.filter(mayWatch));
     for (const watches of collections) {
       const [first] = watches;
       if (first === undefined) continue;
@@ -116,8 +116,8 @@ export function createWatching(connection: Connection, objects: LiveObjects, slo
       path: `${collection}?${together ? "" : selector}watch=true`,
       beginsAnew: !together,
       begin: together ? beginAll : beginOne,
-      wants: together ? (line) => mentions(line, watches) : () => true,
-      onObject: (name, object, deleted) => tell(watches, name, object, deleted),
+      wants: together ? (line) => mayConcernWatched(line, watches) : () => true,
+      onObject: (name, object, deleted) => notifyListeners(watches, name, object, deleted),
       onAlive() {
         heard++;
         onNews();
@@ -144,15 +144,15 @@ export function createWatching(connection: Connection, objects: LiveObjects, slo
   };
 }
 
-function tell(watches: Iterable<Watch>, name: string, object: Value, deleted: boolean): void {
+function notifyListeners(watches: Iterable<Watch>, name: string, object: Value, deleted: boolean): void {
   for (const { place, listener } of watches) {
     if (place.key.name !== name) continue;
-    listener.answer(deleted ? { state: "absent", source: place.source } : liveAnswer(object, place));
+    listener.answer(deleted ? { state: "absent", source: place.source } : toLiveAnswer(object, place));
   }
 }
 
 /** A cheap check whether an event may concern a watched object. Most events in a busy namespace don't and need no parsing. */
-function mentions(line: string, watches: Iterable<Watch>): boolean {
+function mayConcernWatched(line: string, watches: Iterable<Watch>): boolean {
   const named = new Set(Array.from(line.matchAll(/"name":"([^"]*)"/g), ([, name]) => name));
   for (const { place } of watches) if (named.has(place.key.name)) return true;
   return false;

@@ -16,7 +16,7 @@ export function createBackoff(firstMs: number, maxMs: number): Backoff {
     left,
     begin(leastMs = 0) {
       if (left() === 0) failures++;
-      const ms = backoffMs(failures - 1, firstMs, maxMs);
+      const ms = computeBackoffMs(failures - 1, firstMs, maxMs);
       until = Math.max(until, performance.now() + Math.max(leastMs, ms));
       return left();
     },
@@ -28,6 +28,6 @@ export function createBackoff(firstMs: number, maxMs: number): Backoff {
 }
 
 /** The delay after consecutive failures: exponential, with jitter so that clients don't retry in lockstep. */
-export function backoffMs(failures: number, firstMs = 1_000, maxMs = 30_000): number {
+export function computeBackoffMs(failures: number, firstMs = 1_000, maxMs = 30_000): number {
   return Math.min(maxMs, firstMs * 2 ** failures) * (0.5 + Math.random() / 2);
 }

@@ -18,7 +18,7 @@ export interface Derived<T> {
 }
 
 /** Tracks state outside the graph, such as the disk. Call `read` on access and `changed` when it may have changed. */
-export interface Elsewhere {
+export interface ExternalInput {
   read(): void;
   changed(): void;
 }
@@ -36,7 +36,7 @@ export type IsSame<T> = (before: T, after: T) => boolean;
 export interface Graph {
   /** `changesPerKey`: the input changes on every keystroke. Values that depend on no such input skip revalidation during typing. */
   input<T>(initial: T, isSame?: IsSame<T>, changesPerKey?: boolean): Input<T>;
-  elsewhere(): Elsewhere;
+  elsewhere(): ExternalInput;
   /** Looking up a missing key allocates nothing, since every keystroke may look up a different name. */
   table<T>(isSame?: IsSame<T>): Table<T>;
   /** `compute` receives the previous value. */
@@ -99,7 +99,7 @@ export function createGraph(): Graph {
 
   const input = <T>(initial: T, isSame: IsSame<T> = Object.is, changesPerKey = false): Input<T> => new Cell(initial, isSame, changesPerKey);
 
-  function elsewhere(): Elsewhere {
+  function elsewhere(): ExternalInput {
     const changes = input({});
     return { read: () => void changes.get(), changed: () => changes.set({}) };
   }

@@ -1,5 +1,5 @@
 /** The entry of a map, which is computed and stored where it is missing. */
-export function cached<K, V>(map: Map<K, V>, key: K, compute: () => V): V {
+export function getOrCompute<K, V>(map: Map<K, V>, key: K, compute: () => V): V {
   const value = map.get(key) ?? compute();
   map.set(key, value);
   return value;
@@ -8,7 +8,7 @@ export function cached<K, V>(map: Map<K, V>, key: K, compute: () => V): V {
 /** Like `groupBy`, but an item may have several keys. */
 export function indexBy<T>(items: Iterable<T>, keysOf: (item: T) => readonly string[]): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
-  for (const item of items) for (const key of new Set(keysOf(item))) cached(groups, key, (): T[] => []).push(item);
+  for (const item of items) for (const key of new Set(keysOf(item))) getOrCompute(groups, key, (): T[] => []).push(item);
   return groups;
 }
 

@@ -1,5 +1,5 @@
 /** The promise's result; undefined as soon as `signal` fires, while the work goes on for others. */
-export function orAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+export function raceAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const leave = (): void => resolve(undefined);
     if (signal.aborted) leave();

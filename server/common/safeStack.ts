@@ -1,5 +1,5 @@
 /** Returns an error's class and stack frames for logging. Omits the message, which may quote a manifest or a credential. */
-export function safeStack(error: unknown): string {
+export function formatStackWithoutMessage(error: unknown): string {
   if (!(error instanceof Error)) return "Something other than an error was thrown";
   const places = (error.stack ?? "").split("\n").filter((line) => /^\s+at /.test(line));
   return [`${error.name} in the server`, ...places.map((line) => line.trim())].join("\n");

@@ -1,7 +1,7 @@
 /** An apply unit is what one apply sends, by which tool and to where. It is plain data: finding one renders nothing of it. */
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Declaration } from "../files/declarations.ts";
-import { nameWithin, toSlashes } from "../files/findFiles.ts";
+import { getDisplayName, toSlashes } from "../files/findFiles.ts";
 import type { GitOpsObject } from "../files/gitOps.ts";
 import type { Release } from "../render/helm/release.ts";
 
@@ -58,7 +58,7 @@ export function createFilesUnit(files: readonly string[], name: string): ApplyUn
 }
 
 export function relativeName(file: string, repositoryRoots: readonly string[]): string {
-  return toSlashes(nameWithin(file, repositoryRoots)) || ".";
+  return toSlashes(getDisplayName(file, repositoryRoots)) || ".";
 }
 
 export function startOf(file: string): SourceLocation {

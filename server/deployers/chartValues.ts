@@ -1,7 +1,7 @@
 /** Turns the values that a deployer's object holds into the inputs of a release. */
 import { isMap, type Value } from "../../shared/fieldpath/value.ts";
 import type { Release, RemoteChart, ValuesSource } from "../render/helm/release.ts";
-import { inPlaceOf, type LocatedValue, mapOf, placeOf, textIn } from "../render/locatedValues.ts";
+import { assembleMap, type LocatedValue, locateGeneratedText, locateValue, sliceLocatedText } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
 import type { RemoteSource } from "../sources/model.ts";
 import type { UnitWorkspace } from "./discovery.ts";
@@ -11,12 +11,12 @@ const [encryptedOrigin, variableOrigin] = ["values encrypted with SOPS", "values
 const hasVariable = (text: string): boolean => text.includes("${");
 
 /** The values, followed by those among them that are encrypted or hold an unknown variable. */
-export function inlineValues(part: LocatedValue | undefined, workspace: UnitWorkspace): readonly ValuesSource[] {
+export function readInlineValues(part: LocatedValue | undefined, workspace: UnitWorkspace): readonly ValuesSource[] {
   if (part === undefined || !isMap(part.value)) return [];
   return [
     { part, text: workspace.textOf(part) },
-    ...unknownStrings(part.value, encryptedOrigin, isEncrypted),
-    ...(workspace.hasUnknownVariables ? unknownStrings(part.value, variableOrigin, hasVariable) : []),
+    ...findUnknownStrings(part.value, encryptedOrigin, isEncrypted),
+    ...(workspace.hasUnknownVariables ? findUnknownStrings(part.value, variableOrigin, hasVariable) : []),
   ];
 }
 
@@ -27,7 +27,7 @@ export function markUnresolvedValues(rendering: Rendering, hasUnknownVariables: 
 }
 
 /** Leaves out strings in lists, which an override would replace as a whole. */
-export function unknownStrings(values: Value, origin: string, test: (text: string) => boolean): readonly ValuesSource[] {
+export function findUnknownStrings(values: Value, origin: string, test: (text: string) => boolean): readonly ValuesSource[] {
   const paths = findStrings(values, test).filter((keys) => keys.every((key) => typeof key === "string"));
   return paths.length === 0 ? [] : [{ unknown: origin, paths }];
 }
@@ -51,7 +51,7 @@ export function setAsValues(name: string, text: string, written: LocatedValue, i
   if (/[[,=]|\\[^.]/.test(name) || /^\{|\\|^[-+]?\d{16}/.test(text) || keys.length > maxNesting) return undefined;
   const value = isString ? text : parseSetValue(text);
   return keys.reduceRight(
-    (below, key) => mapOf(new Map([[key, below]]), { ...written, text: inPlaceOf(written) }),
+    (below, key) => assembleMap(new Map([[key, below]]), { ...written, text: locateGeneratedText(written) }),
     locateSetValue(value, text, written),
   );
 }
@@ -59,8 +59,8 @@ export function setAsValues(name: string, text: string, written: LocatedValue, i
 /** A number in a quoted string is located inside the quotes, so that a fix keeps them. */
 function locateSetValue(value: Value, text: string, written: LocatedValue): LocatedValue {
   if (written.value === value) return written;
-  if (written.value !== text) return { ...written, value, text: inPlaceOf(written) };
-  const inside = textIn(written, 0, text.length);
+  if (written.value !== text) return { ...written, value, text: locateGeneratedText(written) };
+  const inside = sliceLocatedText(written, 0, text.length);
   return { ...inside, value, text: { ...inside.text, isText: false } };
 }
 
@@ -81,22 +81,22 @@ export function setParameter(
 ): Pick<Release, "values" | "flags"> {
   // The flag gives an int64 and a values file a float64, which templates print differently from a million on.
   const part = !isString && /^[-+]?[1-9]\d{6}/.test(text) ? undefined : setAsValues(name, text, written, isString);
-  if (part !== undefined) return { values: inlineValues(part, workspace), flags: [] };
+  if (part !== undefined) return { values: readInlineValues(part, workspace), flags: [] };
   const escaped = text.startsWith("{") && text.endsWith("}") ? text : text.replace(/(?<!\\),/g, "\\,");
   return { values: [], flags: [`${isString ? "--set-string" : "--set"}=${name}=${escaped}`] };
 }
 
-export function remoteChart(source: RemoteSource, at: LocatedValue, workspace: UnitWorkspace): RemoteChart {
-  const { file, value } = placeOf(at);
+export function toRemoteChart(source: RemoteSource, at: LocatedValue, workspace: UnitWorkspace): RemoteChart {
+  const { file, value } = locateValue(at);
   return { source, declaredAt: { file, range: value, text: workspace.textOf(at) } };
 }
 
-export function chartSource(repository: string, chart: string, version: string | undefined): RemoteSource {
+export function toChartSource(repository: string, chart: string, version: string | undefined): RemoteSource {
   return { kind: "chart", repository, chart, ...(version && { version }) };
 }
 
 /** `url` ends in the chart's name. */
-export function ociChartSource(url: string, version: string | undefined): RemoteSource {
+export function toOciChartSource(url: string, version: string | undefined): RemoteSource {
   const names = url.replace(/\/$/, "").split("/");
-  return chartSource(names.slice(0, -1).join("/"), names.at(-1) ?? "", version);
+  return toChartSource(names.slice(0, -1).join("/"), names.at(-1) ?? "", version);
 }

@@ -14,14 +14,14 @@ interface LiveObjects {
 }
 
 /** The only one that the live object's tracking labels allow. An untracked or new object allows all. */
-export function deployedBy(controllers: readonly DeployerObject[], live: Value | undefined): DeployerObject | undefined {
-  const tracking = live === undefined ? [] : controllers.filter((one) => isBy(one, live));
+export function findTrackingController(controllers: readonly DeployerObject[], live: Value | undefined): DeployerObject | undefined {
+  const tracking = live === undefined ? [] : controllers.filter((one) => isTrackedBy(one, live));
   const possible = tracking.length > 0 ? tracking : controllers.filter((one) => live === undefined || findTracker(one, live) === undefined);
   return possible.length === 1 ? possible[0] : undefined;
 }
 
 /** Whether a live object carries the tracking label or annotation of this controller object. */
-export function isBy(controller: DeployerObject, live: Value, settings?: Value): boolean {
+export function isTrackedBy(controller: DeployerObject, live: Value, settings?: Value): boolean {
   const tracker = findTracker(controller, live, settings);
   return tracker !== undefined && isSameTracker(tracker, controller);
 }
@@ -43,11 +43,11 @@ export function readDeployerConfig(
   // A chart that a controller or kubectl applies is not a release of the helm command.
   if (controller === undefined)
     return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chart?.upgradeFlags } : {};
-  const settingsKey = settingsKeyOf(controller);
+  const settingsKey = getSettingsKey(controller);
   return {
     controller,
     release,
-    isSuspended: [controller.value, liveDeployer(live, target, controller)].some((one) => valueAt(one, "spec", "suspend") === true),
+    isSuspended: [controller.value, readLiveController(live, target, controller)].some((one) => valueAt(one, "spec", "suspend") === true),
     settings: settingsKey && currentObject(live.answer(target, settingsKey)),
   };
 }
@@ -62,18 +62,18 @@ export function isSameConfig(a: DeployerConfig, b: DeployerConfig): boolean {
 }
 
 /** The key of a controller object in the cluster; undefined where its namespace is not known. */
-export function keyOf({ value, name, namespace }: DeployerObject): ObjectKey | undefined {
+export function getControllerKey({ value, name, namespace }: DeployerObject): ObjectKey | undefined {
   const [apiVersion, kind] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
   return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
 }
 
-export function settingsKeyOf(controller: DeployerObject): ObjectKey | undefined {
+export function getSettingsKey(controller: DeployerObject): ObjectKey | undefined {
   return findDeployer({ controller })?.settingsKey?.(controller);
 }
 
 /** The object as the cluster has it now; undefined too where it applies another folder there. */
-export function liveDeployer(live: LiveObjects, target: ClusterTarget, deployer: DeployerObject): Value | undefined {
-  const key = keyOf(deployer);
+export function readLiveController(live: LiveObjects, target: ClusterTarget, deployer: DeployerObject): Value | undefined {
+  const key = getControllerKey(deployer);
   const object = key && currentObject(live.answer(target, key));
   return object !== undefined && foldersIn(object) === foldersIn(deployer.value) ? object : undefined;
 }

@@ -1,14 +1,14 @@
 /** The glob dialects of deployers, on top of our matcher, whose time is bounded. */
-import { type Glob, globProblem, parseGlob } from "../../shared/manifest/glob.ts";
+import { checkGlob, type Glob, parseGlob } from "../../shared/manifest/glob.ts";
 
 /** A glob in which `*` stays within one name, with character classes. Undefined where it uses syntax that is not supported. */
 export function parsePathGlob(pattern: string): Glob | undefined {
-  if (globProblem(pattern) !== undefined) return undefined;
+  if (checkGlob(pattern) !== undefined) return undefined;
   const expanded = pattern.replace(
     /\[([\w.-]+)\]/g,
     (_, members: string) => `{${[...members.replace(/(.)-(.)/g, expandRange)].join(",")}}`,
   );
-  return /[[\\]/.test(expanded) || globProblem(expanded) !== undefined ? undefined : parseGlob(expanded);
+  return /[[\\]/.test(expanded) || checkGlob(expanded) !== undefined ? undefined : parseGlob(expanded);
 }
 
 /** The same, but `*` also matches slashes. */

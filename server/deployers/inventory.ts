@@ -22,16 +22,16 @@ export interface InventoryDiff {
 const maxMissing = 5_000;
 
 export function diffInventory(applied: readonly ObjectKey[], rendered: readonly RenderedKey[], source: "chart" | "folder"): InventoryDiff {
-  const identify = source === "chart" ? nameOf : nameWithoutHash;
+  const identify = source === "chart" ? nameOf : stripHashSuffix;
   const [before, now] = [indexOf(applied, identify), indexOf(rendered, identify)];
   const added = rendered.filter((one) => !before.has(one));
-  if (source === "folder" && added.length === rendered.length && added.some((one) => !before.kinds.has(kindOf(one))))
+  if (source === "folder" && added.length === rendered.length && added.some((one) => !before.kinds.has(getGroupKind(one))))
     return { missing: [], doubt: "it applied none of these objects, so its folder may be in another repository" };
-  const unnamedKinds = new Set(rendered.filter(({ name }) => isPlaceholderName(name)).map(kindOf));
+  const unnamedKinds = new Set(rendered.filter(({ name }) => isPlaceholderName(name)).map(getGroupKind));
   const unmatched = applied.filter((key) => !now.has(key));
-  const keys = unmatched.filter((key) => !unnamedKinds.has(kindOf(key)));
+  const keys = unmatched.filter((key) => !unnamedKinds.has(getGroupKind(key)));
   const missing = keys.slice(0, maxMissing).map((key) => {
-    const alike = added.filter((one) => one.kind === key.kind && kindOf(one) === kindOf(key));
+    const alike = added.filter((one) => one.kind === key.kind && getGroupKind(one) === getGroupKind(key));
     return { key, successor: alike.find(({ name }) => name === key.name) ?? (alike.length === 1 ? alike[0] : undefined) };
   });
   if (keys.length > maxMissing) return { missing, doubt: `${keys.length - maxMissing} more objects are missing than are listed` };
@@ -47,7 +47,7 @@ function indexOf(
   const namespaces = new Map<string, Set<string>>();
   for (const key of keys) namespaces.set(identify(key), (namespaces.get(identify(key)) ?? new Set<string>()).add(namespaceOf(key)));
   return {
-    kinds: new Set(keys.map(kindOf)),
+    kinds: new Set(keys.map(getGroupKind)),
     has(key) {
       const found = namespaces.get(identify(key));
       return found !== undefined && (namespaceOf(key) === "" || found.has("") || found.has(namespaceOf(key)));
@@ -56,16 +56,16 @@ function indexOf(
 }
 
 /** Another version is the same object. */
-function kindOf({ apiVersion, kind }: ObjectKey): string {
+function getGroupKind({ apiVersion, kind }: ObjectKey): string {
   return `${apiVersion.slice(0, apiVersion.indexOf("/") + 1)}${kind}`;
 }
 
 /** What kustomize generates gets another hash with each change, and everybody expects the old one to go. */
-function nameWithoutHash(key: ObjectKey): string {
+function stripHashSuffix(key: ObjectKey): string {
   const isGenerated = key.kind === "ConfigMap" || key.kind === "Secret";
-  return `${kindOf(key)} ${isGenerated ? key.name.replace(/-[24-9bcdfghkmt]{10}$/, "-") : key.name}`;
+  return `${getGroupKind(key)} ${isGenerated ? key.name.replace(/-[24-9bcdfghkmt]{10}$/, "-") : key.name}`;
 }
 
 function nameOf(key: ObjectKey): string {
-  return `${kindOf(key)} ${key.name}`;
+  return `${getGroupKind(key)} ${key.name}`;
 }

@@ -4,7 +4,7 @@ import { valueAt } from "../../shared/fieldpath/value.ts";
 import { isWithin } from "../files/findFiles.ts";
 import { pathExists } from "../files/repository.ts";
 import type { KustomizationFields } from "../render/kustomize/layerModel.ts";
-import { fieldsOf, type LocatedValue, listOf, mapOf } from "../render/locatedValues.ts";
+import { assembleMap, fieldsOf, type LocatedValue, listOf } from "../render/locatedValues.ts";
 import type { SourceFolder } from "./discovery.ts";
 import { isSet, itemsAt } from "./locatedFields.ts";
 
@@ -22,7 +22,7 @@ export function appendItems(fields: KustomizationFields, name: string, items: re
 export function addEntries(fields: KustomizationFields, name: string, entries: LocatedValue | undefined): Edits {
   if (entries === undefined) return [];
   const before = fields.get(name) ?? entries;
-  return [[name, mapOf(new Map([...fieldsOf(before), ...fieldsOf(entries)]), before)]];
+  return [[name, assembleMap(new Map([...fieldsOf(before), ...fieldsOf(entries)]), before)]];
 }
 
 /** For a list whose items are identified by `name`. */
@@ -47,7 +47,7 @@ export function mergeImage(before: LocatedValue, image: LocatedValue): LocatedVa
   const changes = [...fieldsOf(image)].filter(([, { value }]) => isSet(value));
   const isVersion = ([name]: readonly [string, LocatedValue]): boolean => name === "newTag" || name === "digest";
   const kept = [...fieldsOf(before)].filter((field) => !(isVersion(field) && changes.some(isVersion)));
-  return mapOf(new Map([...kept, ...changes]), before);
+  return assembleMap(new Map([...kept, ...changes]), before);
 }
 
 /** The `components` of a deployer's options, after `ignoreMissingComponents`. */

@@ -1,6 +1,14 @@
 /** Reads and builds the located values that deployers pass to renderers. */
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { documentsIn, fieldsOf, itemsOf, type LocatedValue, mapOf, textInside, wholeFile } from "../render/locatedValues.ts";
+import {
+  assembleMap,
+  extractEmbeddedText,
+  fieldsOf,
+  type LocatedValue,
+  listItems,
+  locateWholeFile,
+  parseLocatedDocuments,
+} from "../render/locatedValues.ts";
 import { toRefusal } from "../render/refusals.ts";
 
 export function fieldAt(part: LocatedValue | undefined, ...names: readonly string[]): LocatedValue | undefined {
@@ -9,12 +17,12 @@ export function fieldAt(part: LocatedValue | undefined, ...names: readonly strin
 
 export function itemsAt(part: LocatedValue | undefined, ...names: readonly string[]): readonly LocatedValue[] {
   const list = fieldAt(part, ...names);
-  return list === undefined ? [] : itemsOf(list);
+  return list === undefined ? [] : listItems(list);
 }
 
 /** The documents of a file, with the items of a List in its place. Throws `Refused`. */
 export function parseObjects(file: string, text: string): readonly LocatedValue[] {
-  return documentsIn(text, wholeFile(file, text)).flatMap((document) =>
+  return parseLocatedDocuments(text, locateWholeFile(file, text)).flatMap((document) =>
     stringAt(document.value, "kind")?.endsWith("List") && fieldAt(document, "items") ? itemsAt(document, "items") : document,
   );
 }
@@ -22,7 +30,7 @@ export function parseObjects(file: string, text: string): readonly LocatedValue[
 /** The first document of a text: null where it has none, undefined where it is no valid YAML. */
 export function parseData(text: string): Value | undefined {
   try {
-    return documentsIn(text, wholeFile("", text))[0]?.value ?? null;
+    return parseLocatedDocuments(text, locateWholeFile("", text))[0]?.value ?? null;
   } catch (error) {
     toRefusal(error);
     return undefined;
@@ -31,8 +39,8 @@ export function parseData(text: string): Value | undefined {
 
 /** The YAML documents in a string value. Throws `Refused`. */
 export function parseEmbedded(part: LocatedValue): readonly LocatedValue[] {
-  const { text, place } = textInside(part);
-  return documentsIn(text, place);
+  const { text, place } = extractEmbeddedText(part);
+  return parseLocatedDocuments(text, place);
 }
 
 /** A JSON merge patch that keeps the location of each value. */
@@ -43,7 +51,7 @@ export function mergeLocated(base: LocatedValue | undefined, patch: LocatedValue
     if (field.value === null) fields.delete(name);
     else fields.set(name, mergeLocated(fields.get(name), field));
   }
-  return mapOf(fields, base);
+  return assembleMap(fields, base);
 }
 
 export function isKind(object: Value, group: string, kind: string): boolean {

@@ -1,7 +1,7 @@
 /** The edits that deployers make to rendered objects. */
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { setAt } from "../render/kustomize/inProcess.ts";
-import { sourceOfPart } from "../render/kustomize/sources.ts";
+import { toValueSource } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { RenderedObject } from "../render/model.ts";
 
@@ -16,7 +16,7 @@ export function setFields(object: RenderedObject, edits: readonly FieldEdit[]): 
   const edited = { ...object, sources: new Map(object.sources) };
   for (const { path, part } of edits) {
     const fits = path.every((_, depth) => isMap(valueAt(edited.value, ...path.slice(0, depth)) ?? new Map()));
-    if (fits) setAt(edited, path, part.value, sourceOfPart(part, part.value));
+    if (fits) setAt(edited, path, part.value, toValueSource(part, part.value));
   }
   return edited;
 }

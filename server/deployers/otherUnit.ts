@@ -1,5 +1,5 @@
 /** Finds another unit that applies the same object, by the tracking labels and annotations of all deployers. */
-import { ageOf } from "../../shared/ownership/applierEvidence.ts";
+import { getEntryTime } from "../../shared/ownership/applierEvidence.ts";
 import type { LiveObject } from "../../shared/ownership/snapshot.ts";
 import { type Deployer, type DeployerConfig, isSameTracker } from "./deployer.ts";
 import { helmCommand } from "./helm/command.ts";
@@ -31,5 +31,5 @@ export function findOtherUnit(config: DeployerConfig, live: LiveObject): string 
 function findLastWrite(deployer: Deployer, { managedFields }: LiveObject): number {
   return managedFields
     .filter(({ manager, subresource }) => subresource === "" && deployer.isApplier({ manager, with: "server-side" }))
-    .reduce((newest, entry) => Math.max(newest, ageOf(entry)), 0);
+    .reduce((newest, entry) => Math.max(newest, getEntryTime(entry)), 0);
 }

@@ -3,7 +3,7 @@
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, RemovedObject } from "../../shared/ownership/applyPolicy.ts";
 import type { Vote } from "../../shared/ownership/folderVotes.ts";
-import { forces } from "../../shared/ownership/managers.ts";
+import { forcesConflicts } from "../../shared/ownership/managers.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTracker } from "./deployer.ts";
 import { helmCommand } from "./helm/command.ts";
@@ -29,7 +29,7 @@ export function findUnitApplier(request: ApplyRequest, recorded: Applier, readVo
     controller === undefined
       ? `because it is part of the release ${release?.name ?? "that was given"}`
       : `because ${describeController(controller)} applies its ${release === undefined ? "folder" : "chart"}`;
-  return { decided: true, manager, with: method, force: forces(manager, method), inferred: true, evidence };
+  return { decided: true, manager, with: method, force: forcesConflicts(manager, method), inferred: true, evidence };
 }
 
 /** The applier after the deployer's options and the object's annotations. A method that the user configured is kept. */
@@ -44,7 +44,7 @@ export function resolveApplier(applier: Applier, request: ApplyRequest, isMethod
   if (method === applier.with) return isForced ? { ...applier, force: true } : applier;
   // A tool's other names come from its user agent, which a server-side apply does not use.
   const manager = method === "server-side" && applier.inferred ? deployer.manager : applier.manager;
-  return { ...applier, manager, with: method, force: isForced || forces(manager, method) };
+  return { ...applier, manager, with: method, force: isForced || forcesConflicts(manager, method) };
 }
 
 /** Undefined where no known deployer applies the object. */

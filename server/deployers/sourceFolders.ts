@@ -1,10 +1,10 @@
 /** Finds and lists the folder that a deployer's Git source names. */
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { cached } from "../common/maps.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
-import { inTime } from "../files/regularFile.ts";
+import { withDiskTimeout } from "../files/regularFile.ts";
 import { hasOtherOwner, isSameRepository, joinWithin, pathExists } from "../files/repository.ts";
 import { relocateInto } from "../render/kustomize/remoteEntries.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
@@ -76,12 +76,12 @@ export async function walkFolder(
   const unsaved = new Map<string, Map<string, FolderEntry["type"]>>();
   for (const file of open.keys()) {
     for (let one = file; one.startsWith(`${root}${path.sep}`); one = path.dirname(one))
-      cached(unsaved, path.dirname(one), () => new Map()).set(path.basename(one), one === file ? "file" : "folder");
+      getOrCompute(unsaved, path.dirname(one), () => new Map()).set(path.basename(one), one === file ? "file" : "folder");
   }
   let count = 0;
   async function walk(folder: string): Promise<void> {
     const entries = new Map(unsaved.get(folder));
-    const saved = await inTime(() => readdir(folder, { withFileTypes: true })).catch(() =>
+    const saved = await withDiskTimeout(() => readdir(folder, { withFileTypes: true })).catch(() =>
       entries.size > 0 ? [] : refuseAt(at, `${path.basename(folder)} is not a readable folder`, "Check the path and its permissions"),
     );
     for (const entry of saved) entries.set(entry.name, entry.isDirectory() ? "folder" : entry.isSymbolicLink() ? "link" : "file");

@@ -1,7 +1,7 @@
 /** Marks what a deployer may render differently than we do, so that nothing is claimed about it. */
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { fieldsOf, type LocatedValue } from "../render/locatedValues.ts";
-import { pointer, type Rendering } from "../render/model.ts";
+import { appendToPointer, type Rendering } from "../render/model.ts";
 import { refuseAt } from "../render/refusals.ts";
 import { isSet } from "./locatedFields.ts";
 
@@ -30,7 +30,7 @@ export function findStrings(
 /** `name` completes "depends on …". */
 export function markUnknownStrings(rendering: Rendering, name: string, test: (text: string) => boolean): Rendering {
   const objects = rendering.objects.map((object) => {
-    const fields = findStrings(object.value, test).map((keys) => keys.map(String).reduce(pointer, ""));
+    const fields = findStrings(object.value, test).map((keys) => keys.map(String).reduce(appendToPointer, ""));
     return fields.length === 0 ? object : { ...object, unknownInputs: [...(object.unknownInputs ?? []), { name, fields, incomplete: [] }] };
   });
   return { ...rendering, objects };

@@ -6,19 +6,26 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/field
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
-import { hookReason } from "../../shared/ownership/deployers.ts";
+import { describeHook } from "../../shared/ownership/deployers.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { maskSecret, saysSecret } from "../../shared/ownership/secrets.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
-import { kindNamesOf } from "../../shared/schema/fromCrd.ts";
+import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
+import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { areSame, type Graph, isSameText } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import type { FileRole } from "../files/files.ts";
 import { processDigest } from "../files/processDigest.ts";
-import type { LastValidParse, ObjectSummary, OpenFile, Summary, YamlDocument } from "./openFile.ts";
-import { idOf } from "./targets.ts";
-import { awaitsValue, isReadWithGaps, lastValidParseAfter, rangeInEditor, remainderOf, typedLine } from "./unfinished.ts";
+import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
+import { getObjectId } from "./targets.ts";
+import {
+  awaitsValue,
+  findLastEditedLine,
+  isReadWithGaps,
+  mapRangeToCurrentText,
+  recoverValidPart,
+  updateLastValidParse,
+} from "./unfinished.ts";
 
 export interface DocumentCache {
   /** Parses the document's current text. */
@@ -26,7 +33,7 @@ export interface DocumentCache {
   /** Returns the parse to analyze: the last valid one while the user is typing. */
   document(part: YamlDocument): ManifestDocument;
   /** The summary's kind comes from the current text, its objects from the analyzed parse. */
-  summary(part: YamlDocument): Summary;
+  summary(part: YamlDocument): DocumentSummary;
   /** Lists the objects of each document. The result keeps its identity until an edit changes them. */
   objectsOf(file: OpenFile): readonly (readonly ObjectSummary[])[];
   /** Returns the document to analyze: `part` itself or its last valid parse. */
@@ -55,7 +62,7 @@ export function createDocumentCache(graph: Graph, { recovers }: { readonly recov
   function written(part: YamlDocument): ManifestDocument {
     const known = parsed.get(part);
     if (known !== undefined) return known;
-    const fresh = part.text.includes("apiVersion") ? hideSecrets(parseDocument(part.text)) : notOurs(part.text);
+    const fresh = part.text.includes("apiVersion") ? hideSecrets(parseDocument(part.text)) : summarizeNonManifest(part.text);
     parsed.set(part, fresh);
     return fresh;
   }
@@ -74,11 +81,11 @@ export function createDocumentCache(graph: Graph, { recovers }: { readonly recov
   function findLastValidParse(part: YamlDocument): LastValidParse | undefined {
     const { before } = part;
     const { kind, objects } = written(part);
-    if (before !== undefined) part.typed = typedLine(before, part);
+    if (before !== undefined) part.typed = findLastEditedLine(before, part);
     const wasRead = before !== undefined && isWhole(before);
     const isFinished = kind === "empty" || (objects.length > 0 && !(wasRead && part.typed !== undefined && awaitsValue(part, part.typed)));
-    if (wasRead && !isFinished) return lastValidParseAfter(before, part, holdsObjects);
-    return kind === "broken" && recovers ? remainderOf(part) : undefined;
+    if (wasRead && !isFinished) return updateLastValidParse(before, part, holdsObjects);
+    return kind === "broken" && recovers ? recoverValidPart(part) : undefined;
   }
 
   /** Whether all of the document's objects are known, from its current text or its last valid parse. */
@@ -86,15 +93,15 @@ export function createDocumentCache(graph: Graph, { recovers }: { readonly recov
 
   const readFor = (part: YamlDocument): YamlDocument => lastValidParseOf(part)?.part ?? part;
 
-  function summary(part: YamlDocument): Summary {
+  function summary(part: YamlDocument): DocumentSummary {
     if (part.summary !== undefined) return part.summary;
     const lastValidParse = lastValidParseOf(part);
-    const { objects, ranges } = lastValidParse === undefined ? summaryOf(written(part)) : summary(lastValidParse.part);
+    const { objects, ranges } = lastValidParse === undefined ? summarizeDocument(written(part)) : summary(lastValidParse.part);
     const before = part.before?.summary?.objects;
     part.summary = {
       kind: written(part).kind,
       objects: before !== undefined && isSameText(before, objects) ? before : objects,
-      ranges: ranges.map((range) => rangeInEditor(lastValidParse, range)),
+      ranges: ranges.map((range) => mapRangeToCurrentText(lastValidParse, range)),
     };
     return part.summary;
   }
@@ -134,7 +141,7 @@ export function createDocumentCache(graph: Graph, { recovers }: { readonly recov
     hold(file, parts) {
       readAs(file, (part) => {
         if (!parts.includes(part) || part.before === undefined || !isWhole(part.before)) return undefined;
-        return { ...lastValidParseAfter(part.before, part, holdsObjects), isHeld: true };
+        return { ...updateLastValidParse(part.before, part, holdsObjects), isHeld: true };
       });
     },
     paused: (file) => readAs(file, ({ lastValidParse }) => (lastValidParse?.isHeld === true ? null : undefined)),
@@ -157,35 +164,35 @@ export function isCompared(object: ObjectSummary, role: FileRole): boolean {
 }
 
 /** Values files, package.json and all the other YAML and JSON of a workspace are not worth parsing. */
-function notOurs(text: string): ManifestDocument {
+function summarizeNonManifest(text: string): ManifestDocument {
   const blank = /^(?:---)?(?:\s|#[^\n]*\n)*$/.test(`${text}\n`);
   return { text, kind: blank ? "empty" : "other", problems: [], objects: [] };
 }
 
 export function hideSecrets(document: ManifestDocument): ManifestDocument {
   const objects = document.objects.map((object) => {
-    const value = maskSecret(object.value, processDigest, saysSecret(object.source.root));
+    const value = maskSecret(object.value, processDigest, mentionsSecretKind(object.source.root));
     return value === object.value ? object : { ...object, value, hidesValues: true };
   });
   return { ...document, objects };
 }
 
-function summaryOf(document: ManifestDocument): Summary {
-  return { kind: document.kind, objects: document.objects.map(summaryOfObject), ranges: document.objects.map(({ range }) => range) };
+function summarizeDocument(document: ManifestDocument): DocumentSummary {
+  return { kind: document.kind, objects: document.objects.map(summarizeObject), ranges: document.objects.map(({ range }) => range) };
 }
 
-function summaryOfObject(object: ManifestObject): ObjectSummary {
+function summarizeObject(object: ManifestObject): ObjectSummary {
   const { apiVersion, kind, name, generateName, directives, value } = object;
   // Cluster-scoped kinds ignore the namespace, so it is not part of their identity.
-  const namespace = bundledKind(apiVersion, kind)?.namespaced === false ? undefined : object.namespace;
+  const namespace = findBundledKind(apiVersion, kind)?.namespaced === false ? undefined : object.namespace;
   const key = { apiVersion, kind, namespace, name: name ?? "" };
   const open = [apiVersion, kind, namespace ?? "", name ?? ""].find(isPlaceholderName);
   return {
     key,
-    id: idOf(key),
+    id: getObjectId(key),
     directives,
-    nameless: namelessReason(open, name, generateName) ?? hookReason(value),
-    brings: bringsOf(key, value),
+    nameless: explainMissingName(open, name, generateName) ?? describeHook(value),
+    brings: listProvidedIds(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
     isDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),
   };
@@ -201,13 +208,13 @@ export function kindId(apiVersion: string, kind: string): string {
   return `kind ${apiVersion} ${kind}`;
 }
 
-function bringsOf({ apiVersion, kind, name }: ObjectKey, value: Value): readonly string[] {
+function listProvidedIds({ apiVersion, kind, name }: ObjectKey, value: Value): readonly string[] {
   if (apiVersion === "v1" && kind === "Namespace") return [namespaceId(name)];
   if (kind !== "CustomResourceDefinition" || apiVersion !== "apiextensions.k8s.io/v1") return [];
-  return kindNamesOf(value).map((defined) => kindId(defined.apiVersion, defined.kind));
+  return readCrdKindNames(value).map((defined) => kindId(defined.apiVersion, defined.kind));
 }
 
-function namelessReason(open: string | undefined, name: string | undefined, generateName: string | undefined): string | undefined {
+function explainMissingName(open: string | undefined, name: string | undefined, generateName: string | undefined): string | undefined {
   if (open !== undefined) return `"${open}" is filled in before the file is applied`;
   if (name !== undefined) return undefined;
   return generateName === undefined ? "the object has no name" : "the server generates its name (generateName)";

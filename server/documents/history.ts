@@ -19,7 +19,7 @@ export function createHistory(documentCache: DocumentCache): History {
       const id = `${uri}\n${object.id}`;
       const cached = cache.get(id);
       if (cached?.texts === texts) return cached.values;
-      const values = documentCache.valuesIn(distinctIn(texts), object.id);
+      const values = documentCache.valuesIn(listDistinctDocuments(texts), object.id);
       cache.set(id, { texts, values });
       return values;
     },
@@ -27,4 +27,4 @@ export function createHistory(documentCache: DocumentCache): History {
 }
 
 /** A document that no edit touched is shared between the texts. */
-const distinctIn = memoize((texts: OpenFile["earlierParts"]): readonly YamlDocument[] => [...new Set(texts.flat())]);
+const listDistinctDocuments = memoize((texts: OpenFile["earlierParts"]): readonly YamlDocument[] => [...new Set(texts.flat())]);

@@ -3,9 +3,9 @@
  * moved above it, so what was found out about it stays too; nothing here is parsed.
  */
 
-import { documentStarts, documentText } from "../../shared/manifest/documents.ts";
+import { copyDocumentText, findDocumentStarts } from "../../shared/manifest/documents.ts";
 import type { Directives, ManifestDocument, ManifestObject, Range } from "../../shared/manifest/model.ts";
-import { directivesOf } from "../../shared/manifest/parseDocument.ts";
+import { parseDirectives } from "../../shared/manifest/parseDocument.ts";
 import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
 import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
 import type { Ignore, Levels, Names, Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -32,7 +32,7 @@ export interface YamlDocument {
   /** The ranges that error recovery dropped, if this document replaces a text with syntax errors. */
   readonly gaps?: readonly Range[];
   /** A summary of the content, which outlives the cached parse. */
-  summary?: Summary | undefined;
+  summary?: DocumentSummary | undefined;
 }
 
 export interface LastValidParse {
@@ -47,7 +47,7 @@ export interface LastValidParse {
 }
 
 /** A summary of a document's content, kept while its file is open. */
-export interface Summary {
+export interface DocumentSummary {
   readonly kind: ManifestDocument["kind"];
   /** The array keeps its identity until an edit changes an entry. */
   readonly objects: readonly ObjectSummary[];
@@ -81,7 +81,7 @@ export interface LocatedObject {
 }
 
 /** A file's configuration, derived from the disk and the settings. */
-export interface Surroundings {
+export interface FileConfig {
   readonly role: FileRole;
   /** The cluster that its objects are compared with. */
   readonly target: ClusterTarget;
@@ -104,20 +104,20 @@ export interface Surroundings {
 }
 
 /** An open file. All mutable state except text, version and edit time is tracked in the dependency graph. */
-export class OpenFile implements Surroundings {
+export class OpenFile implements FileConfig {
   readonly uri: string;
   readonly path: string | undefined;
   text: string;
   version: number;
   /** `performance.now()` of the last edit. */
   editedAt: number = Number.NEGATIVE_INFINITY;
-  private readonly surroundings: Derived<Surroundings>;
+  private readonly surroundings: Derived<FileConfig>;
   private readonly documents: Input<readonly YamlDocument[]>;
   private readonly saved: Input<Saved>;
   private readonly top: Input<Directives>;
 
-  constructor(graph: Graph, { uri, path, text, version }: SourceFile, surroundings: Derived<Surroundings>) {
-    const parts = partsOf(text, [], false);
+  constructor(graph: Graph, { uri, path, text, version }: SourceFile, surroundings: Derived<FileConfig>) {
+    const parts = splitIntoParts(text, [], false);
     this.uri = uri;
     this.path = path;
     this.text = text;
@@ -125,7 +125,7 @@ export class OpenFile implements Surroundings {
     this.surroundings = surroundings;
     this.documents = graph.input(parts, Object.is, true);
     this.saved = graph.input({ parts, earlier: [parts] });
-    this.top = graph.input(headOf(text), isSameHead);
+    this.top = graph.input(readFileDirectives(text), isSameHead);
   }
 
   get parts(): readonly YamlDocument[] {
@@ -179,7 +179,7 @@ export class OpenFile implements Surroundings {
     return this.surroundings.get().unit;
   }
 
-  get renderFacts(): Surroundings["renderFacts"] {
+  get renderFacts(): FileConfig["renderFacts"] {
     return this.surroundings.get().renderFacts;
   }
 
@@ -188,11 +188,11 @@ export class OpenFile implements Surroundings {
   }
 
   change(text: string, version: number): void {
-    this.parts = partsOf(text, this.parts, true);
+    this.parts = splitIntoParts(text, this.parts, true);
     this.text = text;
     this.version = version;
     this.editedAt = performance.now();
-    this.top.set(headOf(text));
+    this.top.set(readFileDirectives(text));
   }
 
   /** Records a save. The history keeps the version at opening and the last few saves. */
@@ -214,12 +214,12 @@ function isSameHead(before: Directives, after: Directives): boolean {
 }
 
 /** Reads file-level directives. If the text starts with a separator, comments after it belong to the first document. */
-function headOf(text: string): Directives {
-  return /^\ufeff?---/.test(text) ? {} : directivesOf(text);
+function readFileDirectives(text: string): Directives {
+  return /^\ufeff?---/.test(text) ? {} : parseDirectives(text);
 }
 
 /** Returns the document containing an offset, or undefined for an empty file. */
-export function partAt({ parts }: OpenFile, offset: number): YamlDocument | undefined {
+export function findDocumentAt({ parts }: OpenFile, offset: number): YamlDocument | undefined {
   let low = 0;
   let high = parts.length;
   while (low < high) {
@@ -231,8 +231,8 @@ export function partAt({ parts }: OpenFile, offset: number): YamlDocument | unde
 }
 
 /** Splits a text into documents, reusing the unchanged ones at its start and end. */
-function partsOf(text: string, before: readonly YamlDocument[], edited: boolean): readonly YamlDocument[] {
-  const starts = documentStarts(text);
+function splitIntoParts(text: string, before: readonly YamlDocument[], edited: boolean): readonly YamlDocument[] {
+  const starts = findDocumentStarts(text);
   const max = Math.min(before.length, starts.length);
   // Slicing a string does not copy it.
   const isSame = (part: YamlDocument | undefined, index: number): boolean => part?.text === text.slice(starts[index], starts[index + 1]);
@@ -243,7 +243,7 @@ function partsOf(text: string, before: readonly YamlDocument[], edited: boolean)
   return starts.map((start, index) => {
     const same = index < head ? before[index] : index >= starts.length - tail ? before[index - starts.length + before.length] : undefined;
     if (same === undefined) {
-      const part: YamlDocument = { start, text: documentText(text, start, starts[index + 1]), edited };
+      const part: YamlDocument = { start, text: copyDocumentText(text, start, starts[index + 1]), edited };
       const was = before.length === starts.length ? before[index] : undefined;
       // Skip versions that were never parsed, or every keystroke's text would stay in memory.
       if (was !== undefined) part.before = was.lastValidParse === undefined ? (was.before ?? was) : was;

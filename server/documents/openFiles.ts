@@ -1,13 +1,13 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
 import { areSame, type Graph, isSameText } from "../common/graph.ts";
-import { keyOf, settingsKeyOf } from "../deployers/deployedBy.ts";
+import { getControllerKey, getSettingsKey } from "../deployers/deployedBy.ts";
 import type { FileRole, Files } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { FileRules } from "../files/projectConfig.ts";
 import type { SourceFile } from "../model/session.ts";
-import { OpenFile, type Surroundings } from "./openFile.ts";
-import { type Targeted, type Targets, targetId } from "./targets.ts";
+import { type FileConfig, OpenFile } from "./openFile.ts";
+import { type TargetedKey, type Targets, targetId } from "./targets.ts";
 
 export interface OpenFiles {
   get(uri: string): OpenFile | undefined;
@@ -25,10 +25,10 @@ export interface OpenFiles {
   /** Returns the files with the same target cluster, including `file`, in opening order. */
   inClusterOf(file: OpenFile): readonly OpenFile[];
   /** Returns all objects parsed so far, plus the deployer objects that identify their cluster. */
-  objects(): readonly Targeted[];
+  objects(): readonly TargetedKey[];
 }
 
-export interface AppliedAs extends Pick<Surroundings, "rendered" | "renderFacts" | "unit"> {
+export interface AppliedAs extends Pick<FileConfig, "rendered" | "renderFacts" | "unit"> {
   readonly by: DeployerObject | undefined;
   /** Replaces what `.field-ownership.yaml` says of the path. */
   readonly rules: FileRules | undefined;
@@ -44,7 +44,7 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
   const around = graph.elsewhere();
   const meant = new WeakMap<OpenFile, string>();
 
-  function surroundingsOf(path: string | undefined, given?: FileRules): Surroundings {
+  function surroundingsOf(path: string | undefined, given?: FileRules): FileConfig {
     around.read();
     const rules = given ?? (path === undefined ? undefined : disk.rulesOf(path));
     return {
@@ -60,8 +60,8 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
   }
 
   /** Thousands of files can have equal configuration, so share one instance. */
-  let latest: Surroundings | undefined;
-  function shared(next: Surroundings): Surroundings {
+  let latest: FileConfig | undefined;
+  function shared(next: FileConfig): FileConfig {
     if (latest === undefined || !areAlike(latest, next)) latest = next;
     return latest;
   }
@@ -127,7 +127,7 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
     objects: () =>
       [...open.values()].flatMap(({ target, parts, deployers }) => [
         ...parts.flatMap(({ summary }) => summary?.objects.map(({ key }) => ({ target, key })) ?? []),
-        ...deployersOf({ target, deployers }),
+        ...listDeployerObjects({ target, deployers }),
       ]),
   };
 }
@@ -139,13 +139,13 @@ const maxDeployers = 10;
  * Lists the deployer objects to read for a file. Only their live state shows which one is in charge, what it last applied, and
  * whether it is suspended.
  */
-export function deployersOf({ target, deployers }: Pick<OpenFile, "target" | "deployers">): readonly Targeted[] {
-  const keys = deployers.slice(0, maxDeployers).flatMap((deployer) => [keyOf(deployer), settingsKeyOf(deployer)]);
+export function listDeployerObjects({ target, deployers }: Pick<OpenFile, "target" | "deployers">): readonly TargetedKey[] {
+  const keys = deployers.slice(0, maxDeployers).flatMap((deployer) => [getControllerKey(deployer), getSettingsKey(deployer)]);
   return keys.flatMap((key) => (key === undefined ? [] : [{ target, key }]));
 }
 
 /** Compares deployer objects by identity, since they all serialize to the same JSON. */
-function areAlike(before: Surroundings, after: Surroundings): boolean {
+function areAlike(before: FileConfig, after: FileConfig): boolean {
   return areSame(before.deployers, after.deployers) && isSameText(before, after);
 }
 

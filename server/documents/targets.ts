@@ -13,7 +13,7 @@ import type { FileRules } from "../files/projectConfig.ts";
 import type { FolderSettings } from "../model/session.ts";
 
 /** An object key together with its target cluster. */
-export interface Targeted {
+export interface TargetedKey {
   readonly target: ClusterTarget;
   readonly key: ObjectKey;
 }
@@ -30,7 +30,7 @@ export interface Targets {
 }
 
 /** The user's session-wide configuration. */
-export interface Configured {
+export interface SessionConfig {
   readonly settings: Settings;
   readonly folders: readonly FolderSettings[];
   readonly trusted: boolean;
@@ -39,7 +39,7 @@ export interface Configured {
 }
 
 export interface TargetsOptions {
-  readonly configured: () => Configured;
+  readonly configured: () => SessionConfig;
   /** True if the settings come from CLI flags, which override config files. */
   readonly flags: boolean;
   /** Milliseconds since the epoch, roughly. */
@@ -91,7 +91,7 @@ export function createTargets(graph: Graph, { configured, flags, clock }: Target
       return { kubeconfig: own["cluster.kubeconfig"] || undefined, context, namespace, ...origin, ...choice(path, own, context, rules) };
     },
     applier(path, rules) {
-      const own = configuredBy(settingsOf(path));
+      const own = toConfiguredApplier(settingsOf(path));
       const ruled: ConfiguredApplier = {
         manager: rules?.manager,
         with: rules?.applyWith,
@@ -99,7 +99,7 @@ export function createTargets(graph: Graph, { configured, flags, clock }: Target
         partial: rules?.partial,
         evidence: `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`,
       };
-      return flags ? before(own, ruled) : before(ruled, own);
+      return flags ? mergeApplierConfigs(own, ruled) : mergeApplierConfigs(ruled, own);
     },
     levels(path, rules) {
       const chosen = Object.entries(settingsOf(path)["rules.severities"]).filter(([, level]) => isLevel(level));
@@ -123,16 +123,16 @@ export function targetId({ kubeconfig, context, namespace, chosenBy, insteadOf }
 }
 
 /** Identifies an object across clusters. */
-export function idIn(target: ClusterTarget, key: ObjectKey): string {
-  return `${targetId(target)}\n${idOf(key)}`;
+export function getTargetedObjectId(target: ClusterTarget, key: ObjectKey): string {
+  return `${targetId(target)}\n${getObjectId(key)}`;
 }
 
 /** Identifies an object within one cluster. */
-export function idOf({ apiVersion, kind, namespace, name }: ObjectKey): string {
+export function getObjectId({ apiVersion, kind, namespace, name }: ObjectKey): string {
   return [apiVersion, kind, namespace ?? "", name].join("\n");
 }
 
-function configuredBy(settings: Settings): ConfiguredApplier {
+function toConfiguredApplier(settings: Settings): ConfiguredApplier {
   const { "apply.manager": manager, "apply.with": way, "apply.force": force } = settings;
   return {
     manager: manager === "auto" ? undefined : manager,
@@ -144,7 +144,7 @@ function configuredBy(settings: Settings): ConfiguredApplier {
 }
 
 /** Merges two applier configurations; `first` takes precedence. */
-function before(first: ConfiguredApplier, second: ConfiguredApplier): ConfiguredApplier {
+function mergeApplierConfigs(first: ConfiguredApplier, second: ConfiguredApplier): ConfiguredApplier {
   return {
     manager: first.manager ?? second.manager,
     with: first.with ?? second.with,

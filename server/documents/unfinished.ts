@@ -22,7 +22,7 @@ import { wrongType } from "../rules/wrongType.ts";
 import type { LastValidParse, YamlDocument } from "./openFile.ts";
 
 /** Maps a range in the last valid parse to the current text. */
-export function rangeInEditor(lastValidParse: LastValidParse | null | undefined, { start, end }: Range): Range {
+export function mapRangeToCurrentText(lastValidParse: LastValidParse | null | undefined, { start, end }: Range): Range {
   if (lastValidParse == null) return { start, end };
   const { typed, readEnd } = lastValidParse;
   const toTyped = (offset: number): number => (offset >= readEnd ? offset - readEnd + typed.end : Math.min(offset, typed.end));
@@ -30,7 +30,7 @@ export function rangeInEditor(lastValidParse: LastValidParse | null | undefined,
 }
 
 /** Maps an offset in the current text to the last valid parse. */
-export function offsetRead(lastValidParse: LastValidParse | null | undefined, offset: number): number {
+export function mapOffsetToLastParse(lastValidParse: LastValidParse | null | undefined, offset: number): number {
   if (lastValidParse == null) return offset;
   const { typed, readEnd } = lastValidParse;
   return offset >= typed.end ? offset - typed.end + readEnd : Math.min(offset, readEnd);
@@ -42,7 +42,7 @@ export function isReadWithGaps({ lastValidParse }: YamlDocument): boolean {
 }
 
 /** `before`: the document before the edit. `holds`: whether a document parses and contains objects. */
-export function lastValidParseAfter(before: YamlDocument, part: YamlDocument, holds: (part: YamlDocument) => boolean): LastValidParse {
+export function updateLastValidParse(before: YamlDocument, part: YamlDocument, holds: (part: YamlDocument) => boolean): LastValidParse {
   const edit = findTypedSpan(before.text, part.text);
   const known = before.lastValidParse;
   if (known == null) return { part: before, typed: edit, readEnd: edit.endBefore };
@@ -51,7 +51,8 @@ export function lastValidParseAfter(before: YamlDocument, part: YamlDocument, ho
   if (isAbove || isBelow) {
     const { text } = known.part;
     const inserted = part.text.slice(edit.start, edit.end);
-    const edited = text.slice(0, offsetRead(known, edit.start)) + inserted + text.slice(offsetRead(known, edit.endBefore));
+    const edited =
+      text.slice(0, mapOffsetToLastParse(known, edit.start)) + inserted + text.slice(mapOffsetToLastParse(known, edit.endBefore));
     const next: YamlDocument = { text: edited, start: part.start, edited: true, lastValidParse: null };
     const by = isAbove ? growth : 0;
     const typed = { start: known.typed.start + by, end: known.typed.end + by };
@@ -59,11 +60,11 @@ export function lastValidParseAfter(before: YamlDocument, part: YamlDocument, ho
   }
   const end = Math.max(known.typed.end, edit.endBefore);
   const typed = { start: Math.min(known.typed.start, edit.start), end: end + growth };
-  return { part: known.part, typed, readEnd: offsetRead(known, end) };
+  return { part: known.part, typed, readEnd: mapOffsetToLastParse(known, end) };
 }
 
 /** Recovers the valid part of a document that has never parsed. */
-export function remainderOf({ text, start }: YamlDocument): LastValidParse | undefined {
+export function recoverValidPart({ text, start }: YamlDocument): LastValidParse | undefined {
   const recovered = recover(text);
   // If the namespace line was dropped, the remainder could identify a different object.
   if (recovered === undefined || recovered.gaps.some((gap) => namespaceLine.test(linesOf(text, gap)))) return undefined;
@@ -73,7 +74,7 @@ export function remainderOf({ text, start }: YamlDocument): LastValidParse | und
 }
 
 /** Returns the line on which the last edit ended. */
-export function typedLine(before: YamlDocument, { text }: YamlDocument): Range {
+export function findLastEditedLine(before: YamlDocument, { text }: YamlDocument): Range {
   let { start, end, endBefore } = findTypedSpan(before.text, text);
   // The diff is ambiguous: a new line may have been inserted before or after the next line's indentation.
   for (; endBefore === start && start > 0 && start < end && text[start - 1] === text[end - 1]; endBefore = --start) end--;

@@ -1,7 +1,7 @@
 /** Explains the errors in a tool's output: who the other manager is, what to do, and which source lines are meant. */
 import type { ManagerIdentity } from "../../shared/apply/model.ts";
-import { knownManager, type ManagerKind, plainName } from "../../shared/ownership/managers.ts";
-import { oneLine } from "../../shared/ownership/words.ts";
+import { findKnownManager, type ManagerKind, nameManager } from "../../shared/ownership/managers.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 import type { ExplainedError } from "../../shared/protocol/explain.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
 import { isPlatformManager } from "../rules/advice/platforms.ts";
@@ -54,17 +54,17 @@ function explainError({ object, path, cause }: ApplyError, matches: readonly Err
   const { reason, advice } = "manager" in cause ? explainConflict(cause, force) : cause;
   const subject = [name, path ?? ""].filter((part) => part !== "").join(": ");
   return {
-    summary: oneLine(`${subject} ${reason}`.trim()),
+    summary: toOneLine(`${subject} ${reason}`.trim()),
     // A finding has checked its advice against the live object.
-    advice: oneLine((chosen.length === 1 ? chosen[0]?.advice : undefined) ?? advice),
-    ...(path !== undefined && { path: oneLine(path) }),
-    ...("manager" in cause && { manager: oneLine(plainName(cause, { aliases: {} })) }),
+    advice: toOneLine((chosen.length === 1 ? chosen[0]?.advice : undefined) ?? advice),
+    ...(path !== undefined && { path: toOneLine(path) }),
+    ...("manager" in cause && { manager: toOneLine(nameManager(cause, { aliases: {} })) }),
     sources: chosen.map(({ source }) => source),
   };
 }
 
 function explainConflict(owner: ManagerIdentity, force: string): { readonly reason: string; readonly advice: string } {
-  const name = plainName(owner, { aliases: {} });
+  const name = nameManager(owner, { aliases: {} });
   const reason = `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
   const rewrites = "Leave the field out of the manifest, or use the live value. After a forced apply it would be written again";
   if (isPlatformManager(owner.manager)) return { reason, advice: rewrites };
@@ -78,5 +78,5 @@ function explainConflict(owner: ManagerIdentity, force: string): { readonly reas
     deployer: twoTools,
     release: twoTools,
   };
-  return { reason, advice: byKind[knownManager(owner)?.kind ?? "program"] ?? `Use the live value, or overwrite it with ${force}` };
+  return { reason, advice: byKind[findKnownManager(owner)?.kind ?? "program"] ?? `Use the live value, or overwrite it with ${force}` };
 }

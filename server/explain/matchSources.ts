@@ -3,9 +3,9 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printElement, printPath } from "../../shared/fieldpath/printPath.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { keyName, oneLine } from "../../shared/ownership/words.ts";
+import { formatObjectKey, toOneLine } from "../../shared/ownership/words.ts";
 import type { ErrorSource } from "../../shared/protocol/explain.ts";
-import { bundledKindCalled, isCalled } from "../../shared/schema/kindNames.ts";
+import { findBundledKindByName, isCalled } from "../../shared/schema/kindNames.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf } from "../../shared/typed/atPath.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
@@ -22,7 +22,7 @@ export interface ErrorMatch {
 
 export function mayBeObject({ kind, namespace, name }: ObjectHint, key: ObjectKey): boolean {
   if ((name ?? key.name) !== key.name || (namespace !== undefined && (key.namespace ?? namespace) !== namespace)) return false;
-  return kind === undefined || isCalled(kind, key) || bundledKindCalled(kind)?.kind === key.kind;
+  return kind === undefined || isCalled(kind, key) || findBundledKindByName(kind)?.kind === key.kind;
 }
 
 export function matchError(error: ApplyError, plan: Plan): readonly ErrorMatch[] {
@@ -46,7 +46,7 @@ function matchObject({ object, path: text, cause }: ApplyError, plan: Plan, plan
   // Without a name, a live object in which that manager does not own the field rules the object out.
   if (!isCertain && (path === undefined || (manager !== undefined && isOwned === false))) return undefined;
   const location = finding ?? (path && states?.locate(path)) ?? planned;
-  const source = { ...toFileLocation(plan, location), object: oneLine(keyName(planned.object)), isCertain };
+  const source = { ...toFileLocation(plan, location), object: toOneLine(formatObjectKey(planned.object)), isCertain };
   return { source, rank: finding ? 2 : Number(isOwned === true), advice: finding?.advice };
 }
 

@@ -1,6 +1,6 @@
 /** The two documents of the editor's diff view, shared by the apply preview, the dry run, migrations and explained writes. */
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { oneLine } from "../../shared/ownership/words.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 import { printStates, type StatePair } from "./stateDiff.ts";
 
 export interface DiffText {
@@ -29,14 +29,14 @@ const maxLinesAboveCaption = 5;
 export function composeDiff(states: StatePair, { summary, captions, comments = [] }: DiffText): DiffDocuments {
   const printed = printStates(states);
   const lines = printed === undefined ? [...summary, "The object is too large to show"] : summary;
-  const header = (caption: string): string[] => lines.toSpliced(maxLinesAboveCaption, 0, caption).map((line) => `# ${oneLine(line)}`);
+  const header = (caption: string): string[] => lines.toSpliced(maxLinesAboveCaption, 0, caption).map((line) => `# ${toOneLine(line)}`);
   const located = comments.map(({ path, text }, index) => ({ text, index, line: printed?.after.lineOf(path) ?? 0 }));
   const after = header(captions[1]);
   const commentLines: number[] = [];
   for (const [number, line] of (printed?.after.text ?? "").split("\n").entries()) {
     for (const { text, index } of located.filter((comment) => comment.line === number)) {
       commentLines[index] = after.length;
-      after.push(`# ${oneLine(text)}`);
+      after.push(`# ${toOneLine(text)}`);
     }
     after.push(line);
   }

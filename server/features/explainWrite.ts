@@ -4,26 +4,34 @@
  */
 
 import { extractApplied } from "../../shared/apply/extractApplied.ts";
-import { identityText } from "../../shared/apply/identity.ts";
+import { serializeIdentity } from "../../shared/apply/identity.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, highest, leaves, pathsOf, union } from "../../shared/fieldpath/set.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { partChanges, partsText } from "../../shared/ownership/changeText.ts";
+import { compareParts, describeParts } from "../../shared/ownership/changeText.ts";
 import { shortenPair } from "../../shared/ownership/differingText.ts";
-import { pathsText } from "../../shared/ownership/groupByAncestor.ts";
-import { forces, knownManager, plainName, wayOf } from "../../shared/ownership/managers.ts";
-import { lastAppliedObject, ownersAt } from "../../shared/ownership/owners.ts";
+import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
+import { findKnownManager, forcesConflicts, getApplyMethod, nameManager } from "../../shared/ownership/managers.ts";
+import { findOwners, readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import { predictWrite, type WriteRequest } from "../../shared/ownership/predictWrite.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { ofTheWrite } from "../../shared/ownership/verification.ts";
-import { capitalised, counted, listed, nameInNamespace, plural, shortPath, shortValue } from "../../shared/ownership/words.ts";
+import { writeMetadata } from "../../shared/ownership/verification.ts";
+import {
+  capitalize,
+  formatCount,
+  formatList,
+  nameInNamespace,
+  pluralize,
+  shortenPath,
+  shortenValue,
+} from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { compare } from "../../shared/typed/compare.ts";
 import { composeDiff } from "./diffDocuments.ts";
-import { wordsForHidden } from "./liveObject.ts";
+import { describeMaskTokens } from "./liveObject.ts";
 
 /** What a write would do. */
 export interface WriteExplanation {
@@ -59,28 +67,28 @@ export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExpl
   const none = { fields: [], next: [] };
   switch (outcome.verdict) {
     case "undecided": {
-      const why = wordsForHidden(listed(outcome.reasons));
+      const why = describeMaskTokens(formatList(outcome.reasons));
       return { ...none, verdict: "undecided", summary: `Only the cluster can tell what it does to ${name}: ${why}` };
     }
     case "refused":
     case "conflict": {
-      const refusal = { code: outcome.verdict === "refused" ? outcome.code : 409, message: wordsForHidden(outcome.message) };
-      const next = "reason" in outcome && outcome.reason !== undefined ? [wordsForHidden(capitalised(outcome.reason))] : [];
+      const refusal = { code: outcome.verdict === "refused" ? outcome.code : 409, message: describeMaskTokens(outcome.message) };
+      const next = "reason" in outcome && outcome.reason !== undefined ? [describeMaskTokens(capitalize(outcome.reason))] : [];
       return { ...none, verdict: outcome.verdict, summary: `${verb} will fail for ${name}`, refusal, next };
     }
   }
   const { managedFields } = outcome;
   const after = { object: outcome.object, managedFields, problems: [] };
   if (before === undefined) return { ...none, verdict: "creates", summary: `${verb} will create ${name}`, after };
-  const fields = outcome.unchanged ? [] : writtenFields(snapshot, before, after);
+  const fields = outcome.unchanged ? [] : listWrittenFields(snapshot, before, after);
   const changed = fields.filter((field) => !isKept(field)).length;
-  const what = changed > 0 ? counted(changed, "field") : fields.length > 0 ? "no value, only who sets it," : "nothing";
+  const what = changed > 0 ? formatCount(changed, "field") : fields.length > 0 ? "no value, only who sets it," : "nothing";
   const verdict = fields.length === 0 ? "unchanged" : "changes";
   return {
     verdict,
     summary: `${verb} will change ${what} in ${name}`,
     fields,
-    next: whatFollows(snapshot, write, before, after, fields),
+    next: describeConsequences(snapshot, write, before, after, fields),
     after,
   };
 }
@@ -98,9 +106,9 @@ export function writeDocuments(
   const documents = composeDiff(
     { before: live.live, after, type: snapshot.kind.type },
     {
-      summary: [summary, ...next, ...fieldLines(snapshot, fields.filter(isKept))],
+      summary: [summary, ...next, ...describeChangedFields(snapshot, fields.filter(isKept))],
       captions: ["Live", "After the write"],
-      comments: commented.map((field) => ({ path: field.path, text: fieldLines(snapshot, [field]).join("") })),
+      comments: commented.map((field) => ({ path: field.path, text: describeChangedFields(snapshot, [field]).join("") })),
     },
   );
   return { before: documents.before, after: documents.after };
@@ -112,38 +120,40 @@ const verbs = { replace: "Replace", apply: "Apply", merge: "Patch", strategic: "
  * Returns one line per changed value, such as `replicas: 5 becomes 2, set by "my-controller" (before: the autoscaler)`, and one
  * per group of fields with the same ownership-only change.
  */
-export function fieldLines({ names }: Pick<Snapshot, "names">, fields: readonly WrittenField[]): readonly string[] {
+export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields: readonly WrittenField[]): readonly string[] {
   const settersText = ({ setAfter, setBefore }: WrittenField): string => {
     // Managers that share a display name, such as autoscalers, are shown by their field manager names.
     const nameOf = (owner: ManagedFieldsEntry): string => {
-      const name = plainName(owner, names);
-      const isShared = [...setAfter, ...setBefore].some((one) => one.manager !== owner.manager && plainName(one, names) === name);
+      const name = nameManager(owner, names);
+      const isShared = [...setAfter, ...setBefore].some((one) => one.manager !== owner.manager && nameManager(one, names) === name);
       return isShared ? `"${owner.manager}"` : name;
     };
-    const [after, before] = [setAfter, setBefore].map((owners) => listed([...new Set(owners.map(nameOf))])) as [string, string];
+    const [after, before] = [setAfter, setBefore].map((owners) => formatList([...new Set(owners.map(nameOf))])) as [string, string];
     return `${after === "" ? "" : `, set by ${after}`}${before === "" || before === after ? "" : ` (before: ${before})`}`;
   };
   const kept = new Map<string, WrittenField[]>();
   for (const field of fields.filter(isKept)) kept.set(settersText(field), [...(kept.get(settersText(field)) ?? []), field]);
   return [
-    ...fields.filter((field) => !isKept(field)).map((field) => `${shortPath(field.path)}: ${changeText(field)}${settersText(field)}`),
+    ...fields
+      .filter((field) => !isKept(field))
+      .map((field) => `${shortenPath(field.path)}: ${describeFieldWrite(field)}${settersText(field)}`),
     ...[...kept].map(
-      ([setters, group]) => `${pathsText(group)}: same value${setters.startsWith(",") ? "" : ", no longer owned"}${setters}`,
+      ([setters, group]) => `${formatPaths(group)}: same value${setters.startsWith(",") ? "" : ", no longer owned"}${setters}`,
     ),
   ];
 }
 
-function changeText(field: WrittenField): string {
+function describeFieldWrite(field: WrittenField): string {
   const { before, after } = field;
-  if (after === undefined) return before === undefined ? "not there" : `${shortValue(before)} goes`;
-  if (before === undefined) return `${shortValue(after)} is new`;
-  const parts = partChanges(before, after);
+  if (after === undefined) return before === undefined ? "not there" : `${shortenValue(before)} goes`;
+  if (before === undefined) return `${shortenValue(after)} is new`;
+  const parts = compareParts(before, after);
   if (parts !== undefined) {
     const { lacks, adds, differs } = parts;
     const said = [["loses", lacks] as const, ["gets", adds] as const, ["has other values in", differs] as const].filter(
       ([, items]) => items.length > 0,
     );
-    return said.length === 0 ? "another order" : listed(said.map(([does, items]) => `${does} ${partsText(parts, items)}`));
+    return said.length === 0 ? "another order" : formatList(said.map(([does, items]) => `${does} ${describeParts(parts, items)}`));
   }
   const [was, is] = shortenPair(before, after);
   return `${was} becomes ${is}`;
@@ -154,15 +164,15 @@ function isKept({ before, after }: WrittenField): boolean {
 }
 
 /** Lists the affected fields in object order, value changes first. */
-function writtenFields({ kind: { type } }: Snapshot, before: LiveObject, after: LiveObject): readonly WrittenField[] {
+function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, after: LiveObject): readonly WrittenField[] {
   const setters = (live: LiveObject, path: FieldPath): readonly ManagedFieldsEntry[] => {
-    const { owners, below } = ownersAt(live, path, type);
+    const { owners, below } = findOwners(live, path, type);
     return (owners.length > 0 ? owners : below.map(({ owner }) => owner)).map(({ entry }) => entry);
   };
   const { removed, modified, added } = compare(before.object, after.object, type);
-  const changed = highest(union(union(removed, modified), added)).filter((path) => !ofTheWrite.some((own) => isAtOrBelow(path, own)));
-  const isTold = (path: FieldPath): boolean => changed.some((other) => isAtOrBelow(path, other) || isAtOrBelow(other, path));
-  const handed = [...pathsOf(leaves(recordChanges(before.managedFields, after.managedFields)))].filter((path) => !isTold(path));
+  const changed = highest(union(union(removed, modified), added)).filter((path) => !writeMetadata.some((own) => isAtOrBelow(path, own)));
+  const isReported = (path: FieldPath): boolean => changed.some((other) => isAtOrBelow(path, other) || isAtOrBelow(other, path));
+  const handed = [...pathsOf(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter((path) => !isReported(path));
   return [...changed, ...handed].map((path) => ({
     path,
     before: valueAtPath(before.object, path, type),
@@ -173,8 +183,8 @@ function writtenFields({ kind: { type } }: Snapshot, before: LiveObject, after: 
 }
 
 /** Returns the fields that any manager gained or lost. */
-function recordChanges(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): FieldSet {
-  const [was, is] = [before, after].map((entries) => new Map(entries.map((entry) => [identityText(entry), entry.fields])));
+function findOwnershipChanges(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): FieldSet {
+  const [was, is] = [before, after].map((entries) => new Map(entries.map((entry) => [serializeIdentity(entry), entry.fields])));
   return [...new Set([...(was?.keys() ?? []), ...(is?.keys() ?? [])])].reduce((all, id) => {
     const [a, b] = [was?.get(id) ?? emptySet, is?.get(id) ?? emptySet];
     return union(all, union(difference(a, b), difference(b, a)));
@@ -182,7 +192,7 @@ function recordChanges(before: readonly ManagedFieldsEntry[], after: readonly Ma
 }
 
 /** Describes the consequences: which managers will revert the change or conflict with it, and other side effects. */
-function whatFollows(
+function describeConsequences(
   snapshot: Snapshot,
   write: WriteRequest,
   before: LiveObject,
@@ -195,8 +205,8 @@ function whatFollows(
     ...(isHeld(before.object) && !isHeld(after.object)
       ? ["The object is removed: it was being deleted, and this was its last finalizer"]
       : []),
-    ...nextApplies(snapshot, write, before, after, changed),
-    ...comebacks(snapshot, before, changed),
+    ...describeNextApplies(snapshot, write, before, after, changed),
+    ...describeReclaimedFields(snapshot, before, changed),
   ];
 }
 
@@ -207,7 +217,7 @@ function isHeld(object: Value): boolean {
 }
 
 /** Predicts each existing applier's next apply: it either conflicts on fields that the write took, or reverts the write. */
-function nextApplies(
+function describeNextApplies(
   { kind, names }: Snapshot,
   write: WriteRequest,
   before: LiveObject,
@@ -220,21 +230,21 @@ function nextApplies(
     const isWriter = write.how === "apply" && write.manager === manager;
     const config = operation !== "Apply" || subresource !== "" || isWriter ? undefined : extractApplied(before, manager, "", type).value;
     if (config === undefined) return [];
-    const force = forces(manager, "server-side") === true;
+    const force = forcesConflicts(manager, "server-side") === true;
     const again = predictApply({ live: after, config, type, typeAt, manager, force, subresource, resetFields });
-    const name = plainName(entry, names);
+    const name = nameManager(entry, names);
     if (again.verdict === "accepted") {
       const undone = changed.filter((field) => field.before !== undefined && hasAgain(field, valueAtPath(again.object, field.path, type)));
-      return undone.length === 0 ? [] : [`The next apply by ${name} will undo it: ${pathsText(undone)}`];
+      return undone.length === 0 ? [] : [`The next apply by ${name} will undo it: ${formatPaths(undone)}`];
     }
     if (again.verdict !== "conflict") return [];
     const touching = again.conflicts.filter(({ path }) =>
       changed.some((field) => isAtOrBelow(path, field.path) || isAtOrBelow(field.path, path)),
     );
-    const others = [...new Set(touching.map((conflict) => plainName(conflict.manager, names)))];
+    const others = [...new Set(touching.map((conflict) => nameManager(conflict.manager, names)))];
     return touching.length === 0
       ? []
-      : [`The next apply by ${name} will fail: ${listed(others)} ${plural(others.length, "sets", "set")} ${pathsText(touching)}`];
+      : [`The next apply by ${name} will fail: ${formatList(others)} ${pluralize(others.length, "sets", "set")} ${formatPaths(touching)}`];
   });
 }
 
@@ -243,24 +253,24 @@ function hasAgain({ before }: WrittenField, value: Value | undefined): boolean {
 }
 
 /** Describes managers that will take a field back: controllers on their own, client-side appliers with their next apply. */
-function comebacks({ kind, names }: Snapshot, before: LiveObject, changed: readonly WrittenField[]): readonly string[] {
-  const lastApplied = lastAppliedObject(before);
+function describeReclaimedFields({ kind, names }: Snapshot, before: LiveObject, changed: readonly WrittenField[]): readonly string[] {
+  const lastApplied = readLastAppliedObject(before);
   return before.managedFields.flatMap((entry) => {
     if (entry.operation === "Apply") return [];
-    const isClientSide = wayOf(entry.manager) === "client-side";
+    const isClientSide = getApplyMethod(entry.manager) === "client-side";
     const again = changed.filter((field) => {
       if (isClientSide) {
         const sent = valueAtPath(lastApplied, field.path, kind.type);
         return sent !== undefined && (field.after === undefined || !equalValues(sent, field.after));
       }
-      const id = identityText(entry);
-      const isLost = field.setBefore.includes(entry) && !field.setAfter.some((owner) => identityText(owner) === id);
-      return isLost && knownManager(entry)?.returns === "yes";
+      const id = serializeIdentity(entry);
+      const isLost = field.setBefore.includes(entry) && !field.setAfter.some((owner) => serializeIdentity(owner) === id);
+      return isLost && findKnownManager(entry)?.returns === "yes";
     });
-    const name = plainName(entry, names);
+    const name = nameManager(entry, names);
     if (again.length === 0) return [];
     return [
-      isClientSide ? `The next ${name} will undo it: ${pathsText(again)}` : `${capitalised(name)} will write ${pathsText(again)} again`,
+      isClientSide ? `The next ${name} will undo it: ${formatPaths(again)}` : `${capitalize(name)} will write ${formatPaths(again)} again`,
     ];
   });
 }

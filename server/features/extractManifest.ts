@@ -5,10 +5,10 @@ import { childAt, difference, emptySet, type FieldSet, has, pathsOf, setOf, unio
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { printYaml } from "../../shared/manifest/printYaml.ts";
 import { mergeKind } from "../../shared/ownership/owners.ts";
-import { stringDataAsData } from "../../shared/ownership/secrets.ts";
-import { listed, oneLine } from "../../shared/ownership/words.ts";
+import { renameStringData } from "../../shared/ownership/secrets.ts";
+import { formatList, toOneLine } from "../../shared/ownership/words.ts";
 import { type Part, partsOf } from "../../shared/typed/atPath.ts";
-import { inReadingOrder, isTooLargeToPrint, type KnownLiveObject, wordsForHidden } from "./liveObject.ts";
+import { describeMaskTokens, isTooLargeToPrint, type KnownLiveObject, orderForReading } from "./liveObject.ts";
 
 const identity = setOf(fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace"));
 const clientSideOnly = setOf(fieldPath("metadata", "annotations"), fieldPath("metadata", "annotations", lastAppliedAnnotation));
@@ -26,26 +26,28 @@ export function extractManifest(known: KnownLiveObject, manager: string): { read
   const entries = applied === undefined ? own : [applied];
   const owned = entries.map(({ fields }) => fields).reduce(union, emptySet);
   const otherVersion = entries.find(({ apiVersion }) => apiVersion !== stringAt(object, "apiVersion"));
-  const refuse = (problem: string) => ({ problem: oneLine(problem) });
+  const refuse = (problem: string) => ({ problem: toOneLine(problem) });
   if (entries.length === 0)
-    return refuse(`"${manager}" owns no field that a manifest can set. Managers: ${listed(listExtractableManagers(known), 20) || "none"}`);
+    return refuse(
+      `"${manager}" owns no field that a manifest can set. Managers: ${formatList(listExtractableManagers(known), 20) || "none"}`,
+    );
   if (otherVersion !== undefined) return refuse(`"${manager}" wrote the object as ${otherVersion.apiVersion}: read it in that version`);
   if (isTooLargeToPrint(object)) return refuse("The object is too large to extract");
   if (known.kind.schemaSource === "deduced" && [...pathsOf(owned)].some((path) => path.some(({ kind }) => kind !== "field")))
     return refuse(`The lists of ${known.object.kind} cannot be extracted without its CRD`);
 
-  const stored = known.object.kind === "Secret" ? stringDataAsData(owned) : owned;
+  const stored = known.object.kind === "Secret" ? renameStringData(owned) : owned;
   const fields = union(applied === undefined ? difference(stored, clientSideOnly) : stored, identity);
   let hasHidden = false;
   // A map where a string belongs makes the server reject the manifest, instead of storing the placeholder.
   function redact(value: Value): Value {
     if (isList(value)) return value.map(redact);
     if (isMap(value)) return new Map([...value].map(([key, child]) => [key, redact(child)]));
-    if (typeof value !== "string" || wordsForHidden(value) === value) return value;
+    if (typeof value !== "string" || describeMaskTokens(value) === value) return value;
     hasHidden = true;
-    return new Map([["REPLACE", wordsForHidden(value)]]);
+    return new Map([["REPLACE", describeMaskTokens(value)]]);
   }
-  const manifest = redact(inReadingOrder(select({ value: object, type: known.kind.type }, fields, applied === undefined)));
+  const manifest = redact(orderForReading(select({ value: object, type: known.kind.type }, fields, applied === undefined)));
   const note = hasHidden ? "# Secret values are hidden. Fill in each REPLACE before you apply this.\n" : "";
   return { text: note + printYaml(manifest, { indent: 2, indentSeq: true }) };
 }

@@ -4,7 +4,7 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { mergeKind } from "../../shared/ownership/owners.ts";
-import { stringDataAsData } from "../../shared/ownership/secrets.ts";
+import { renameStringData } from "../../shared/ownership/secrets.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 
@@ -25,7 +25,7 @@ interface OwnedObject {
 export function* listFieldOwners({ object, managedFields }: OwnedObject, type: SchemaType, root: FieldPath = []): Generator<OwnedField> {
   // The manager of a Secret's stringData owns the data that the server stores for it.
   const isSecret = stringAt(object, "kind") === "Secret";
-  const sets = managedFields.map((entry) => ({ entry, fields: isSecret ? stringDataAsData(entry.fields) : entry.fields }));
+  const sets = managedFields.map((entry) => ({ entry, fields: isSecret ? renameStringData(entry.fields) : entry.fields }));
 
   function* visit(path: FieldPath, value: Value, valueType: SchemaType | undefined): Generator<OwnedField> {
     const parts = mergeKind(valueType, value)?.startsWith("atomic") ? [] : partsOf(value, valueType);

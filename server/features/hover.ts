@@ -10,20 +10,29 @@ import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { locate, type PathAtOffset, pathAt, usesAt } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { changeText } from "../../shared/ownership/changeText.ts";
-import { comparedWithDefault } from "../../shared/ownership/defaults.ts";
+import { describeChange } from "../../shared/ownership/changeText.ts";
+import { compareWithDefault } from "../../shared/ownership/defaults.ts";
 import { staysWithout } from "../../shared/ownership/droppedFields.ts";
 import { composeMessage, type Finding } from "../../shared/ownership/finding.ts";
-import { ignoredAt } from "../../shared/ownership/ignoredFields.ts";
-import { atomicAncestor, mergeKind, ownersAt } from "../../shared/ownership/owners.ts";
-import { contestedAt, predict } from "../../shared/ownership/predict.ts";
+import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
+import { findAtomicAncestor, findOwners, mergeKind } from "../../shared/ownership/owners.ts";
+import { findContestedField, predict } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { age, capitalised, ignoredStatus, listed, readText, shortPath, shortValue, sourceName } from "../../shared/ownership/words.ts";
+import {
+  capitalize,
+  describeReadTime,
+  formatAge,
+  formatList,
+  ignoredStatus,
+  nameLiveSource,
+  shortenPath,
+  shortenValue,
+} from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { existingPart, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
-import { code, escaped } from "./markdown.ts";
-import { objectStatus } from "./objectStatus.ts";
-import { countsText, type Recorded, setByLines, sharedLines, unrecorded } from "./ownerLines.ts";
+import { escapeMarkdown, formatCode } from "./markdown.ts";
+import { describeObjectStatus } from "./objectStatus.ts";
+import { describeCoOwners, describeFieldCounts, describeMissingManagedFields, describeSetters, type ManagedObject } from "./ownerLines.ts";
 
 export interface Hover {
   readonly actions: readonly HoverAction[];
@@ -37,7 +46,7 @@ export interface Hover {
 export type HoverAction = "allFields" | "verify" | "refresh" | "connect";
 
 /** The time of the request, passed separately because snapshots stay cached as time passes. */
-export interface Moment {
+export interface RequestTime {
   readonly now: number;
   /** When the live object was last known to be current. */
   readonly readAt?: number | undefined;
@@ -47,44 +56,51 @@ export interface Moment {
 const maxLines = 3;
 
 /** Returns the hover at a document offset; undefined if there is no field. `findings`: the object's findings. */
-export function hover(snapshot: Snapshot, offset: number, findings: readonly Finding[] = [], moment: Moment = snapshot): Hover | undefined {
+export function buildHover(
+  snapshot: Snapshot,
+  offset: number,
+  findings: readonly Finding[] = [],
+  moment: RequestTime = snapshot,
+): Hover | undefined {
   const { document, object, kind } = snapshot;
   if (document.kind !== "objects") return undefined;
-  const found = fieldAt(object, offset, kind.type);
+  const found = findFieldAt(object, offset, kind.type);
   if (found === undefined) return undefined;
   const { path } = found;
-  const at = atomicAncestor(kind.type, path) ?? path;
+  const at = findAtomicAncestor(kind.type, path) ?? path;
   const about = findings.filter((finding) => equalPaths(finding.path, path) || equalPaths(finding.path, at));
   const isAbove = about.some(({ range }) => range.start <= offset && offset <= range.end);
-  const uses = usesAt(object, offset, path, kind.type).map((use) => code(shortPath(use)));
+  const uses = usesAt(object, offset, path, kind.type).map((use) => formatCode(shortenPath(use)));
   const lines = [
     // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
-    ...(isAbove ? [] : about.slice(0, 1).map(({ message }) => escaped(message))),
-    ...linesFor(snapshot, found, about, moment),
+    ...(isAbove ? [] : about.slice(0, 1).map(({ message }) => escapeMarkdown(message))),
+    ...buildHoverLines(snapshot, found, about, moment),
   ].slice(0, uses.length > 0 ? maxLines - 1 : maxLines);
-  if (uses.length > 0) lines.push(`The same text is used for ${listed(uses)}`);
-  const actions = hoverActions(snapshot, identifiesObject(path) ? "object" : "field");
-  return { range: rangeAt(object, kind.type, found, document.text), markdown: lines.join("  \n"), actions, findings: about };
+  if (uses.length > 0) lines.push(`The same text is used for ${formatList(uses)}`);
+  const actions = selectHoverActions(snapshot, identifiesObject(path) ? "object" : "field");
+  return { range: findHoverRange(object, kind.type, found, document.text), markdown: lines.join("  \n"), actions, findings: about };
 }
 
-function linesFor(snapshot: Snapshot, found: PathAtOffset, findings: readonly Finding[], moment: Moment): readonly string[] {
-  if (identifiesObject(found.path)) return objectLines(snapshot, findings, moment);
-  if (!isLost(snapshot.object, found, snapshot.kind.type)) return fieldLines(snapshot, found.path, findings, moment);
+function buildHoverLines(snapshot: Snapshot, found: PathAtOffset, findings: readonly Finding[], moment: RequestTime): readonly string[] {
+  if (identifiesObject(found.path)) return describeObject(snapshot, findings, moment);
+  if (!isLost(snapshot.object, found, snapshot.kind.type)) return describeField(snapshot, found.path, findings, moment);
   return findings.length > 0 ? [] : ["Not sent: the same key appears again below"];
 }
 
 /** Returns the hover in a saved live object, based on its own managedFields. */
-export function hoverLive(
+export function buildLiveObjectHover(
   snapshot: Pick<Snapshot, "document" | "object" | "kind" | "now" | "names">,
   live: LiveObject,
   offset: number,
 ): Hover | undefined {
   const { document, object, kind } = snapshot;
-  const found = fieldAt(object, offset, kind.type);
+  const found = findFieldAt(object, offset, kind.type);
   if (document.kind !== "objects" || found === undefined) return undefined;
-  const recorded: Recorded = { ...snapshot, live, applier: { decided: false, ask: false, candidates: [], evidence: "" } };
-  const lines = identifiesObject(found.path) ? [countsText(recorded, []) ?? unrecorded(live)] : setByLines(recorded, found.path);
-  return { range: rangeAt(object, kind.type, found, document.text), markdown: lines.join("  \n"), actions: [], findings: [] };
+  const recorded: ManagedObject = { ...snapshot, live, applier: { decided: false, ask: false, candidates: [], evidence: "" } };
+  const lines = identifiesObject(found.path)
+    ? [describeFieldCounts(recorded, []) ?? describeMissingManagedFields(live)]
+    : describeSetters(recorded, found.path);
+  return { range: findHoverRange(object, kind.type, found, document.text), markdown: lines.join("  \n"), actions: [], findings: [] };
 }
 
 /** Identity fields have no owner, so their hover describes the whole object. */
@@ -94,7 +110,7 @@ function identifiesObject(path: FieldPath): boolean {
 }
 
 /** Returns the field at an offset. Keys below a masked value, or misplaced in a Secret, may themselves be secret values. */
-function fieldAt(object: ManifestObject, offset: number, type: SchemaType): PathAtOffset | undefined {
+function findFieldAt(object: ManifestObject, offset: number, type: SchemaType): PathAtOffset | undefined {
   const found = pathAt(object, offset, type);
   if (found === undefined || !object.hidesValues) return found;
   const path = existingPart(object.value, found.path, type);
@@ -107,7 +123,7 @@ function isLost(object: ManifestObject, { path, ordinal }: PathAtOffset, type: S
 }
 
 /** The range to highlight during the hover: the key, or the value's first line. */
-function rangeAt(object: ManifestObject, type: SchemaType, at: PathAtOffset, text: string): Range {
+function findHoverRange(object: ManifestObject, type: SchemaType, at: PathAtOffset, text: string): Range {
   const place = locate(object, at.path, type).find((location) => location.ordinal === at.ordinal);
   if (place === undefined) return { start: object.range.start, end: object.range.start };
   const { key, value } = place;
@@ -117,30 +133,34 @@ function rangeAt(object: ManifestObject, type: SchemaType, at: PathAtOffset, tex
 }
 
 /** Describes the whole object: the apply's effect, field counts per owner, and where and when it was read. */
-function objectLines(snapshot: Snapshot, findings: readonly Finding[], { now, readAt }: Moment): string[] {
+function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now, readAt }: RequestTime): string[] {
   const { live, namespaceTrouble } = snapshot;
-  const { sentence, state, reason, appliedBy } = objectStatus(snapshot);
+  const { sentence, state, reason, appliedBy } = describeObjectStatus(snapshot);
   const as = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
   const verdict = findings.length > 0 || sentence === undefined ? [] : [sentence];
   if (state === "notChecked" && reason !== undefined) verdict.push(reason);
   if (live.state === "absent" && namespaceTrouble === undefined) {
-    return [...verdict.slice(0, 1), [nothingToCompare(snapshot), ...as].join(" · ")].map(escaped);
+    return [...verdict.slice(0, 1), [describeMissingLiveObject(snapshot), ...as].join(" · ")].map(escapeMarkdown);
   }
-  if (live.state !== "live") return [escaped(nothingToCompare(snapshot))];
+  if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
   const told =
-    live.stale === undefined ? escaped(capitalised([...verdict, ...notChecked(snapshot)].join(" · "))) : staleLine(snapshot).join("");
-  const where = `Compared with ${sourceName(live.source)}`;
+    live.stale === undefined
+      ? escapeMarkdown(capitalize([...verdict, ...listUncheckedAspects(snapshot)].join(" · ")))
+      : describeStaleObject(snapshot).join("");
+  const where = `Compared with ${nameLiveSource(live.source)}`;
   return [
     ...(told === "" ? [] : [told]),
-    countsText({ ...snapshot, live: live.live }, []) ?? unrecorded(live.live),
-    escaped(
-      [live.stale === undefined ? `${where}, ${readText({ ...live, readAt: readAt ?? live.readAt }, now)}` : where, ...as].join(" · "),
+    describeFieldCounts({ ...snapshot, live: live.live }, []) ?? describeMissingManagedFields(live.live),
+    escapeMarkdown(
+      [live.stale === undefined ? `${where}, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}` : where, ...as].join(
+        " · ",
+      ),
     ),
   ];
 }
 
 /** Lists the aspects that are not checked. */
-function notChecked(snapshot: Snapshot): string[] {
+function listUncheckedAspects(snapshot: Snapshot): string[] {
   const { applier, kind, object } = snapshot;
   const sendsMore = applier.decided && applier.with === "server-side" && applier.partial === true;
   return [
@@ -150,30 +170,37 @@ function notChecked(snapshot: Snapshot): string[] {
 }
 
 /** Describes the apply's effect on a field and its owners. With a finding, gives owner details and the effect of omitting the field. */
-function fieldLines(snapshot: Snapshot, path: FieldPath, findings: readonly Finding[], { now }: Moment): string[] {
+function describeField(snapshot: Snapshot, path: FieldPath, findings: readonly Finding[], { now }: RequestTime): string[] {
   const { kind, live } = snapshot;
-  if (live.state !== "live") return [escaped(nothingToCompare(snapshot))];
-  const isTold = findings.length > 0;
-  const effect = isTold ? [] : effectLine(snapshot, live.live, path);
-  const current = valueAtPath(live.live.object, atomicAncestor(kind.type, path) ?? path, kind.type);
-  if (current === undefined) return [...staleLine(snapshot), ...effect];
-  const recorded: Recorded = { ...snapshot, live: live.live, now };
-  if (!isTold && effect.length === 0) {
-    if (isDefault(snapshot, path)) return [...staleLine(snapshot), "Kubernetes default: nobody has set it"];
-    const shared = isWhole(kind.type, path, current) ? sharedLines(recorded, path, current) : undefined;
-    return [...staleLine(snapshot), ...(shared ?? setByLines(recorded, path))];
+  if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
+  const isReported = findings.length > 0;
+  const effect = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
+  const current = valueAtPath(live.live.object, findAtomicAncestor(kind.type, path) ?? path, kind.type);
+  if (current === undefined) return [...describeStaleObject(snapshot), ...effect];
+  const recorded: ManagedObject = { ...snapshot, live: live.live, now };
+  if (!isReported && effect.length === 0) {
+    if (isDefault(snapshot, path)) return [...describeStaleObject(snapshot), "Kubernetes default: nobody has set it"];
+    const shared = isWhole(kind.type, path, current) ? describeCoOwners(recorded, path, current) : undefined;
+    return [...describeStaleObject(snapshot), ...(shared ?? describeSetters(recorded, path))];
   }
-  const [first = "", ...more] = setByLines(recorded, path, isTold);
+  const [first = "", ...more] = describeSetters(recorded, path, isReported);
   const isSaid = findings.some(({ removalResult }) => removalResult !== undefined);
-  const ignored = ignoredAt(snapshot, path);
-  const inVain = isTold && ignored?.isApplied ? [escaped(ignored.because)] : [];
-  return [...staleLine(snapshot), ...effect, first, ...inVain, ...(isSaid ? [] : withoutLine(snapshot, path, current)), ...more];
+  const ignored = findIgnoredField(snapshot, path);
+  const ignoredNote = isReported && ignored?.isApplied ? [escapeMarkdown(ignored.because)] : [];
+  return [
+    ...describeStaleObject(snapshot),
+    ...effect,
+    first,
+    ...ignoredNote,
+    ...(isSaid ? [] : describeRemovalEffect(snapshot, path, current)),
+    ...more,
+  ];
 }
 
 function isDefault(snapshot: Snapshot, path: FieldPath): boolean {
   const { live, kind } = snapshot;
-  if (live.state !== "live" || comparedWithDefault(snapshot, path) !== "default") return false;
-  const { owners, below } = ownersAt(live.live, path, kind.type);
+  if (live.state !== "live" || compareWithDefault(snapshot, path) !== "default") return false;
+  const { owners, below } = findOwners(live.live, path, kind.type);
   return owners.length + below.length === 0;
 }
 
@@ -181,14 +208,14 @@ function isDefault(snapshot: Snapshot, path: FieldPath): boolean {
  * Describes what happens to another manager's value if the file omits the field. Skipped for lists and maps, whose content a new
  * cluster would lack, and for forced applies, which keep taking the field back.
  */
-function withoutLine(snapshot: Snapshot, path: FieldPath, live: Value): string[] {
-  const contested = isList(live) || isMap(live) ? undefined : contestedAt(snapshot, path);
+function describeRemovalEffect(snapshot: Snapshot, path: FieldPath, live: Value): string[] {
+  const contested = isList(live) || isMap(live) ? undefined : findContestedField(snapshot, path);
   if (contested === undefined || contested.taken || !staysWithout(snapshot, contested.conflict)) return [];
-  return [`Remove it from the file and it stays ${escaped(shortValue(live, 40))}`];
+  return [`Remove it from the file and it stays ${escapeMarkdown(shortenValue(live, 40))}`];
 }
 
 /** Describes the apply's effect on the field; empty if it is unchanged. */
-function effectLine(snapshot: Snapshot, live: LiveObject, path: FieldPath): string[] {
+function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPath): string[] {
   const { object, kind, applier } = snapshot;
   if (isReset(snapshot, path)) {
     return [
@@ -197,30 +224,30 @@ function effectLine(snapshot: Snapshot, live: LiveObject, path: FieldPath): stri
         : "Apply leaves it as it is, whatever the file says",
     ];
   }
-  if (!applier.decided && applier.isExempt) return [escaped(`Apply won't change it: ${applier.evidence}`)];
+  if (!applier.decided && applier.isExempt) return [escapeMarkdown(`Apply won't change it: ${applier.evidence}`)];
   const current = valueAtPath(live.object, path, kind.type);
   const sent = valueAtPath(object.value, path, kind.type);
-  const ignored = ignoredAt(snapshot, path);
-  if (ignored !== undefined && !ignored.isApplied) return [escaped(`Apply won't change it: ${ignored.because}`)];
-  if (current === undefined) return [newItemText(snapshot, live, path) ?? "Not in the cluster yet"];
+  const ignored = findIgnoredField(snapshot, path);
+  if (ignored !== undefined && !ignored.isApplied) return [escapeMarkdown(`Apply won't change it: ${ignored.because}`)];
+  if (current === undefined) return [describeNewItem(snapshot, live, path) ?? "Not in the cluster yet"];
   if (sent === undefined || equalValues(current, sent) || !isWhole(kind.type, path, sent)) return [];
   const { verdict, result } = predict(snapshot);
   const after = valueAtPath(result?.object, path, kind.type);
   if (after !== undefined && equalValues(after, current)) return ["Apply won't change it"];
-  const change = changeText(snapshot, { path, live: current, sent });
-  return [escaped(verdict === "changes" ? `Apply will change it: ${change}` : capitalised(change))];
+  const change = describeChange(snapshot, { path, live: current, sent });
+  return [escapeMarkdown(verdict === "changes" ? `Apply will change it: ${change}` : capitalize(change))];
 }
 
 /** For a field in a new list item, explains which keys distinguish the item from the live ones. */
-function newItemText({ object, kind }: Snapshot, live: LiveObject, path: FieldPath): string | undefined {
+function describeNewItem({ object, kind }: Snapshot, live: LiveObject, path: FieldPath): string | undefined {
   const list = existingPart(live.object, path, kind.type);
   const element = path[list.length];
   if (element?.kind !== "key") return undefined;
   const item = valueAtPath(object.value, [...list, element], kind.type);
   const keys = element.keys.map(({ name, value }) =>
-    isMap(item) && !item.has(name) ? `${code(name)} (${escaped(String(value))} by default)` : code(name),
+    isMap(item) && !item.has(name) ? `${formatCode(name)} (${escapeMarkdown(String(value))} by default)` : formatCode(name),
   );
-  return `Not in the cluster yet: no item there has this ${listed(keys)}`;
+  return `Not in the cluster yet: no item there has this ${formatList(keys)}`;
 }
 
 /** Whether the server ignores this field in an apply. */
@@ -234,34 +261,34 @@ function isWhole(type: SchemaType, path: FieldPath, value: Value): boolean {
 }
 
 /** Why there is no live object to compare with, and what to do about it. */
-function nothingToCompare({ live, namespaceTrouble }: Snapshot): string {
+function describeMissingLiveObject({ live, namespaceTrouble }: Snapshot): string {
   switch (live.state) {
     case "live":
       return "";
     case "absent":
-      if (namespaceTrouble === "missing") return `Apply will fail: there is no such namespace yet (${sourceName(live.source)})`;
-      if (namespaceTrouble === "terminating") return `Apply will fail: the namespace is being deleted (${sourceName(live.source)})`;
-      return `Not in ${sourceName(live.source)} yet`;
+      if (namespaceTrouble === "missing") return `Apply will fail: there is no such namespace yet (${nameLiveSource(live.source)})`;
+      if (namespaceTrouble === "terminating") return `Apply will fail: the namespace is being deleted (${nameLiveSource(live.source)})`;
+      return `Not in ${nameLiveSource(live.source)} yet`;
     case "ownersUnknown":
-      return `Not checked: ${sourceName(live.source)} has no managedFields. Save it again with --show-managed-fields`;
+      return `Not checked: ${nameLiveSource(live.source)} has no managedFields. Save it again with --show-managed-fields`;
     case "pending":
       return "Reading the live object";
     case "untrusted":
     case "off":
       return `Not checked: ${live.message}`;
     default:
-      return `Not checked with ${sourceName(live.source)}: ${live.message}`;
+      return `Not checked with ${nameLiveSource(live.source)}: ${live.message}`;
   }
 }
 
 /** Warns that the live object could not be refreshed, so that stale data never looks current. */
-function staleLine({ live, now }: Snapshot): string[] {
+function describeStaleObject({ live, now }: Snapshot): string[] {
   if (live.state !== "live" || live.stale === undefined) return [];
-  return [escaped(`Possibly outdated, last read ${age(live.readAt, now)}: ${live.stale.message}`)];
+  return [escapeMarkdown(`Possibly outdated, last read ${formatAge(live.readAt, now)}: ${live.stale.message}`)];
 }
 
 /** Selects the actions relevant to this hover. */
-export function hoverActions({ live, applier, object }: Snapshot, of: "object" | "field"): readonly HoverAction[] {
+export function selectHoverActions({ live, applier, object }: Snapshot, of: "object" | "field"): readonly HoverAction[] {
   const whole: readonly HoverAction[] = "live" in live ? ["allFields"] : [];
   switch (live.state) {
     case "off":

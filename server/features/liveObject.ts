@@ -9,14 +9,14 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { isEmpty, setOf } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
-import { lineIndex } from "../../shared/manifest/lineIndex.ts";
+import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { printYaml, type YamlLayout } from "../../shared/manifest/printYaml.ts";
-import { type Default, defaultAt } from "../../shared/ownership/defaults.ts";
-import { plainName } from "../../shared/ownership/managers.ts";
-import { mergeKind, ownersAt } from "../../shared/ownership/owners.ts";
-import { stringDataAsData, withoutTokens } from "../../shared/ownership/secrets.ts";
+import { type Default, findDefault } from "../../shared/ownership/defaults.ts";
+import { nameManager } from "../../shared/ownership/managers.ts";
+import { findOwners, mergeKind } from "../../shared/ownership/owners.ts";
+import { describeTokens, renameStringData } from "../../shared/ownership/secrets.ts";
 import type { KindInfo, LiveAnswer, LiveObject, Names, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted, listed, oneLine, sourceName } from "../../shared/ownership/words.ts";
+import { formatCount, formatList, nameLiveSource, toOneLine } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf } from "../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../shared/yaml/node.ts";
@@ -38,23 +38,23 @@ export interface KnownLiveObject extends Pick<Snapshot, "kind" | "names"> {
 
 /** `asked`: the field to show first. `isBlame`: every field gets its own note, with the recorded names.
  * Undefined of an object so large that nobody would read it, and that would keep others waiting. */
-export function liveDocument(
+export function printLiveDocument(
   known: KnownLiveObject,
   asked: FieldPath,
   { isBlame = false }: { readonly isBlame?: boolean } = {},
 ): LiveDocument | undefined {
-  const object = inReadingOrder(known.live.live.object);
+  const object = orderForReading(known.live.live.object);
   const max = Math.floor(maxLookups / (known.live.live.managedFields.length + 10));
-  if (sizeOf(object, max) > max) return undefined;
-  const yaml = printYaml(withWords(object), layout);
-  const { positionAt } = lineIndex(yaml);
-  const noteOn = noteFor(known, isBlame);
+  if (estimateSize(object, max) > max) return undefined;
+  const yaml = printYaml(replaceMaskTokens(object), layout);
+  const { positionAt } = createLineIndex(yaml);
+  const noteOn = createOwnerDescriber(known, isBlame);
   const notes = new Map<number, string>();
   const folded: number[] = [];
   let line = 0;
 
   /** Returns the owners shared by a node's whole subtree; undefined if they differ, in which case its children are annotated. */
-  function look(node: YamlNode | undefined, { value, type, path, siblings }: Place): string | undefined {
+  function look(node: YamlNode | undefined, { value, type, path, siblings }: PrintPosition): string | undefined {
     const parts = mergeKind(type, value)?.startsWith("atomic") ? [] : partsOf(value, type);
     if (parts.length === 0 || node === undefined || !("entries" in node)) return noteOn(path, value, siblings);
     const found = parts.map((part, index) => {
@@ -72,8 +72,8 @@ export function liveDocument(
   }
 
   look(parseYaml(yaml, 0).root, { value: object, type: known.kind.type, path: [], siblings: nothing });
-  const head = headOf(known).map((text) => `# ${oneLine(text)}`);
-  const body = withNotes(yaml.split("\n"), notes);
+  const head = buildHeader(known).map((text) => `# ${toOneLine(text)}`);
+  const body = appendComments(yaml.split("\n"), notes);
   return { text: [...head, ...body].join("\n"), line: line + head.length, folded: folded.map((at) => at + head.length) };
 }
 
@@ -87,11 +87,11 @@ const layout: YamlLayout = { indent: 2, indentSeq: true, longestBesideKey: 72 };
 const maxLookups = 600_000;
 
 /** Counts values, weighting long strings by length. Stops just above `max`. */
-function sizeOf(value: Value, max: number): number {
+function estimateSize(value: Value, max: number): number {
   let size = typeof value === "string" ? 1 + value.length / 64 : 1;
   if (isMap(value) || isList(value)) {
     for (const item of value.values()) {
-      size += sizeOf(item, max - size);
+      size += estimateSize(item, max - size);
       if (size > max) break;
     }
   }
@@ -100,10 +100,10 @@ function sizeOf(value: Value, max: number): number {
 
 export function isTooLargeToPrint(object: Value): boolean {
   const max = maxLookups / 10;
-  return sizeOf(object, max) > max;
+  return estimateSize(object, max) > max;
 }
 
-interface Place {
+interface PrintPosition {
   readonly value: Value;
   readonly type: SchemaType | undefined;
   readonly path: FieldPath;
@@ -116,15 +116,15 @@ const nothing: ValueMap = new Map();
 const rarelyRead: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
 
 /** Builds the header: the object's name, its source, and a readable summary of managedFields. */
-function headOf({ object, live, names }: KnownLiveObject): string[] {
+function buildHeader({ object, live, names }: KnownLiveObject): string[] {
   const { managedFields, problems } = live.live;
   const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
   const stale = live.state === "live" ? live.stale : undefined;
-  const age = stale === undefined ? "" : `. It may have changed since ${timeText(live.readAt)}: ${stale.message}`;
-  const place = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${sourceName(live.source)}`;
+  const age = stale === undefined ? "" : `. It may have changed since ${formatTime(live.readAt)}: ${stale.message}`;
+  const place = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${nameLiveSource(live.source)}`;
   const head = [`${object.kind} ${name}, ${place}${age}`];
   if (live.state === "ownersUnknown") return [...head, "It was saved without managedFields: save it again with --show-managed-fields"];
-  if (problems.length > 0) head.push(`Some managedFields entries can't be read: ${listed(problems)}`);
+  if (problems.length > 0) head.push(`Some managedFields entries can't be read: ${formatList(problems)}`);
   if (managedFields.length === 0) return [...head, "It has no managedFields"];
   const records = managedFields.map((entry) => recordText(entry, names));
   return [...head, aboutNotes, ...records];
@@ -135,9 +135,9 @@ const aboutNotes = "Each comment names the manager of its line and of everything
 /** Formats an entry: "- the autoscaler: kube-controller-manager (Update, scale), last write 2026-11-28 17:40 UTC". */
 function recordText(entry: ManagedFieldsEntry, names: Names): string {
   const { manager, time } = entry;
-  const name = plainName(entry, names);
+  const name = nameManager(entry, names);
   const details = describeOperation(entry);
-  const written = time === undefined ? "" : `, last write ${timeText(Date.parse(time))}`;
+  const written = time === undefined ? "" : `, last write ${formatTime(Date.parse(time))}`;
   return `- ${name === `"${manager}"` ? name : `${name}: ${manager}`} (${details})${written}`;
 }
 
@@ -146,22 +146,22 @@ function describeOperation({ operation, subresource }: ManagedFieldsEntry): stri
 }
 
 /** Formats an absolute time, since a relative one would go stale while the document is open. */
-function timeText(time: number): string {
+function formatTime(time: number): string {
   return Number.isNaN(time) ? "an unknown time" : `${new Date(time).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
 
 /** Creates the function that describes a value's owners. Untracked fields get no comment. */
-function noteFor({ live: { live }, object, kind, names }: KnownLiveObject, isBlame: boolean) {
+function createOwnerDescriber({ live: { live }, object, kind, names }: KnownLiveObject, isBlame: boolean) {
   // The owner of a `stringData` key also owns the resulting `data` key.
   const isSecret = object.kind === "Secret";
-  const managedFields = live.managedFields.map((entry) => (isSecret ? { ...entry, fields: stringDataAsData(entry.fields) } : entry));
+  const managedFields = live.managedFields.map((entry) => (isSecret ? { ...entry, fields: renameStringData(entry.fields) } : entry));
   const recorded = { ...live, managedFields };
   return (path: FieldPath, value: Value, siblings: ValueMap): string => {
     if (managedFields.length === 0 || isEmpty(stripMeta(setOf(path)))) return "";
-    const { owners } = ownersAt(recorded, path, kind.type);
+    const { owners } = findOwners(recorded, path, kind.type);
     if (isBlame && owners.length > 0) return owners.map(({ entry }) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
-    if (owners.length > 0) return listed([...new Set(owners.map(({ entry }) => plainName(entry, names)))], owners.length);
-    return isFilledIn(defaultAt({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
+    if (owners.length > 0) return formatList([...new Set(owners.map(({ entry }) => nameManager(entry, names)))], owners.length);
+    return isFilledIn(findDefault({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
   };
 }
 
@@ -172,45 +172,45 @@ function isFilledIn(found: Default, value: Value, { schemaSource }: KindInfo): b
 }
 
 /** Orders identifying fields first and status last. Drops managedFields, which the comments replace. */
-export function inReadingOrder(object: Value): Value {
+export function orderForReading(object: Value): Value {
   if (!isMap(object)) return object;
   const metadata = object.get("metadata");
-  const known = isMap(metadata) ? ordered(metadata, ["name", "namespace", "labels", "annotations"]) : new Map<string, Value>();
+  const known = isMap(metadata) ? orderKeys(metadata, ["name", "namespace", "labels", "annotations"]) : new Map<string, Value>();
   known.delete("managedFields");
-  const all = ordered(object, ["apiVersion", "kind", "metadata"], ["status"]);
-  for (const [key, value] of all) all.set(key, key === "metadata" ? known : namesFirst(value));
+  const all = orderKeys(object, ["apiVersion", "kind", "metadata"], ["status"]);
+  for (const [key, value] of all) all.set(key, key === "metadata" ? known : orderNamesFirst(value));
   return all;
 }
 
-function namesFirst(value: Value): Value {
-  if (isList(value)) return value.map(namesFirst);
-  return isMap(value) ? new Map([...ordered(value, ["name"])].map(([key, item]) => [key, namesFirst(item)])) : value;
+function orderNamesFirst(value: Value): Value {
+  if (isList(value)) return value.map(orderNamesFirst);
+  return isMap(value) ? new Map([...orderKeys(value, ["name"])].map(([key, item]) => [key, orderNamesFirst(item)])) : value;
 }
 
-function ordered(map: ValueMap, first: readonly string[], last: readonly string[] = []): Map<string, Value> {
+function orderKeys(map: ValueMap, first: readonly string[], last: readonly string[] = []): Map<string, Value> {
   const others = [...map.keys()].filter((key) => !first.includes(key) && !last.includes(key));
   return new Map([...first, ...others, ...last].flatMap((key) => (map.has(key) ? [[key, map.get(key) ?? null]] : [])));
 }
 
 /** Replaces masked Secret values with readable placeholders, recursively. */
-export function withWords(value: Value): Value {
-  if (typeof value === "string") return wordsForHidden(value);
-  if (isList(value)) return value.map(withWords);
-  return isMap(value) ? new Map([...value].map(([key, item]) => [key, withWords(item)])) : value;
+export function replaceMaskTokens(value: Value): Value {
+  if (typeof value === "string") return describeMaskTokens(value);
+  if (isList(value)) return value.map(replaceMaskTokens);
+  return isMap(value) ? new Map([...value].map(([key, item]) => [key, replaceMaskTokens(item)])) : value;
 }
 
 /** Replaces each masked value in a string with a readable placeholder. */
-export function wordsForHidden(text: string): string {
-  return withoutTokens(text, (bytes) => `(hidden, ${counted(bytes, "byte")})`);
+export function describeMaskTokens(text: string): string {
+  return describeTokens(text, (bytes) => `(hidden, ${formatCount(bytes, "byte")})`);
 }
 
 /** Appends the comments, aligned in one column except on longer lines. */
-function withNotes(lines: readonly string[], notes: ReadonlyMap<number, string>): string[] {
+function appendComments(lines: readonly string[], notes: ReadonlyMap<number, string>): string[] {
   const lengths = [...notes.keys()].map((at) => lines[at]?.length ?? 0).filter((length) => length <= maxColumn);
   const column = Math.max(0, ...lengths);
   return lines.map((line, at) => {
     const note = notes.get(at);
-    return note === undefined ? line : `${line.padEnd(column)}  # ${oneLine(note)}`;
+    return note === undefined ? line : `${line.padEnd(column)}  # ${toOneLine(note)}`;
   });
 }
 

@@ -1,17 +1,17 @@
 /** Escapes untrusted text for Markdown, so that it can't produce links, images, HTML or formatting. */
-import { oneLine } from "../../shared/ownership/words.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 
 /** Formats text as a one-line code span. It is never empty, since the backticks would then pair with the next span's. */
-export function code(text: string): string {
-  const line = oneLine(text) || '""';
+export function formatCode(text: string): string {
+  const line = toOneLine(text) || '""';
   const longest = Math.max(0, ...[...line.matchAll(/`+/g)].map(([run]) => run.length));
   const fence = "`".repeat(longest + 1);
   return longest === 0 ? `\`${line}\`` : `${fence} ${line} ${fence}`;
 }
 
 /** Escapes text as a single line of plain Markdown. */
-export function escaped(text: string): string {
-  return oneLine(text)
+export function escapeMarkdown(text: string): string {
+  return toOneLine(text)
     .replace(/[\\`*_{}[\]<>()#!|~]/g, "\\$&")
     .replace(/&/g, "&amp;")
     .replace(/:\/\//g, ":&#47;&#47;")
@@ -20,6 +20,6 @@ export function escaped(text: string): string {
 }
 
 /** Makes already escaped Markdown bold. */
-export function strong(markdown: string): string {
+export function formatBold(markdown: string): string {
   return `**${markdown}**`;
 }

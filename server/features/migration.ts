@@ -1,51 +1,53 @@
 /** Describes an object's migration to server-side apply, as sentences and as documents for a diff. */
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
-import { changeText } from "../../shared/ownership/changeText.ts";
-import { removalTexts } from "../../shared/ownership/droppedFields.ts";
-import { plainName } from "../../shared/ownership/managers.ts";
-import { conflictsWithItselfOnly, type Migration, migrationOf } from "../../shared/ownership/migration.ts";
+import { describeChange } from "../../shared/ownership/changeText.ts";
+import { describeRemovals } from "../../shared/ownership/droppedFields.ts";
+import { nameManager } from "../../shared/ownership/managers.ts";
+import { conflictsWithItselfOnly, type Migration, predictMigration } from "../../shared/ownership/migration.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted, listed, plural, shortPath, sourceName } from "../../shared/ownership/words.ts";
+import { formatCount, formatList, nameLiveSource, pluralize, shortenPath } from "../../shared/ownership/words.ts";
 import { composeDiff } from "./diffDocuments.ts";
 
 /** Lists the effects in order, such as "will fail: …" or "will cut replicas from 5 to 1, the default". Never empty. */
-export function migrationTexts(snapshot: Snapshot, move: Migration): readonly string[] {
+export function describeMigrationEffects(snapshot: Snapshot, move: Migration): readonly string[] {
   const { applier, conflicts, removed, changed } = move;
   const isOwn = applier.force !== true && conflictsWithItselfOnly(move);
-  const contested = isOwn ? [] : conflicts.slice(0, maxConflicts).map((conflict) => conflictText(snapshot, conflict));
+  const contested = isOwn ? [] : conflicts.slice(0, maxConflicts).map((conflict) => describeConflict(snapshot, conflict));
   const more = isOwn ? 0 : conflicts.length - contested.length;
   const verdict = applier.force === true ? "will overwrite" : "will fail unless forced:";
-  const lost = removalTexts({ ...snapshot, applier }, removed);
+  const lost = describeRemovals({ ...snapshot, applier }, removed);
   const others = changed.filter((path) => isOwn || !conflicts.some((conflict) => equalPaths(conflict.path, path)));
   const texts = [
     ...(isOwn
       ? [
-          `needs --force-conflicts: ${listed(
-            conflicts.map(({ path }) => shortPath(path)),
+          `needs --force-conflicts: ${formatList(
+            conflicts.map(({ path }) => shortenPath(path)),
             3,
-          )} ${plural(conflicts.length, "conflicts", "conflict")} only with your own earlier applies`,
+          )} ${pluralize(conflicts.length, "conflicts", "conflict")} only with your own earlier applies`,
         ]
       : []),
     ...contested.map((text) => `${verdict} ${text}`),
-    ...(more > 0 ? [`${verdict} ${counted(more, "more field")}`] : []),
+    ...(more > 0 ? [`${verdict} ${formatCount(more, "more field")}`] : []),
     ...lost.map((text) => `will ${text}`),
-    ...(others.length > 0 ? [`will change ${counted(others.length, "field")} to what the file says`] : []),
+    ...(others.length > 0 ? [`will change ${formatCount(others.length, "field")} to what the file says`] : []),
   ];
   return texts.length > 0 ? texts : ["will change nothing but managedFields"];
 }
 
 /** The live object before and after the migration, for the diff view. */
-export function moveDocuments(snapshot: Snapshot): { readonly before: string; readonly after: string } | { readonly problem: string } {
+export function buildMigrationDocuments(
+  snapshot: Snapshot,
+): { readonly before: string; readonly after: string } | { readonly problem: string } {
   const { live } = snapshot;
-  const move = migrationOf(snapshot);
+  const move = predictMigration(snapshot);
   if (move === undefined || live.state !== "live") return { problem: "nothing to migrate, it was not applied client-side" };
   if ("problem" in move) return move;
   const { before, after } = composeDiff(
     { before: live.live, after: move.after, type: snapshot.kind.type },
     {
-      summary: migrationTexts(snapshot, move).map((text) => `The first server-side apply ${text}`),
-      captions: [`Live (${sourceName(live.source)})`, "After the migration"],
+      summary: describeMigrationEffects(snapshot, move).map((text) => `The first server-side apply ${text}`),
+      captions: [`Live (${nameLiveSource(live.source)})`, "After the migration"],
     },
   );
   return { before, after };
@@ -55,7 +57,7 @@ export function moveDocuments(snapshot: Snapshot): { readonly before: string; re
 const maxConflicts = 5;
 
 /** Formats a conflict: "replicas, set by the autoscaler (live 5, file 3)". */
-function conflictText(snapshot: Snapshot, { path, managers, live, sent }: FieldConflict): string {
-  const names = [...new Set(managers.map((owner) => plainName(owner, snapshot.names)))];
-  return `${shortPath(path)}, set by ${listed(names)} (${changeText(snapshot, { path, live, sent })})`;
+function describeConflict(snapshot: Snapshot, { path, managers, live, sent }: FieldConflict): string {
+  const names = [...new Set(managers.map((owner) => nameManager(owner, snapshot.names)))];
+  return `${shortenPath(path)}, set by ${formatList(names)} (${describeChange(snapshot, { path, live, sent })})`;
 }

@@ -2,14 +2,14 @@
  * Summarizes an apply's effect on one object, or why it is unknown, for the status bar and the code lens. A file's status
  * combines those of its objects.
  */
-import { extentOf } from "../../shared/ownership/changedPlaces.ts";
+import { measureChange } from "../../shared/ownership/changedFields.ts";
 import { isPartial } from "../../shared/ownership/droppedFields.ts";
-import { forces, knownManager, kubectlClientSide, plainName } from "../../shared/ownership/managers.ts";
+import { findKnownManager, forcesConflicts, kubectlClientSide, nameManager } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
-import { outcomeOf, refusedFields } from "../../shared/ownership/outcome.ts";
+import { getOutcome, listRefusedFields } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Applier, LiveAnswer, LiveSource, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { age, counted, listed } from "../../shared/ownership/words.ts";
+import { formatAge, formatCount, formatList } from "../../shared/ownership/words.ts";
 
 /** The summary of one object. */
 export interface ObjectStatus {
@@ -49,12 +49,12 @@ export const objectStates = [
 ] as const;
 export type ObjectState = (typeof objectStates)[number];
 
-export function objectStatus(snapshot: Snapshot): ObjectStatus {
+export function describeObjectStatus(snapshot: Snapshot): ObjectStatus {
   const { applier, live } = snapshot;
   const common = {
     count: 0,
-    place: "source" in live ? placeName(live.source) : undefined,
-    appliedBy: applier.decided ? [applyText(applier), ...waitText(snapshot)].join(", ") : undefined,
+    place: "source" in live ? nameContext(live.source) : undefined,
+    appliedBy: applier.decided ? [describeApplier(applier), ...waitText(snapshot)].join(", ") : undefined,
     canMove: live.state === "live" && isAppliedClientSide(live.live),
   };
   const predicted = predictEffect(snapshot);
@@ -65,8 +65,8 @@ export function objectStatus(snapshot: Snapshot): ObjectStatus {
       ...predicted,
       sentence: `Apply ${predicted.effect}`,
     };
-  if (live.state === "live" || live.state === "absent") return { ...common, ...undecided(snapshot) };
-  return { ...common, sentence: undefined, ...obstacle(live) };
+  if (live.state === "live" || live.state === "absent") return { ...common, ...describeUnpredictable(snapshot) };
+  return { ...common, sentence: undefined, ...describeObstacle(live) };
 }
 
 /** The sentence of a lens or a preview: "Apply of overlays/prod would change 2 fields". */
@@ -93,12 +93,15 @@ type StatusDetails = Omit<ObjectStatus, "place" | "appliedBy" | "canMove" | "cou
 /** What an apply would do, where that can be predicted. */
 function predictEffect(snapshot: Snapshot): Omit<StatusDetails, "sentence"> | undefined {
   const { live, applier } = snapshot;
-  const { verdict } = outcomeOf(snapshot);
+  const { verdict } = getOutcome(snapshot);
   if (verdict === "refused" || verdict === "conflict") {
     const conflicts = predict(snapshot).conflicts.length;
-    const errors = verdict === "refused" ? refusedFields(snapshot).length : 0;
-    const counts = [...(errors > 0 ? [counted(errors, "error")] : []), ...(conflicts > 0 ? [counted(conflicts, "apply conflict")] : [])];
-    const effect = `will fail${counts.length === 0 ? "" : ` (${listed(counts)})`}`;
+    const errors = verdict === "refused" ? listRefusedFields(snapshot).length : 0;
+    const counts = [
+      ...(errors > 0 ? [formatCount(errors, "error")] : []),
+      ...(conflicts > 0 ? [formatCount(conflicts, "apply conflict")] : []),
+    ];
+    const effect = `will fail${counts.length === 0 ? "" : ` (${formatList(counts)})`}`;
     return { state: "fails", effect, errors, count: conflicts, ...("message" in live && { reason: live.message }) };
   }
   if (live.state !== "absent" && (live.state !== "live" || live.stale !== undefined)) return undefined;
@@ -109,22 +112,22 @@ function predictEffect(snapshot: Snapshot): Omit<StatusDetails, "sentence"> | un
   }
   if (verdict !== "changes") return undefined;
   // For a partial object, fields from its other declarations would wrongly count as removed.
-  const extent = isPartial(snapshot) ? undefined : extentOf(snapshot);
+  const extent = isPartial(snapshot) ? undefined : measureChange(snapshot);
   if (extent === undefined || extent.fields === 0) return { state: "changes", effect: "would change it" };
   const restarts = extent.rollsOut ? " and restart pods" : "";
-  return { state: "changes", effect: `would change ${counted(extent.fields, "field")}${restarts}`, count: extent.fields };
+  return { state: "changes", effect: `would change ${formatCount(extent.fields, "field")}${restarts}`, count: extent.fields };
 }
 
 /** The status of an object whose apply can't be predicted. */
-function undecided(snapshot: Snapshot): StatusDetails {
+function describeUnpredictable(snapshot: Snapshot): StatusDetails {
   const { applier, live, kind, object, now } = snapshot;
   if (live.state === "live" && live.stale !== undefined) {
-    const text = troubles[live.stale.state](placeName(live.source));
+    const text = troubles[live.stale.state](nameContext(live.source));
     return {
       state: "unreachable",
       sentence: `Not checked: ${text}`,
       text,
-      reason: `last read ${age(live.readAt, now)}: ${live.stale.message}`,
+      reason: `last read ${formatAge(live.readAt, now)}: ${live.stale.message}`,
     };
   }
   if (!applier.decided) {
@@ -132,11 +135,11 @@ function undecided(snapshot: Snapshot): StatusDetails {
     return { state: "notChecked", sentence: "Not checked", reason: applier.evidence };
   }
   const onServer = kind.schemaSource === "deduced" ? `no schema found for ${object.kind}` : "only the cluster can tell";
-  const why = snapshot.policy?.unmodelled?.[0] ?? (applier.with === "server-side" ? onServer : `applied ${applyText(applier)}`);
-  return { state: "notChecked", sentence: `Not checked: ${why}`, reason: listed(outcomeOf(snapshot).uncertain) };
+  const why = snapshot.policy?.unmodelled?.[0] ?? (applier.with === "server-side" ? onServer : `applied ${describeApplier(applier)}`);
+  return { state: "notChecked", sentence: `Not checked: ${why}`, reason: formatList(getOutcome(snapshot).uncertain) };
 }
 
-function obstacle(
+function describeObstacle(
   live: Exclude<LiveAnswer, { readonly state: "live" | "absent" }>,
 ): Omit<StatusDetails, "sentence"> & Partial<Pick<StatusDetails, "sentence">> {
   switch (live.state) {
@@ -158,7 +161,7 @@ function obstacle(
     case "ownersNotTracked":
       return { state: "notChecked", reason: live.message };
     default:
-      return { state: "unreachable", text: troubles[live.state](placeName(live.source)), reason: live.message };
+      return { state: "unreachable", text: troubles[live.state](nameContext(live.source)), reason: live.message };
   }
 }
 
@@ -170,20 +173,24 @@ const troubles = {
   denied: (place: string) => `no access to ${place}`,
 } as const;
 
-type Decided = Extract<Applier, { readonly decided: true }>;
+type DecidedApplier = Extract<Applier, { readonly decided: true }>;
 
-function placeName(source: LiveSource): string {
+function nameContext(source: LiveSource): string {
   return source.from === "file" ? source.file : source.context;
 }
 
 /** Which apply is meant: "server-side as team-cd", "by Helm, with force". */
-export function applyText({ manager, with: way, force }: Pick<Decided, "manager" | "with"> & Partial<Pick<Decided, "force">>): string {
+export function describeApplier({
+  manager,
+  with: way,
+  force,
+}: Pick<DecidedApplier, "manager" | "with"> & Partial<Pick<DecidedApplier, "force">>): string {
   if (way === "helm3") return "by Helm 3";
   if (manager === kubectlClientSide) return "client-side by kubectl";
   const identity = { manager, operation: way === "server-side" ? "Apply" : "Update", apiVersion: "", subresource: "" } as const;
-  const kind = manager === "kubectl" ? undefined : knownManager(identity)?.kind;
+  const kind = manager === "kubectl" ? undefined : findKnownManager(identity)?.kind;
   const isTool = kind === "deployer" || kind === "release";
   // Flux and Argo CD always override conflicts, and their own "force" option means recreating the object.
-  const forced = force === true && !forces(manager, "server-side") ? ", with force" : "";
-  return isTool ? `by ${plainName(identity, { aliases: {} })}${forced}` : `${way} as ${manager}${forced}`;
+  const forced = force === true && !forcesConflicts(manager, "server-side") ? ", with force" : "";
+  return isTool ? `by ${nameManager(identity, { aliases: {} })}${forced}` : `${way} as ${manager}${forced}`;
 }

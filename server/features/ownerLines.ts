@@ -2,47 +2,48 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, type Value } from "../../shared/fieldpath/value.ts";
-import { plainName } from "../../shared/ownership/managers.ts";
-import { isOwnEntry, mergeKind, type Owner, ownersAt } from "../../shared/ownership/owners.ts";
+import { nameManager } from "../../shared/ownership/managers.ts";
+import { findOwners, isOwnEntry, mergeKind, type Owner } from "../../shared/ownership/owners.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { age, counted, listed, shortPath, shortValue, whoSet } from "../../shared/ownership/words.ts";
+import { formatAge, formatCount, formatList, nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
-import { code, escaped } from "./markdown.ts";
+import { escapeMarkdown, formatCode } from "./markdown.ts";
 
 /** A live object with the context needed to name its managers. */
-export interface Recorded extends Pick<Snapshot, "applier" | "names" | "now"> {
+export interface ManagedObject extends Pick<Snapshot, "applier" | "names" | "now"> {
   readonly live: LiveObject;
   readonly kind: Pick<KindInfo, "type" | "schemaSource">;
 }
 
-/** Describes a field's owners. `isTold`: a finding already names the first, so only its managedFields entry is shown. */
-export function setByLines(recorded: Recorded, path: FieldPath, isTold = false): string[] {
+/** Describes a field's owners. `isReported`: a finding already names the first, so only its managedFields entry is shown. */
+export function describeSetters(recorded: ManagedObject, path: FieldPath, isReported = false): string[] {
   const { live, kind } = recorded;
-  if (live.managedFields.length === 0) return [unrecorded(live)];
-  const { own, others, whole } = settersOf(recorded, path);
-  const counts = whole === "" ? countsText(recorded, path) : undefined;
-  const ofWhole = managersOfWhole(recorded, path).map((name) => `${name} owns the list, but none of its items`);
+  if (live.managedFields.length === 0) return [describeMissingManagedFields(live)];
+  const { own, others, whole } = groupSetters(recorded, path);
+  const counts = whole === "" ? describeFieldCounts(recorded, path) : undefined;
+  const ofWhole = listWholeListOwners(recorded, path).map((name) => `${name} owns the list, but none of its items`);
   if (counts !== undefined) return [counts, ...ofWhole];
   if (ofWhole.length > 0 && isList(valueAtPath(live.object, path, kind.type))) return ofWhole;
   const [first, ...rest] = others;
-  if (first === undefined) return own[0] === undefined ? ["No field manager owns it", ...ofWhole] : [ownText(own[0], recorded, whole)];
-  const also = [...(own.length > 0 ? ["this file"] : []), ...rest.map(({ entry }) => nameOf(recorded, entry))];
+  if (first === undefined)
+    return own[0] === undefined ? ["No field manager owns it", ...ofWhole] : [describeOwnEntry(own[0], recorded, whole)];
+  const also = [...(own.length > 0 ? ["this file"] : []), ...rest.map(({ entry }) => nameOwner(recorded, entry))];
   const record = recordText(first, recorded, whole);
   return [
-    isTold || saysItsName(recorded, first) ? record : `Set by ${nameOf(recorded, first.entry)} · ${record}`,
-    ...(also.length > 0 ? [`Also set by ${listed(also)}`] : []),
+    isReported || includesManagerName(recorded, first) ? record : `Set by ${nameOwner(recorded, first.entry)} · ${record}`,
+    ...(also.length > 0 ? [`Also set by ${formatList(also)}`] : []),
   ];
 }
 
 /** Describes the co-owners of a field whose live value matches the file; undefined if there are none. */
-export function sharedLines(recorded: Recorded, path: FieldPath, value: Value): string[] | undefined {
+export function describeCoOwners(recorded: ManagedObject, path: FieldPath, value: Value): string[] | undefined {
   const { applier } = recorded;
-  const { others, whole } = settersOf(recorded, path);
+  const { others, whole } = groupSetters(recorded, path);
   if (!applier.decided || others.length === 0) return undefined;
-  const names = listed(others.map(({ entry }) => nameOf(recorded, entry)));
+  const names = formatList(others.map(({ entry }) => nameOwner(recorded, entry)));
   const warning = applier.with === "server-side" && applier.force !== true ? ": another value here will conflict" : "";
-  const records = others.filter((other) => !saysItsName(recorded, other)).map((other) => recordText(other, recorded));
-  return [`Also set by ${names} to the same value (${escaped(shortValue(value, 40))})${warning}${whole}`, ...records];
+  const records = others.filter((other) => !includesManagerName(recorded, other)).map((other) => recordText(other, recorded));
+  return [`Also set by ${names} to the same value (${escapeMarkdown(shortenValue(value, 40))})${warning}${whole}`, ...records];
 }
 
 interface Setters {
@@ -54,85 +55,85 @@ interface Setters {
   readonly whole: string;
 }
 
-function settersOf(recorded: Recorded, path: FieldPath): Setters {
-  const { owners, at } = ownersAt(recorded.live, path, recorded.kind.type);
+function groupSetters(recorded: ManagedObject, path: FieldPath): Setters {
+  const { owners, at } = findOwners(recorded.live, path, recorded.kind.type);
   const { live, kind } = recorded;
   const merging = mergeKind(typeAtPath(kind.type, at), valueAtPath(live.object, at, kind.type));
   // Without a schema every list looks atomic; only an entry for the list itself confirms it.
   const isAtomic = merging?.startsWith("atomic") === true && owners.length > 0;
   return {
     own: owners.filter(({ entry }) => isOwnEntry(recorded, entry)),
-    others: owners.filter(({ entry }) => !isOwnEntry(recorded, entry)).sort((a, b) => timeOf(b) - timeOf(a)),
-    whole: isAtomic ? ` · ${at.length < path.length ? `${code(shortPath(at))} is an ` : ""}${merging}, owned as a whole` : "",
+    others: owners.filter(({ entry }) => !isOwnEntry(recorded, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
+    whole: isAtomic ? ` · ${at.length < path.length ? `${formatCode(shortenPath(at))} is an ` : ""}${merging}, owned as a whole` : "",
   };
 }
 
-function timeOf({ entry }: Owner): number {
+function getWriteTime({ entry }: Owner): number {
   return Date.parse(entry.time ?? "") || 0;
 }
 
 /** Returns an owner's display name, such as 'this file', 'the autoscaler' or '"ops"'. */
-function nameOf(recorded: Recorded, entry: ManagedFieldsEntry): string {
-  return escaped(whoSet(recorded, [entry]));
+function nameOwner(recorded: ManagedObject, entry: ManagedFieldsEntry): string {
+  return escapeMarkdown(nameOwners(recorded, [entry]));
 }
 
 /** Whether the display name already contains the field manager name. */
-function saysItsName({ names }: Recorded, { entry }: Owner): boolean {
-  return plainName(entry, names).includes(`"${entry.manager}"`);
+function includesManagerName({ names }: ManagedObject, { entry }: Owner): boolean {
+  return nameManager(entry, names).includes(`"${entry.manager}"`);
 }
 
 /** Formats an entry: "`kube-controller-manager` (Update, scale) · last write 3 hours ago". The time is per entry, not per field. */
-function recordText({ entry, sure }: Owner, { now }: Recorded, whole = ""): string {
+function recordText({ entry, sure }: Owner, { now }: ManagedObject, whole = ""): string {
   const { manager, operation, subresource, apiVersion, time } = entry;
   const details = [operation, subresource, sure ? "" : `as ${apiVersion}`].filter((detail) => detail !== "").join(", ");
-  const when = time === undefined ? "" : ` · last write ${escaped(age(time, now))}`;
-  return `${code(manager)} (${escaped(details)})${when}${whole}`;
+  const when = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
+  return `${formatCode(manager)} (${escapeMarkdown(details)})${when}${whole}`;
 }
 
 /** Formats the applier's own entry: "Set by this file · `team-cd`, last apply 43 days ago". */
-function ownText({ entry }: Owner, recorded: Recorded, whole = ""): string {
+function describeOwnEntry({ entry }: Owner, recorded: ManagedObject, whole = ""): string {
   const { applier, now } = recorded;
   const applied = applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
-  const when = entry.time === undefined ? "" : `, last ${applied ? "apply" : "write"} ${escaped(age(entry.time, now))}`;
-  return `Set by this file · ${code(entry.manager)}${applied ? "" : ` (${entry.operation})`}${when}${whole}`;
+  const when = entry.time === undefined ? "" : `, last ${applied ? "apply" : "write"} ${escapeMarkdown(formatAge(entry.time, now))}`;
+  return `Set by this file · ${formatCode(entry.manager)}${applied ? "" : ` (${entry.operation})`}${when}${whole}`;
 }
 
 /**
  * Counts fields per owner: "Set by this file (22 fields) and the autoscaler (1)". The count for a whole object excludes status,
  * which no file sets.
  */
-export function countsText(recorded: Recorded, path: FieldPath): string | undefined {
+export function describeFieldCounts(recorded: ManagedObject, path: FieldPath): string | undefined {
   const counts = new Map<string, number>();
-  for (const { owner, fields } of ownersAt(recorded.live, path, recorded.kind.type).below) {
+  for (const { owner, fields } of findOwners(recorded.live, path, recorded.kind.type).below) {
     if (path.length === 0 && owner.entry.subresource === "status") continue;
-    const name = nameOf(recorded, owner.entry);
+    const name = nameOwner(recorded, owner.entry);
     counts.set(name, (counts.get(name) ?? 0) + fields);
   }
-  const names = [...counts].map(([name, fields], index) => `${name} (${index === 0 ? counted(fields, "field") : fields})`);
-  return names.length === 0 ? undefined : `Set by ${listed(names, 5)}`;
+  const names = [...counts].map(([name, fields], index) => `${name} (${index === 0 ? formatCount(fields, "field") : fields})`);
+  return names.length === 0 ? undefined : `Set by ${formatList(names, 5)}`;
 }
 
 /** Describes a live object that has no usable managedFields. */
-export function unrecorded({ problems }: LiveObject): string {
+export function describeMissingManagedFields({ problems }: LiveObject): string {
   return problems.length === 0
     ? "The live object has no managedFields yet"
-    : `The live object's managedFields are invalid: ${escaped(listed(problems))}`;
+    : `The live object's managedFields are invalid: ${escapeMarkdown(formatList(problems))}`;
 }
 
 /**
  * Lists managers that own a granular list as a whole. The list was atomic or empty when they wrote it, and their entries cover no
  * items.
  */
-function managersOfWhole({ live, kind: { type, schemaSource } }: Recorded, path: FieldPath): string[] {
+function listWholeListOwners({ live, kind: { type, schemaSource } }: ManagedObject, path: FieldPath): string[] {
   if (schemaSource === "deduced") return [];
   for (let length = 1; length <= path.length; length++) {
     const at = path.slice(0, length);
     const value = valueAtPath(live.object, at, type);
     if (!isList(value) || value.length === 0) continue;
     if (mergeKind(typeAtPath(type, at), value)?.startsWith("atomic") !== false) return [];
-    const { owners, below } = ownersAt(live, at, type);
+    const { owners, below } = findOwners(live, at, type);
     const alone = owners.filter(({ entry }) => !below.some(({ owner }) => owner.entry === entry));
-    if (alone.length > 0) return alone.map(({ entry }) => code(entry.manager));
+    if (alone.length > 0) return alone.map(({ entry }) => formatCode(entry.manager));
   }
   return [];
 }

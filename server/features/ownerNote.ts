@@ -2,10 +2,10 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { plainName } from "../../shared/ownership/managers.ts";
-import { atomicAncestor, isOwnEntry } from "../../shared/ownership/owners.ts";
+import { nameManager } from "../../shared/ownership/managers.ts";
+import { findAtomicAncestor, isOwnEntry } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { listed, oneLine, plural, shortValue } from "../../shared/ownership/words.ts";
+import { formatList, pluralize, shortenValue, toOneLine } from "../../shared/ownership/words.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import { listFieldOwners } from "./fieldOwners.ts";
 
@@ -16,7 +16,7 @@ export function describeOwners(snapshot: Snapshot, written: FieldPath, isBlock: 
   const { live, kind, object, names } = snapshot;
   if (live.state !== "live") return undefined;
   const isStringData = object.kind === "Secret" && isAtOrBelow(written, fieldPath("stringData"));
-  const path = isStringData ? [field("data"), ...written.slice(1)] : (atomicAncestor(kind.type, written) ?? written);
+  const path = isStringData ? [field("data"), ...written.slice(1)] : (findAtomicAncestor(kind.type, written) ?? written);
   const entries = new Set<ManagedFieldsEntry>();
   let value: Value | undefined;
   for (const owned of listFieldOwners(live.live, kind.type, path)) {
@@ -26,12 +26,12 @@ export function describeOwners(snapshot: Snapshot, written: FieldPath, isBlock: 
   }
   if (entries.size === 0) return undefined;
   const foreign = [...entries].filter((entry) => !isOwnEntry(snapshot, entry));
-  const others = [...new Set(foreign.map((entry) => oneLine(plainName(entry, names))))];
+  const others = [...new Set(foreign.map((entry) => toOneLine(nameManager(entry, names))))];
   const isOwn = foreign.length < entries.size;
   const owners = { others, isOwn, isRepeated: path.length < written.length || (isBlock && value === undefined) };
   if (others.length === 0) return owners;
   const what = value === undefined && entries.size > 1 ? "part of this" : `this${isOwn ? " too" : ""}`;
-  const claim = `${truncate(listed(others, 2), 38)} ${plural(others.length, "sets", "set")} ${what}`;
+  const claim = `${truncate(formatList(others, 2), 38)} ${pluralize(others.length, "sets", "set")} ${what}`;
   return { ...owners, note: isOwn || live.stale !== undefined ? claim : withLiveValue(claim, value) };
 }
 
@@ -39,7 +39,7 @@ export function describeOwners(snapshot: Snapshot, written: FieldPath, isBlock: 
 function withLiveValue(claim: string, value: Value | undefined): string {
   if (value === undefined || isMap(value) || isList(value)) return claim;
   const start = `${claim} · live `;
-  const [text, space] = [oneLine(shortValue(value, 200)), maxNoteLength - start.length];
+  const [text, space] = [toOneLine(shortenValue(value, 200)), maxNoteLength - start.length];
   if (text.length <= space) return start + text;
   return space < 10 || text.length >= 200
     ? claim

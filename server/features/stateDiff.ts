@@ -3,10 +3,10 @@ import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { comparePathElements, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { type LineIndex, lineIndex } from "../../shared/manifest/lineIndex.ts";
+import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import { printYaml } from "../../shared/manifest/printYaml.ts";
-import { hiddenAsData, withoutTokens } from "../../shared/ownership/secrets.ts";
-import { counted, visible } from "../../shared/ownership/words.ts";
+import { convertMaskedStringData, describeTokens } from "../../shared/ownership/secrets.ts";
+import { formatCount, sanitizeText } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { type Part, partsOf, valueBelow } from "../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../shared/yaml/node.ts";
@@ -50,7 +50,7 @@ function changesStatus({ before, after }: StatePair): boolean {
 const serverMetadata = ["managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink"];
 
 function normalize(object: Value, keepsStatus: boolean): Value {
-  const stored = hiddenAsData(object);
+  const stored = convertMaskedStringData(object);
   if (!isMap(stored)) return stored;
   const content = sortKeys(stored, ["apiVersion", "kind", "metadata"], keepsStatus ? [] : ["status"]);
   const original = stored.get("metadata");
@@ -89,7 +89,7 @@ function redact({ value, type }: TypedValue, path: FieldPath, previous: Value | 
   if (typeof value !== "string") return value;
   // A token's trailing line break only records how the base64 text was wrapped.
   const isChanged = typeof previous === "string" && previous.trimEnd() !== value.trimEnd();
-  return withoutTokens(value, (bytes) => `(hidden, ${counted(bytes, "byte")}${isChanged ? ", changed" : ""})`);
+  return describeTokens(value, (bytes) => `(hidden, ${formatCount(bytes, "byte")}${isChanged ? ", changed" : ""})`);
 }
 
 function printState(object: Value | undefined, type: SchemaType, toShown: (object: Value) => Value): PrintedState {
@@ -97,9 +97,9 @@ function printState(object: Value | undefined, type: SchemaType, toShown: (objec
   const yaml = printYaml(toShown(object), { indent: 2, indentSeq: true });
   let parsed: { readonly root: YamlNode | undefined; readonly lines: LineIndex } | undefined;
   return {
-    text: yaml.replace(/[^\n\t]+/g, visible),
+    text: yaml.replace(/[^\n\t]+/g, sanitizeText),
     lineOf(path) {
-      parsed ??= { root: parseYaml(yaml, 0).root, lines: lineIndex(yaml) };
+      parsed ??= { root: parseYaml(yaml, 0).root, lines: createLineIndex(yaml) };
       return parsed.lines.positionAt(findOffset(parsed.root, { value: object, type }, path) ?? 0).line;
     },
   };

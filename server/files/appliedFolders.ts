@@ -1,7 +1,7 @@
 /** What a file is applied as part of: a folder with a kustomization, or a folder or chart that a deployer applies. */
 import path from "node:path";
 import type { Declaration, DeclaredSource } from "./declarations.ts";
-import { foldersFrom } from "./findFiles.ts";
+import { listFolderAndAncestors } from "./findFiles.ts";
 import type { GitOpsObject } from "./gitOps.ts";
 import type { Kustomizations } from "./kustomization.ts";
 import type { RepositoryIndex } from "./repositoryIndex.ts";
@@ -29,7 +29,7 @@ export function findAppliedFolders(
       }),
     );
   const nestedAround = (place: string): readonly AppliedFolder[] => {
-    const above = foldersFrom(path.dirname(place));
+    const above = listFolderAndAncestors(path.dirname(place));
     const end = above.findIndex(isIn);
     return readAs(end < 0 ? above : above.slice(0, end), "nested");
   };
@@ -37,7 +37,7 @@ export function findAppliedFolders(
     ...readAs([folder], "directory", "tree", "nested", "opaque"),
     ...nestedAround(folder),
   ];
-  const around = foldersFrom(path.dirname(file));
+  const around = listFolderAndAncestors(path.dirname(file));
   const listing = [
     ...readAs(
       around.slice(0, 1).filter((folder) => !isIn(folder)),
@@ -66,5 +66,5 @@ export function findChartDeclarations(file: string, index: Pick<RepositoryIndex,
   // A file such as values-prod.yaml lies in the chart, but belongs only to the releases that name it.
   const isOptional = /^values.+\.ya?ml$/.test(path.basename(file)) || (asValues.length > 0 && path.basename(file) !== "values.yaml");
   if (isOptional || index.findDeclaredIn(file).length > 0) return asValues;
-  return [...new Set([...asValues, ...foldersFrom(path.dirname(file)).flatMap(naming)])];
+  return [...new Set([...asValues, ...listFolderAndAncestors(path.dirname(file)).flatMap(naming)])];
 }

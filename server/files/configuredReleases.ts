@@ -1,7 +1,7 @@
 /** The Helm releases that a `.field-ownership.yaml` names. */
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { fixedFolder } from "../../shared/manifest/glob.ts";
+import { getGlobBase } from "../../shared/manifest/glob.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { PathRule } from "../../shared/manifest/pathRules.ts";
 import { isWithin } from "./findFiles.ts";
@@ -38,7 +38,7 @@ export function parseChartReference(reference: string, folder: string): (ChartRe
 export function listReleaseEntries(rules: readonly PathRule[], folder: string): readonly ReleaseEntry[] {
   return rules.flatMap(({ path: pattern, release, chart, values }, index): readonly ReleaseEntry[] => {
     const relative = pattern.replace(/^\//, "");
-    const fixed = path.resolve(folder, fixedFolder(relative));
+    const fixed = path.resolve(folder, getGlobBase(relative));
     const files = values?.map((file) => path.resolve(folder, file));
     if (chart === undefined)
       return release === undefined

@@ -8,9 +8,9 @@
 
 import { isList, isMap, maxDepth, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
-import { type CustomKind, kindNamesOf, kindsOfCrd } from "../../shared/schema/fromCrd.ts";
-import { nameWithin } from "./findFiles.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../shared/schema/fromCrd.ts";
+import { getDisplayName } from "./findFiles.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import { type OnUnread, readRegularFile } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
@@ -24,38 +24,38 @@ export interface CustomKinds {
 }
 
 /** A CustomResourceDefinition. */
-export interface Definition {
+export interface Crd {
   readonly crd: Value;
   /** The CRD's file relative to its root; undefined if the CRD was passed explicitly. */
   readonly file: string | undefined;
 }
 
 /** Parses the CRDs in a text, and reports why kubectl would reject one of its documents, if it would. */
-export function definitionsIn(
+export function parseCrds(
   text: string,
   file: string | undefined,
-): { readonly definitions: readonly Definition[]; readonly problem: string | undefined } {
-  const read = chunksOf(text, definitionMark).map(documentsAsKubectl);
+): { readonly definitions: readonly Crd[]; readonly problem: string | undefined } {
+  const read = selectDocuments(text, definitionMark).map(readDocumentsAsKubectl);
   const definitions = read.flatMap(({ documents }) => documents.filter(isDefinition).map((crd) => ({ crd, file })));
   return { definitions, problem: read.find(({ error }) => error !== undefined)?.error };
 }
 
 /** Merges the CRDs' schemas for one kind. */
-export function kindIn(definitions: readonly Definition[], apiVersion: string, kind: string): CustomKind | undefined {
+export function findKindInCrds(definitions: readonly Crd[], apiVersion: string, kind: string): CustomKind | undefined {
   const own = definitions.flatMap(({ crd, file }) => {
-    const version = kindNamesOf(crd).find((found) => found.apiVersion === apiVersion && found.kind === kind)?.version;
-    return isMap(crd) && isMap(version) ? [{ crd, version, rank: rankOf(file) }] : [];
+    const version = readCrdKindNames(crd).find((found) => found.apiVersion === apiVersion && found.kind === kind)?.version;
+    return isMap(crd) && isMap(version) ? [{ crd, version, rank: rankCrdFile(file) }] : [];
   });
   const best = own.reduce((min, { rank }) => Math.min(min, rank), lowestRank);
   const [first, ...others] = own.filter(({ rank }) => rank === best).slice(0, maxDefinitions);
   if (first === undefined) return undefined;
   const together = others.reduce(
-    (all, { version }) => withFieldsOf(all, valueAt(version, "schema", schemaKey), 0),
+    (all, { version }) => uniteSchemas(all, valueAt(version, "schema", schemaKey), 0),
     valueAt(first.version, "schema", schemaKey),
   );
   const schema = best === lowestRank ? openTo(together, 0) : together;
   const version = schema === undefined ? first.version : new Map(first.version).set("schema", new Map([[schemaKey, schema]]));
-  const [described] = kindsOfCrd(new Map(first.crd).set("spec", new Map(first.crd.get("spec") as ValueMap).set("versions", [version])));
+  const [described] = readCrdKinds(new Map(first.crd).set("spec", new Map(first.crd.get("spec") as ValueMap).set("versions", [version])));
   return described;
 }
 
@@ -66,23 +66,23 @@ const maxDefinitions = 16;
 const lowestRank = 2;
 
 /** Ranks a CRD by its location. Lower ranks take precedence. */
-function rankOf(file: string | undefined): number {
+function rankCrdFile(file: string | undefined): number {
   if (file === undefined) return 0;
   return /(?:^|[\\/])(?:testdata|tests?|e2e|fixtures|examples?|samples?|demos?|vendor|third_party)[\\/]/i.test(file) ? lowestRank : 1;
 }
 
 /** Returns the union of two schemas' fields. A field is required only if both require it. */
-function withFieldsOf(schema: Value | undefined, other: Value | undefined, depth: number): Value | undefined {
+function uniteSchemas(schema: Value | undefined, other: Value | undefined, depth: number): Value | undefined {
   if (!isMap(schema) || !isMap(other) || depth > maxDepth) return schema ?? other;
   const merged = new Map(schema);
   for (const key of ["items", "additionalProperties"]) {
-    const below = withFieldsOf(schema.get(key), other.get(key), depth + 1);
+    const below = uniteSchemas(schema.get(key), other.get(key), depth + 1);
     if (below !== undefined) merged.set(key, below);
   }
   const [own, more] = [schema.get("properties"), other.get("properties")];
   if (isMap(more)) {
     const properties = new Map(isMap(own) ? own : []);
-    for (const [name, field] of more) properties.set(name, withFieldsOf(properties.get(name), field, depth + 1) ?? field);
+    for (const [name, field] of more) properties.set(name, uniteSchemas(properties.get(name), field, depth + 1) ?? field);
     merged.set("properties", properties);
   }
   const [required, alsoRequired] = [schema.get("required"), other.get("required")];
@@ -114,7 +114,7 @@ function openTo(schema: Value | undefined, depth: number): Value | undefined {
 const preserveUnknown = "x-kubernetes-preserve-unknown-fields";
 
 /** The scan result for one file. */
-interface Searched {
+interface FileScan {
   /** The kinds that the file's CRDs mention. */
   readonly mentions: ReadonlySet<string>;
   readonly namespaces: ReadonlySet<string>;
@@ -138,18 +138,18 @@ export function createCustomKinds(onUnread: OnUnread): CustomKinds {
     },
     async find(apiVersion, kind) {
       const holders = [...files.all()].flatMap(([file, { parsed }]) =>
-        parsed?.mentions.has(kind) === true ? [{ file, name: nameWithin(file, roots) }] : [],
+        parsed?.mentions.has(kind) === true ? [{ file, name: getDisplayName(file, roots) }] : [],
       );
       // Skip the lowest-ranked CRDs if better ones define the kind.
       for (const rank of [1, lowestRank]) {
-        const definitions: Definition[] = [];
-        for (const { file, name } of holders.filter((holder) => rankOf(holder.name) === rank).slice(0, maxDefinitions)) {
+        const definitions: Crd[] = [];
+        for (const { file, name } of holders.filter((holder) => rankCrdFile(holder.name) === rank).slice(0, maxDefinitions)) {
           // If the file was deleted meanwhile, the next scan will notice.
           const text = await readRegularFile(file, maxBytes).then(decodeText, () => "");
-          const chunks = chunksOf(text, definitionMark).filter((chunk) => mentionsIn(chunk).has(kind));
-          definitions.push(...chunks.flatMap((chunk) => definitionsIn(chunk, name).definitions));
+          const chunks = selectDocuments(text, definitionMark).filter((chunk) => findMentionedNames(chunk).has(kind));
+          definitions.push(...chunks.flatMap((chunk) => parseCrds(chunk, name).definitions));
         }
-        const found = kindIn(definitions, apiVersion, kind);
+        const found = findKindInCrds(definitions, apiVersion, kind);
         if (found !== undefined) return found;
       }
       return undefined;
@@ -158,19 +158,19 @@ export function createCustomKinds(onUnread: OnUnread): CustomKinds {
   };
 }
 
-function search(text: string): Searched | undefined {
-  const mentions: ReadonlySet<string> = text.includes(mark) ? mentionsIn(text) : new Set();
-  const namespaces = namespacesIn(text);
+function search(text: string): FileScan | undefined {
+  const mentions: ReadonlySet<string> = text.includes(mark) ? findMentionedNames(text) : new Set();
+  const namespaces = findNamespaceNames(text);
   return mentions.size + namespaces.size === 0 ? undefined : { mentions, namespaces };
 }
 
-function mentionsIn(text: string): ReadonlySet<string> {
+function findMentionedNames(text: string): ReadonlySet<string> {
   return new Set([...text.matchAll(/\bkind["']?\s*:\s*["']?(\w+)/g)].map((match) => match[1] ?? ""));
 }
 
-function namespacesIn(text: string): ReadonlySet<string> {
+function findNamespaceNames(text: string): ReadonlySet<string> {
   if (!namespaceMark.test(text)) return new Set();
-  const objects = chunksOf(text, namespaceMark).flatMap((chunk) => documentsAsKubectl(chunk).documents);
+  const objects = selectDocuments(text, namespaceMark).flatMap((chunk) => readDocumentsAsKubectl(chunk).documents);
   const own = objects.filter((object) => stringAt(object, "kind") === "Namespace" && stringAt(object, "apiVersion") === "v1");
   return new Set(own.map((object) => stringAt(object, "metadata", "name") ?? ""));
 }
@@ -178,7 +178,7 @@ function namespacesIn(text: string): ReadonlySet<string> {
 const namespaceMark = /\bkind["']?\s*:\s*["']?Namespace\b/;
 
 /** Selects the documents that match `mention`, so that the others need no parsing. */
-function chunksOf(text: string, mention: RegExp): readonly string[] {
+function selectDocuments(text: string, mention: RegExp): readonly string[] {
   const chunks = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
   return chunks.filter((chunk) => mention.test(chunk));
 }

@@ -4,13 +4,13 @@ import { realpath } from "node:fs/promises";
 import path from "node:path";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./appliedFolders.ts";
-import { createCustomKinds, type Definition, kindIn } from "./customKinds.ts";
+import { type Crd, createCustomKinds, findKindInCrds } from "./customKinds.ts";
 import type { Declaration, DeclarationReader } from "./declarations.ts";
-import { foldersFrom, matchesAny, nameWithin, refusalOf } from "./findFiles.ts";
+import { findGlobProblem, getDisplayName, listFolderAndAncestors, matchesAny } from "./findFiles.ts";
 import { createKustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import { type ConfiguredRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
-import { inTime, type OnUnread, readRegularFile, tooManyCode } from "./regularFile.ts";
+import { type OnUnread, readRegularFile, tooManyCode, withDiskTimeout } from "./regularFile.ts";
 import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.ts";
 import { createSavedObjects, type SavedObject, type SavedObjects, type SavedQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
@@ -35,7 +35,7 @@ export interface FilesOptions {
   /** The upward search for `.field-ownership.yaml` stops at these folders. Defaults to `roots`. */
   readonly repositoryRoots?: readonly string[];
   /** Explicit CRDs. If set, the workspace is not searched for CRDs. */
-  readonly definitions?: readonly Definition[];
+  readonly definitions?: readonly Crd[];
   /** For a single run, during which the disk is taken not to change. */
   readonly isDiskFixed?: boolean;
   /** The deployers whose objects are indexed. */
@@ -120,7 +120,7 @@ export function createFiles(initial: FilesOptions): Files {
   const within = (): readonly string[] | undefined => (options.trusted === false ? options.roots : undefined);
   /** The allowed folders, including their symlink-resolved paths. */
   const reallyWithin = async (): Promise<readonly string[] | undefined> => {
-    const real = within()?.map((root) => inTime(() => realpath(root)).catch(() => root));
+    const real = within()?.map((root) => withDiskTimeout(() => realpath(root)).catch(() => root));
     return real && [...options.roots, ...(await Promise.all(real))];
   };
   const rulesOf = (file: string): FileRules | undefined => projectConfigs.of(path.resolve(file), repositoryRoots());
@@ -155,7 +155,7 @@ export function createFiles(initial: FilesOptions): Files {
       for (const file of hasDeployers ? files : [])
         for (const declaration of [...declarationsOf(file), ...findChartDeclarations(file, index)]) files.add(declaration.file);
       const folders = foldersOf();
-      await charts.refresh([...folders].flatMap(chartsAround), inside);
+      await charts.refresh([...folders].flatMap(listPossibleChartFiles), inside);
       await projectConfigs.refresh(folders, repositoryRoots(), inside);
       [readFolders, revision] = [folders, {}];
       return changed;
@@ -168,7 +168,7 @@ export function createFiles(initial: FilesOptions): Files {
     givenKind(apiVersion, kind) {
       if (options.definitions === undefined) return undefined;
       const id = `${apiVersion} ${kind}`;
-      if (!givenKinds.has(id)) givenKinds.set(id, kindIn(options.definitions, apiVersion, kind));
+      if (!givenKinds.has(id)) givenKinds.set(id, findKindInCrds(options.definitions, apiVersion, kind));
       return givenKinds.get(id);
     },
     async refreshGitOps(changed) {
@@ -178,7 +178,7 @@ export function createFiles(initial: FilesOptions): Files {
     },
     hasVariables: (file) =>
       !index.isSearched() ||
-      foldersFrom(path.resolve(file))
+      listFolderAndAncestors(path.resolve(file))
         .flatMap(index.findNaming)
         .some(({ substitutes }) => substitutes),
     hasNamespace: (name) => customKinds.hasNamespace(name),
@@ -202,7 +202,7 @@ export function createFiles(initial: FilesOptions): Files {
       const helm = roleInChart(absolute, (folder) => charts.get(chartIn(folder)) === true);
       if (helm !== undefined) return { kind: helm };
       const overlay = changedBy(absolute);
-      if (overlay !== undefined) return { kind: "overlayInput", of: nameWithin(overlay, options.roots) };
+      if (overlay !== undefined) return { kind: "overlayInput", of: getDisplayName(overlay, options.roots) };
       const problem = rulesOf(absolute)?.error;
       if (problem !== undefined) return { kind: "misconfigured", problem };
       const usage = kustomizations.usageOf(absolute);
@@ -215,7 +215,7 @@ export function createFiles(initial: FilesOptions): Files {
     },
     refusals: () =>
       options.liveGlobs.slice(0, maxGlobs).flatMap((glob) => {
-        const reason = refusalOf(glob, options.roots, within());
+        const reason = findGlobProblem(glob, options.roots, within());
         return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
       }),
     rulesOf,
@@ -232,12 +232,12 @@ function roleInChart(file: string, isChart: (folder: string) => boolean): "value
 }
 
 /** Lists the possible locations of the Chart.yaml for a file in this folder. */
-function chartsAround(folder: string): readonly string[] {
+function listPossibleChartFiles(folder: string): readonly string[] {
   return [folder, ...templatesAbove(folder).map((templates) => path.dirname(templates))].map(chartIn);
 }
 
 function templatesAbove(folder: string): readonly string[] {
-  return foldersFrom(folder).filter((one) => path.basename(one) === "templates");
+  return listFolderAndAncestors(folder).filter((one) => path.basename(one) === "templates");
 }
 
 function chartIn(folder: string): string {

@@ -1,14 +1,14 @@
 /** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
 import { readdir, realpath } from "node:fs/promises";
 import path from "node:path";
-import { fixedFolder, globProblem, parseGlob } from "../../shared/manifest/glob.ts";
-import { codeOf, inTime, type OnUnread, tooManyCode } from "./regularFile.ts";
+import { checkGlob, getGlobBase, parseGlob } from "../../shared/manifest/glob.ts";
+import { getErrorCode, type OnUnread, tooManyCode, withDiskTimeout } from "./regularFile.ts";
 
 const skipped: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const maxEntries = 200_000;
 
 /** Absolute paths, sorted. `within`: see `refusalOf`. */
-export async function filesMatching(
+export async function findMatchingFiles(
   globs: readonly string[],
   roots: readonly string[],
   within: readonly string[] | undefined,
@@ -16,7 +16,7 @@ export async function filesMatching(
 ): Promise<readonly string[]> {
   const found = new Set<string>();
   for (const glob of globs.flatMap((one) => absoluteGlobs(one, roots, within))) {
-    if (fixedFolder(glob) === glob) found.add(path.normalize(glob));
+    if (getGlobBase(glob) === glob) found.add(path.normalize(glob));
     else for (const file of await walk(glob, within, onUnread)) found.add(file);
   }
   return [...found].sort();
@@ -33,9 +33,9 @@ export function matchesAny(
   return globs.some((glob) => absoluteGlobs(glob, roots, within).some((absolute) => parseGlob(absolute).test(slashed)));
 }
 
-/** Whether `filesMatching` would find a file, if it is there. */
+/** Whether `findMatchingFiles` would find a file, if it is there. */
 export function isFound(file: string, globs: readonly string[], roots: readonly string[], within: readonly string[] | undefined): boolean {
-  const folders = toSlashes(path.dirname(nameWithin(file, roots))).split("/");
+  const folders = toSlashes(path.dirname(getDisplayName(file, roots))).split("/");
   return !folders.some((name) => skipped.has(name)) && matchesAny(file, globs, roots, within);
 }
 
@@ -43,16 +43,16 @@ export function isFound(file: string, globs: readonly string[], roots: readonly 
  * Explains why a glob is not searched; the result completes "`GLOB` …". Network paths are never read, since Windows would send
  * the user's credentials to that host. `within`: the folders to which an untrusted workspace is confined.
  */
-export function refusalOf(glob: string, roots: readonly string[], within: readonly string[] | undefined): string | undefined {
-  const problem = globProblem(glob);
+export function findGlobProblem(glob: string, roots: readonly string[], within: readonly string[] | undefined): string | undefined {
+  const problem = checkGlob(glob);
   if (problem !== undefined) return problem;
   if (toSlashes(glob).startsWith("//")) return "is a network path, which is never read";
-  const isOutside = (one: string): boolean => within?.some((folder) => isWithin(fixedFolder(one), folder)) === false;
+  const isOutside = (one: string): boolean => within?.some((folder) => isWithin(getGlobBase(one), folder)) === false;
   return absolute(glob, roots).some(isOutside) ? "lies outside the workspace, which is not trusted" : undefined;
 }
 
 function absoluteGlobs(glob: string, roots: readonly string[], within: readonly string[] | undefined): readonly string[] {
-  return refusalOf(glob, roots, within) === undefined ? absolute(glob, roots) : [];
+  return findGlobProblem(glob, roots, within) === undefined ? absolute(glob, roots) : [];
 }
 
 function absolute(glob: string, roots: readonly string[]): readonly string[] {
@@ -65,17 +65,17 @@ function absolute(glob: string, roots: readonly string[]): readonly string[] {
 async function walk(glob: string, within: readonly string[] | undefined, onUnread: OnUnread): Promise<readonly string[]> {
   const pattern = parseGlob(glob);
   const files: string[] = [];
-  const folders = [fixedFolder(glob)];
+  const folders = [getGlobBase(glob)];
   let entries = 0;
-  if (within !== undefined && !(await leadsInto(fixedFolder(glob), within).catch(() => false))) return [];
+  if (within !== undefined && !(await resolvesInside(getGlobBase(glob), within).catch(() => false))) return [];
   for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
     if (entries >= maxEntries) {
-      onUnread(fixedFolder(glob), tooManyCode);
+      onUnread(getGlobBase(glob), tooManyCode);
       break;
     }
     const at = folder;
-    const found = await inTime(() => readdir(at, { withFileTypes: true })).catch((error: unknown) => {
-      if (codeOf(error) !== "ENOENT") onUnread(at, codeOf(error));
+    const found = await withDiskTimeout(() => readdir(at, { withFileTypes: true })).catch((error: unknown) => {
+      if (getErrorCode(error) !== "ENOENT") onUnread(at, getErrorCode(error));
       return [];
     });
     for (const entry of found) {
@@ -90,14 +90,14 @@ async function walk(glob: string, within: readonly string[] | undefined, onUnrea
 }
 
 /** A file's display name: its path relative to its root, if it is inside one. */
-export function nameWithin(file: string, roots: readonly string[]): string {
+export function getDisplayName(file: string, roots: readonly string[]): string {
   const root = roots.find((one) => isWithin(file, one));
   return root === undefined ? file : path.relative(root, file);
 }
 
 /** Whether a path is inside one of the folders after resolving symlinks. */
-export async function leadsInto(file: string, folders: readonly string[]): Promise<boolean> {
-  const real = await inTime(() => realpath(file));
+export async function resolvesInside(file: string, folders: readonly string[]): Promise<boolean> {
+  const real = await withDiskTimeout(() => realpath(file));
   return folders.some((folder) => isWithin(real, folder));
 }
 
@@ -108,15 +108,15 @@ export function isWithin(file: string, folder: string): boolean {
 }
 
 /** Lists a folder and its ancestors, nearest first. */
-export function foldersFrom(folder: string): readonly string[] {
+export function listFolderAndAncestors(folder: string): readonly string[] {
   const folders = [folder];
   for (let at = folder; at !== path.dirname(at); at = path.dirname(at)) folders.push(path.dirname(at));
   return folders;
 }
 
 /** Counts the levels from `file` up to a folder that contains `other`, to rank files by proximity. */
-export function levelsBetween(file: string, other: string): number {
-  return foldersFrom(path.dirname(file)).findIndex((folder) => isWithin(other, folder));
+export function countLevelsBetween(file: string, other: string): number {
+  return listFolderAndAncestors(path.dirname(file)).findIndex((folder) => isWithin(other, folder));
 }
 
 /** Converts a path to forward slashes, as used in globs. */

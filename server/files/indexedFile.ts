@@ -2,7 +2,7 @@
 import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { createUniqueNames } from "../common/maps.ts";
 import type { DeclarationReader, DeployerSetting } from "./declarations.ts";
@@ -49,11 +49,11 @@ export function findWrittenObjects(text: string, file: string, readers: readonly
   const unique = createUniqueNames();
   return splitDocuments(text).flatMap(({ text: document, start }) => {
     if (!interested.some((reader) => reader.mentions(document, file))) return [];
-    const { documents } = documentsAsKubectl(document);
+    const { documents } = readDocumentsAsKubectl(document);
     const line = /^kind:.*/m.exec(document);
     const offset = start + (line?.index ?? 0);
     const range = { start: offset, end: offset + (line?.[0].length ?? 0) };
-    return (documents.length > 0 ? documents : [null]).map((value) => ({ value, key: unique(objectKeyOf(value)), start, range }));
+    return (documents.length > 0 ? documents : [null]).map((value) => ({ value, key: unique(getIndexKey(value)), start, range }));
   });
 }
 
@@ -61,7 +61,7 @@ export function kindAndName(object: Value | undefined): string {
   return `${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`;
 }
 
-export function objectKeyOf(object: Value): string {
+export function getIndexKey(object: Value): string {
   return [stringAt(object, "kind"), stringAt(object, "metadata", "namespace"), stringAt(object, "metadata", "name")]
     .filter(Boolean)
     .join("/");

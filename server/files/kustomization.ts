@@ -5,8 +5,8 @@
  */
 import path from "node:path";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
-import { filesMatching, foldersFrom } from "./findFiles.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { findMatchingFiles, listFolderAndAncestors } from "./findFiles.ts";
 import { createParsedFiles, type ParsedFile } from "./parsedFiles.ts";
 import { type OnUnread, tooManyCode } from "./regularFile.ts";
 
@@ -41,7 +41,7 @@ interface Usage {
 }
 
 /** A kustomization's reference to an absolute path. A folder refers to the kustomization in it. */
-interface Named {
+interface PathReference {
   readonly path: string;
   /** True if the referenced file is modified before it is applied, or is not applied itself. */
   readonly changes: boolean;
@@ -54,24 +54,24 @@ const [maxBytes, maxInAll] = [1024 * 1024, 64 * 1024 * 1024];
 
 /** `isDiskFixed`: the repository is searched only once. */
 export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): Kustomizations {
-  const kustomizations = createParsedFiles({ parse: namedIn, maxBytes, maxInAll, onUnread });
+  const kustomizations = createParsedFiles({ parse: listReferences, maxBytes, maxInAll, onUnread });
   let usages: ReadonlyMap<string, readonly Usage[]> = new Map();
   let others: readonly string[] = [];
 
   return {
     async refresh(folders, repositoryRoots, within, everywhere) {
       if (isDiskFixed && others.length > 0) return;
-      const around = new Set([...folders].flatMap((folder) => foldersFrom(folder).slice(0, maxFoldersUp)));
+      const around = new Set([...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxFoldersUp)));
       const near = [...around].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
       if (!everywhere && others.length === 0) await kustomizations.refresh(near, within);
       // An overlay anywhere in the workspace may modify a listed file.
       if (everywhere || others.length > 0 || near.some((file) => (kustomizations.get(file) ?? []).length > 0)) {
-        others = await filesMatching([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, within, onUnread);
+        others = await findMatchingFiles([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, within, onUnread);
         const firstSkipped = others[maxFiles];
         if (firstSkipped !== undefined) onUnread(firstSkipped, tooManyCode);
         await kustomizations.refresh(new Set([...near, ...others.slice(0, maxFiles)]), within);
       }
-      usages = usagesIn(kustomizations.all());
+      usages = indexUsages(kustomizations.all());
     },
     usageOf(file) {
       // Follow the file, then the folders of the kustomizations that list it, since overlays reference folders.
@@ -99,7 +99,7 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
 }
 
 /** Indexes usages by the path of the referenced file or folder. */
-function usagesIn(all: Iterable<readonly [file: string, ParsedFile<readonly Named[]>]>): Map<string, Usage[]> {
+function indexUsages(all: Iterable<readonly [file: string, ParsedFile<readonly PathReference[]>]>): Map<string, Usage[]> {
   const usages = new Map<string, Usage[]>();
   for (const [by, { parsed = [] }] of all) {
     for (const { path: name, ...usage } of parsed) {
@@ -125,20 +125,20 @@ const inputLists: readonly string[] = [
   "validators",
 ];
 
-function namedIn(text: string, file: string): readonly Named[] {
-  const [kustomization] = documentsAsKubectl(text).documents;
+function listReferences(text: string, file: string): readonly PathReference[] {
+  const [kustomization] = readDocumentsAsKubectl(text).documents;
   if (!isMap(kustomization)) return [];
   const isChanging = [...kustomization].some(([name, value]) => !harmless.has(name) && !isEmpty(value));
-  const named = (lists: readonly string[], changes: boolean): readonly Named[] =>
+  const named = (lists: readonly string[], changes: boolean): readonly PathReference[] =>
     lists
-      .flatMap((list) => entriesOf(valueAt(kustomization, list)))
+      .flatMap((list) => listPathEntries(valueAt(kustomization, list)))
       .map((name) => ({ path: path.resolve(path.dirname(file), name), changes, isResource: lists !== inputLists }));
   const generators = ["configMapGenerator", "secretGenerator"].flatMap((name) => listAt(kustomization, name));
-  const sources = ["files", "envs"].flatMap((name) => generators.flatMap((entry) => entriesOf(valueAt(entry, name))));
+  const sources = ["files", "envs"].flatMap((name) => generators.flatMap((entry) => listPathEntries(valueAt(entry, name))));
   return [
     ...named(["resources", "bases"], isChanging),
     ...named(inputLists, true),
-    ...chartInputsOf(kustomization).map((name) => ({ path: path.resolve(path.dirname(file), name), changes: true, isResource: false })),
+    ...listChartInputs(kustomization).map((name) => ({ path: path.resolve(path.dirname(file), name), changes: true, isResource: false })),
     // "key=path" or the path alone.
     ...sources.map((source) => ({
       path: path.resolve(path.dirname(file), source.replace(/^[^=]*=/, "")),
@@ -149,17 +149,17 @@ function namedIn(text: string, file: string): readonly Named[] {
 }
 
 /** The values files of `helmCharts`, and where each chart's Chart.yaml is if it is local. */
-function chartInputsOf(kustomization: Value): readonly string[] {
+function listChartInputs(kustomization: Value): readonly string[] {
   const home = stringAt(kustomization, "helmGlobals", "chartHome") || "charts";
   return listAt(kustomization, "helmCharts").flatMap((chart) => {
     const [name = "", version] = [stringAt(chart, "name"), stringAt(chart, "repo") && stringAt(chart, "version")];
-    const values = entriesOf([valueAt(chart, "valuesFile") ?? null, ...listAt(chart, "additionalValuesFiles")]);
+    const values = listPathEntries([valueAt(chart, "valuesFile") ?? null, ...listAt(chart, "additionalValuesFiles")]);
     return [...values, path.join(home, version ? `${name}-${version}` : "", name, "Chart.yaml")];
   });
 }
 
 /** Paths, and the `path` of patches. An inline patch is several lines of text, never a file's name. */
-function entriesOf(list: Value | undefined): readonly string[] {
+function listPathEntries(list: Value | undefined): readonly string[] {
   if (!isList(list)) return [];
   return list
     .flatMap((entry) => (typeof entry === "string" ? [entry] : (stringAt(entry, "path") ?? [])))

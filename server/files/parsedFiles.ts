@@ -1,8 +1,8 @@
 /** A cache of parsed optional files, found by name or glob. Lookups never wait for the disk. */
 
 import { mapConcurrently } from "../common/mapConcurrently.ts";
-import { filesMatching, isFound, leadsInto } from "./findFiles.ts";
-import { codeOf, type OnUnread, readRegularFile, statRegularFile, tooManyCode } from "./regularFile.ts";
+import { findMatchingFiles, isFound, resolvesInside } from "./findFiles.ts";
+import { getErrorCode, type OnUnread, readRegularFile, statRegularFile, tooManyCode } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
 export interface ParsedFiles<T> {
@@ -59,14 +59,14 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
   async function read(file: string, within: readonly string[] | undefined, max: number): Promise<ParsedFile<T> | undefined> {
     const before = known.get(file);
     try {
-      if (within !== undefined && !(await leadsInto(file, within))) return undefined;
+      if (within !== undefined && !(await resolvesInside(file, within))) return undefined;
       const { mtimeMs, size } = await statRegularFile(file);
       const stamp = `${mtimeMs}/${size}`;
       if (before?.stamp === stamp) return before;
       const text = decodeText(await readRegularFile(file, max));
       return { stamp, size, writtenAt: mtimeMs, parsed: parse(text, file) };
     } catch (error) {
-      const code = codeOf(error);
+      const code = getErrorCode(error);
       if (noFileCodes.has(code)) return undefined;
       onUnread(file, code);
       if (unreadable === undefined) return undefined;
@@ -101,7 +101,7 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
     refresh: (files, within) => readInto(files, within, new Map()),
     async search({ globs, roots, within, max }, changed) {
       if (changed === undefined) {
-        const found = await filesMatching(globs, roots, within, onUnread);
+        const found = await findMatchingFiles(globs, roots, within, onUnread);
         const firstSkipped = found[max];
         if (firstSkipped !== undefined) onUnread(firstSkipped, tooManyCode);
         return readInto(found.slice(0, max), within, new Map());

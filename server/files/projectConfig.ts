@@ -5,10 +5,10 @@
  */
 import path from "node:path";
 import { type Glob, parseGlob } from "../../shared/manifest/glob.ts";
-import { lineIndex } from "../../shared/manifest/lineIndex.ts";
+import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { type PathRule, type PathRules, type RulesProblem, readPathRules } from "../../shared/manifest/pathRules.ts";
 import { listReleaseEntries, type ReleaseEntry, selectReleases } from "./configuredReleases.ts";
-import { foldersFrom, nameWithin, toSlashes } from "./findFiles.ts";
+import { getDisplayName, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import type { OnUnread } from "./regularFile.ts";
 
@@ -49,11 +49,11 @@ interface ProjectConfig extends PathRules {
 const [maxBytes, maxInAll] = [1024 * 1024, 64 * 1024 * 1024];
 
 export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
-  const read = createParsedFiles({ parse: rulesIn, maxBytes, maxInAll, onUnread, unreadable });
+  const read = createParsedFiles({ parse: parseProjectConfig, maxBytes, maxInAll, onUnread, unreadable: createUnreadableConfig });
   const releases = new WeakMap<ProjectConfig, readonly ConfiguredRelease[]>();
 
   function findNearest(file: string, repositoryRoots: readonly string[]): readonly [file: string, ProjectConfig] | readonly [] {
-    for (const name of namesFrom(path.dirname(file), setOf(repositoryRoots))) {
+    for (const name of listCandidatePaths(path.dirname(file), setOf(repositoryRoots))) {
       const config = read.get(name);
       if (config !== undefined) return [name, config];
     }
@@ -70,7 +70,7 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
 
   return {
     refresh(folders, repositoryRoots, within) {
-      const files = new Set([...folders].flatMap((folder) => namesFrom(folder, setOf(repositoryRoots))));
+      const files = new Set([...folders].flatMap((folder) => listCandidatePaths(folder, setOf(repositoryRoots))));
       return read.refresh(files, within);
     },
     of(file, repositoryRoots) {
@@ -78,7 +78,7 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
       if (configFile === undefined || config === undefined) return undefined;
       // A values file belongs to the cluster and namespace of its release.
       const release = releasesOf(file, repositoryRoots).findLast(({ values }) => values.includes(file));
-      const problems = problemsOf(config, nameWithin(configFile, repositoryRoots));
+      const problems = listConfigProblems(config, getDisplayName(configFile, repositoryRoots));
       return release?.rules ?? { file: configFile, ...problems, ...mergeRules(config, matchEntries(config, configFile, file)) };
     },
     releasesOf,
@@ -93,7 +93,7 @@ function matchEntries({ patterns }: ProjectConfig, configFile: string, file: str
 function listReleases(config: ProjectConfig, file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
   const entries = listReleaseEntries(config.rules, path.dirname(file));
   const indexes = new Set(entries.map(({ index }) => index));
-  const problems = problemsOf(config, nameWithin(file, repositoryRoots));
+  const problems = listConfigProblems(config, getDisplayName(file, repositoryRoots));
   const byIdentity = new Map<string, ConfiguredRelease>();
   for (const entry of entries) {
     const matches = matchEntries(config, file, entry.anchor);
@@ -109,9 +109,9 @@ function listReleases(config: ProjectConfig, file: string, repositoryRoots: read
 }
 
 /** Lists the candidate config paths for a folder, nearest first. */
-function namesFrom(folder: string, repositoryRoots: ReadonlySet<string>): readonly string[] {
-  const folders = foldersFrom(folder);
-  const highest = folders.findLastIndex((one) => repositoryRoots.has(sameCase(one)));
+function listCandidatePaths(folder: string, repositoryRoots: ReadonlySet<string>): readonly string[] {
+  const folders = listFolderAndAncestors(folder);
+  const highest = folders.findLastIndex((one) => repositoryRoots.has(normalizeCase(one)));
   return folders.slice(0, highest + 1).map((one) => path.join(one, projectConfigName));
 }
 
@@ -119,17 +119,17 @@ function namesFrom(folder: string, repositoryRoots: ReadonlySet<string>): readon
 const topSets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
 function setOf(repositoryRoots: readonly string[]): ReadonlySet<string> {
-  const set = topSets.get(repositoryRoots) ?? new Set(repositoryRoots.map((top) => sameCase(path.resolve(top))));
+  const set = topSets.get(repositoryRoots) ?? new Set(repositoryRoots.map((top) => normalizeCase(path.resolve(top))));
   topSets.set(repositoryRoots, set);
   return set;
 }
 
 /** Normalizes case on Windows, where paths are case-insensitive and editors vary the drive letter. */
-function sameCase(folder: string): string {
+function normalizeCase(folder: string): string {
   return path.sep === "/" ? folder : folder.toLowerCase();
 }
 
-function rulesIn(text: string): ProjectConfig {
+function parseProjectConfig(text: string): ProjectConfig {
   const { rules, problems } = readPathRules(text);
   return {
     text,
@@ -140,13 +140,13 @@ function rulesIn(text: string): ProjectConfig {
 }
 
 /** An unreadable config could name any cluster, so its files are compared with none. */
-function unreadable(code: string): ProjectConfig {
+function createUnreadableConfig(code: string): ProjectConfig {
   const message = `it cannot be read (${code})`;
   return { text: "", rules: [], patterns: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };
 }
 
-function problemsOf({ text, problems }: ProjectConfig, name: string): Pick<FileRules, "error" | "warnings"> {
-  const lines = lineIndex(problems.length === 0 ? "" : text);
+function listConfigProblems({ text, problems }: ProjectConfig, name: string): Pick<FileRules, "error" | "warnings"> {
+  const lines = createLineIndex(problems.length === 0 ? "" : text);
   const texts = (wanted: RulesProblem["severity"]): string[] =>
     problems
       .filter(({ severity }) => severity === wanted)

@@ -18,21 +18,21 @@ export type OnUnread = (file: string, code: string) => void;
 export const tooManyCode = "E2BIG";
 
 export async function statRegularFile(file: string): Promise<Stats> {
-  const stats = await inTime(() => stat(file));
-  if (!stats.isFile()) throw withCode("ENOTFILE");
+  const stats = await withDiskTimeout(() => stat(file));
+  if (!stats.isFile()) throw createErrorWithCode("ENOTFILE");
   return stats;
 }
 
 export function readRegularFile(file: string, maxBytes: number): Promise<Buffer> {
-  return inTime(async () => {
+  return withDiskTimeout(async () => {
     // Check before opening: opening some devices has side effects, such as starting a watchdog.
-    if (!(await stat(file)).isFile()) throw withCode("ENOTFILE");
+    if (!(await stat(file)).isFile()) throw createErrorWithCode("ENOTFILE");
     // Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag.
     const handle = await open(file, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
     try {
       const stats = await handle.stat();
-      if (!stats.isFile()) throw withCode("ENOTFILE");
-      if (stats.size > maxBytes) throw withCode("EFBIG");
+      if (!stats.isFile()) throw createErrorWithCode("ENOTFILE");
+      if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
       return await readAll(handle, stats.size);
     } finally {
       await handle.close();
@@ -53,8 +53,8 @@ async function readAll(handle: FileHandle, size: number): Promise<Buffer> {
 }
 
 /** Rejects if disk I/O times out. The operation keeps running, since Node can't cancel it. */
-export async function inTime<T>(work: () => Promise<T>): Promise<T> {
-  if (stuck >= maxStuck) throw withCode("ETIMEDOUT");
+export async function withDiskTimeout<T>(work: () => Promise<T>): Promise<T> {
+  if (stuck >= maxStuck) throw createErrorWithCode("ETIMEDOUT");
   const working = work();
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<never>((_, reject) => {
@@ -62,7 +62,7 @@ export async function inTime<T>(work: () => Promise<T>): Promise<T> {
       stuck++;
       const free = (): void => void stuck--;
       working.then(free, free);
-      reject(withCode("ETIMEDOUT"));
+      reject(createErrorWithCode("ETIMEDOUT"));
     };
     // On a busy machine the result may already be queued, so wait one more event loop turn.
     timer = setTimeout(() => setImmediate(giveUp), maxWaitMs);
@@ -70,10 +70,10 @@ export async function inTime<T>(work: () => Promise<T>): Promise<T> {
   return Promise.race([working, late]).finally(() => clearTimeout(timer));
 }
 
-export function withCode(code: string): Error {
+export function createErrorWithCode(code: string): Error {
   return Object.assign(new Error(code), { code });
 }
 
-export function codeOf(error: unknown): string {
+export function getErrorCode(error: unknown): string {
   return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : "error";
 }

@@ -1,10 +1,10 @@
 /** Finds the repository that a file lies in. Deployers' paths start at its top, which may be above the workspace. */
 import { realpath, stat } from "node:fs/promises";
 import path from "node:path";
-import { cached } from "../common/maps.ts";
+import { getOrCompute } from "../common/maps.ts";
 import type { Repository } from "./declarations.ts";
-import { foldersFrom, isWithin, leadsInto, toSlashes } from "./findFiles.ts";
-import { inTime, readRegularFile } from "./regularFile.ts";
+import { isWithin, listFolderAndAncestors, resolvesInside, toSlashes } from "./findFiles.ts";
+import { readRegularFile, withDiskTimeout } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
 type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting">;
@@ -23,7 +23,7 @@ export function createRepositoryFinder(
   const roots = new Set(repositoryRoots);
   const existing = new Map<string, Promise<boolean>>();
   const repositories = new Map<string, Promise<RepositoryOnDisk>>();
-  const exists = (file: string): Promise<boolean> => cached(existing, file, () => pathExists(file));
+  const exists = (file: string): Promise<boolean> => getOrCompute(existing, file, () => pathExists(file));
 
   /** `starts`: where paths may start. Without a `.git`, the top may be any folder above the open one. */
   async function open(top: string, starts: readonly string[]): Promise<RepositoryOnDisk> {
@@ -44,16 +44,16 @@ export function createRepositoryFinder(
 
   return async (file) => {
     // A text that is not on disk belongs to the first root.
-    const above = foldersFrom(path.isAbsolute(file) ? path.dirname(file) : (repositoryRoots[0] ?? path.resolve()));
+    const above = listFolderAndAncestors(path.isAbsolute(file) ? path.dirname(file) : (repositoryRoots[0] ?? path.resolve()));
     const rootIndex = Math.max(
       0,
       above.findIndex((folder) => roots.has(folder)),
     );
     for (const folder of above.slice(0, rootIndex + 1)) {
-      if (await exists(path.join(folder, ".git"))) return cached(repositories, folder, () => open(folder, [folder]));
+      if (await exists(path.join(folder, ".git"))) return getOrCompute(repositories, folder, () => open(folder, [folder]));
     }
     const root = above[rootIndex] ?? "";
-    return cached(repositories, root, () => open(root, above.slice(rootIndex)));
+    return getOrCompute(repositories, root, () => open(root, above.slice(rootIndex)));
   };
 }
 
@@ -75,12 +75,12 @@ export function joinWithin(folder: string, relative: string): string {
 }
 
 export function pathExists(file: string): Promise<boolean> {
-  return inTime(() => stat(file)).then(Boolean, () => false);
+  return withDiskTimeout(() => stat(file)).then(Boolean, () => false);
 }
 
 /** Undefined where the file's real path lies outside the folder. Rejects where it cannot be read. */
 export async function readTextWithin(file: string, folder: string, limit: number = maxBytes): Promise<string | undefined> {
-  const isInside = await leadsInto(file, [await inTime(() => realpath(folder))]);
+  const isInside = await resolvesInside(file, [await withDiskTimeout(() => realpath(folder))]);
   return isInside ? decodeText(await readRegularFile(file, limit)) : undefined;
 }
 

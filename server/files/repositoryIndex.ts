@@ -4,9 +4,9 @@
  */
 import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { cached, createUniqueNames, indexBy } from "../common/maps.ts";
+import { createUniqueNames, getOrCompute, indexBy } from "../common/maps.ts";
 import type { Declaration, DeclarationReader, Repository } from "./declarations.ts";
-import { filesMatching, foldersFrom, isWithin, levelsBetween } from "./findFiles.ts";
+import { countLevelsBetween, findMatchingFiles, isWithin, listFolderAndAncestors } from "./findFiles.ts";
 import { indexFile, type WrittenObject } from "./indexedFile.ts";
 import { type Kustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
@@ -73,7 +73,9 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
 
   const objectsIn = (file: string): readonly WrittenObject[] => files.get(file)?.objects ?? [];
   const isTemplate = (file: string): boolean =>
-    foldersFrom(file).some((at) => path.basename(at) === "templates" && files.get(path.join(at, "..", "Chart.yaml")) !== undefined);
+    listFolderAndAncestors(file).some(
+      (at) => path.basename(at) === "templates" && files.get(path.join(at, "..", "Chart.yaml")) !== undefined,
+    );
   const needsBuild = ({ file, isIncomplete }: Declaration): boolean =>
     isIncomplete === true && kustomizations.usageOf(file)?.changes === true;
 
@@ -81,7 +83,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
     const findObjects = (kind: string, name?: string): readonly Value[] =>
       (filesByName.get(name === undefined ? kind : `${kind} ${name}`) ?? [])
         .slice(0, maxSameName)
-        .map((other) => ({ other, distance: other === file ? -1 : levelsBetween(file, other) }))
+        .map((other) => ({ other, distance: other === file ? -1 : countLevelsBetween(file, other) }))
         .sort((a, b) => a.distance - b.distance)
         .flatMap(({ other }) => objectsIn(other).map(({ value }) => value))
         .filter((value) => stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name));
@@ -131,7 +133,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
       [indexedFiles, hasListedFiles] = [indexed, false];
       findRepository = createRepositoryFinder(roots, within, (folder) => {
         hasListedFiles = true;
-        return filesMatching(["**/*.{yaml,yml,json}"], [folder], within, onUnread);
+        return findMatchingFiles(["**/*.{yaml,yml,json}"], [folder], within, onUnread);
       });
       filesByName = indexBy(names, (file) => (files.get(file)?.names ?? []).flatMap((name) => [name, ...name.split(" ", 1)]));
       const configured = [...files.all()].flatMap(([file, { parsed }]) => (parsed?.settings ?? []).map((one) => ({ ...one, file })));
@@ -162,7 +164,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
       [...files.all()].flatMap(([file, { parsed }]) => {
         if (parsed === undefined) return [];
         const declared = byFile.get(file) ?? [];
-        const isPatch = kustomizations.isFragment(file) && declared.some((one) => placesOf(one).length > 0);
+        const isPatch = kustomizations.isFragment(file) && declared.some((one) => listDeclaredPaths(one).length > 0);
         const makesObjects = parsed.objects.length > 0 && isTemplate(file);
         return parsed.needsBuild || isPatch || makesObjects || declared.some((one) => one.isIncomplete) ? file : [];
       }),
@@ -175,18 +177,18 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
 }
 
 /** The folders and files of the repository that a declaration names. */
-export function placesOf({ sources }: Declaration): readonly string[] {
+export function listDeclaredPaths({ sources }: Declaration): readonly string[] {
   return sources.flatMap(({ folder, inputs }) => [folder ?? [], inputs].flat());
 }
 
 function byPlaces(declarations: readonly Declaration[]): ReadonlyMap<string, readonly Declaration[]> {
-  return indexBy(declarations, placesOf);
+  return indexBy(declarations, listDeclaredPaths);
 }
 
 function withSameName(declaration: Declaration, groups: Map<string, Set<Value>>): Declaration {
   const { deployer, tool, name, value } = declaration;
   if (deployer === undefined || deployer.folder === "") return declaration;
-  const sameName = cached(groups, `${tool} ${name}`, () => new Set<Value>());
+  const sameName = getOrCompute(groups, `${tool} ${name}`, () => new Set<Value>());
   if (sameName.size < maxSameName) sameName.add(value);
   return { ...declaration, deployer: { ...deployer, sameName } };
 }

@@ -1,7 +1,7 @@
 /** Runs a program without a terminal, within limits of time and output. Stopping it also stops its descendants. */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
 import { onExit } from "../common/exitHandlers.ts";
-import { codeOf } from "./regularFile.ts";
+import { getErrorCode } from "./regularFile.ts";
 import { findSystemProgram, toSpawnCommand } from "./spawnCommand.ts";
 
 export interface ProgramRun {
@@ -34,7 +34,7 @@ export async function runProgram(program: string, args: readonly string[], optio
     const detached = process.platform !== "win32";
     return await supervise(spawn(file, spawnArgs, { cwd, env, windowsHide: true, windowsVerbatimArguments, detached }), options);
   } catch (error) {
-    return notStarted(codeOf(error));
+    return notStarted(getErrorCode(error));
   }
 }
 
@@ -68,7 +68,7 @@ function supervise(child: ChildProcessWithoutNullStreams, { input, maxMs, maxByt
       resolve({ output: Buffer.concat(output), stderr, exitCode: child.exitCode, failure: failure ?? child.signalCode ?? undefined });
     };
     child.on("error", (error) => {
-      failure ??= codeOf(error);
+      failure ??= getErrorCode(error);
       finish();
     });
     child.on("exit", () => {

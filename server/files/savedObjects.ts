@@ -4,8 +4,8 @@
  */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
-import { nameWithin } from "./findFiles.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { getDisplayName } from "./findFiles.ts";
 import { createParsedFiles, type ParsedFile } from "./parsedFiles.ts";
 import type { OnUnread } from "./regularFile.ts";
 
@@ -47,7 +47,7 @@ interface Chunk {
 const [maxBytes, maxInAll] = [100 * 1024 * 1024, 200 * 1024 * 1024];
 
 export function createSavedObjects(onUnread: OnUnread): SavedObjects {
-  const files = createParsedFiles({ parse: chunksIn, maxBytes, maxInAll, onUnread });
+  const files = createParsedFiles({ parse: splitIntoChunks, maxBytes, maxInAll, onUnread });
   let roots: readonly string[] = [];
   /** An index by name, since thousands of objects are looked up in thousands of files. */
   let mentions: ReadonlyMap<string, readonly Mention[]> = new Map();
@@ -55,12 +55,12 @@ export function createSavedObjects(onUnread: OnUnread): SavedObjects {
     async refresh(globs, nextRoots, within) {
       roots = nextRoots;
       const changed = await files.search({ globs, roots, within, max: Number.POSITIVE_INFINITY }, undefined);
-      if (changed) mentions = mentionsIn(files.all());
+      if (changed) mentions = indexMentions(files.all());
       return changed;
     },
     mentioning: (text) =>
       [...files.all()].flatMap(([, { parsed }]) => (parsed ?? []).flatMap((chunk) => (chunk.text.includes(text) ? chunk.objects() : []))),
-    find: (query) => best(candidates(mentions.get(query.name) ?? [], roots, query), query),
+    find: (query) => pickCandidate(listCandidates(mentions.get(query.name) ?? [], roots, query), query),
   };
 }
 
@@ -70,7 +70,7 @@ interface Mention {
   readonly chunk: Chunk;
 }
 
-function mentionsIn(files: Iterable<readonly [string, ParsedFile<readonly Chunk[]>]>): ReadonlyMap<string, readonly Mention[]> {
+function indexMentions(files: Iterable<readonly [string, ParsedFile<readonly Chunk[]>]>): ReadonlyMap<string, readonly Mention[]> {
   const mentions = new Map<string, Mention[]>();
   for (const [file, found] of files) {
     for (const chunk of found.parsed ?? []) {
@@ -85,18 +85,18 @@ function mentionsIn(files: Iterable<readonly [string, ParsedFile<readonly Chunk[
   return mentions;
 }
 
-function chunksIn(text: string): readonly Chunk[] {
+function splitIntoChunks(text: string): readonly Chunk[] {
   const texts = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
-  return texts.map(chunkOf);
+  return texts.map(createChunk);
 }
 
-function chunkOf(text: string): Chunk {
+function createChunk(text: string): Chunk {
   const names = new Set([...text.matchAll(/\bname["']?\s*:\s*["']?([^"'\s,}]+)/g)].map((match) => match[1] ?? ""));
   let parsed: WeakRef<readonly Value[]> | undefined;
   const objects = (): readonly Value[] => {
     const known = parsed?.deref();
     if (known !== undefined) return known;
-    const fresh = documentsAsKubectl(text).documents;
+    const fresh = readDocumentsAsKubectl(text).documents;
     parsed = new WeakRef(fresh);
     return fresh;
   };
@@ -107,7 +107,7 @@ interface Candidate extends SavedObject {
   readonly apiVersion: string;
 }
 
-function* candidates(mentions: readonly Mention[], roots: readonly string[], query: SavedQuery): Iterable<Candidate> {
+function* listCandidates(mentions: readonly Mention[], roots: readonly string[], query: SavedQuery): Iterable<Candidate> {
   for (const { file, found, chunk } of mentions) {
     for (const [index, object] of chunk.objects().entries()) {
       const apiVersion = stringAt(object, "apiVersion") ?? "";
@@ -116,7 +116,7 @@ function* candidates(mentions: readonly Mention[], roots: readonly string[], que
       const value = (): Value => chunk.objects()[index] ?? null;
       const namespace = stringAt(object, "metadata", "namespace");
       const { writtenAt: readAt, stamp } = found;
-      yield { file: nameWithin(file, roots), readAt, version: `${file} ${stamp}`, namespace, apiVersion, value };
+      yield { file: getDisplayName(file, roots), readAt, version: `${file} ${stamp}`, namespace, apiVersion, value };
     }
   }
 }
@@ -125,7 +125,7 @@ function* candidates(mentions: readonly Mention[], roots: readonly string[], que
  * Picks the candidate in the requested namespace. Without one, picks the only candidate or the one in `default`, as kubectl
  * would. Prefers the requested API version, then the newest file.
  */
-function best(found: Iterable<Candidate>, query: SavedQuery): SavedObject | undefined {
+function pickCandidate(found: Iterable<Candidate>, query: SavedQuery): SavedObject | undefined {
   const all = [...found].sort((a, b) => b.readAt - a.readAt);
   const isAlone = query.namespace === undefined && new Set(all.map(({ namespace }) => namespace)).size === 1;
   const wanted = query.namespace ?? "default";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { withCode } from "./regularFile.ts";
+import { createErrorWithCode } from "./regularFile.ts";
 
 export interface SpawnCommand {
   readonly file: string;
@@ -20,7 +20,7 @@ export function findSystemProgram(name: string): string {
 
 function quoteForCmd(argument: string): string {
   // cmd.exe cannot quote a line break.
-  if (/[\r\n]/.test(argument)) throw withCode("EINVAL");
+  if (/[\r\n]/.test(argument)) throw createErrorWithCode("EINVAL");
   // Backslashes are doubled only before a quote.
   const parts = argument
     .split('"')

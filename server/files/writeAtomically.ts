@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
-import { withCode } from "./regularFile.ts";
+import { createErrorWithCode } from "./regularFile.ts";
 
 /**
  * Replaces or creates a file, so that it has either its old or its new content at every moment. An existing file keeps its mode and owner,
@@ -9,7 +9,7 @@ import { withCode } from "./regularFile.ts";
  */
 export function writeAtomically(file: string, content: Uint8Array | string, newFileMode = 0o666): void {
   const existing = fs.statSync(file, { throwIfNoEntry: false });
-  if (existing?.isFile() === false) throw withCode(existing.isDirectory() ? "EISDIR" : "EINVAL");
+  if (existing?.isFile() === false) throw createErrorWithCode(existing.isDirectory() ? "EISDIR" : "EINVAL");
   // A rename would replace a read-only file too.
   if (existing !== undefined) fs.accessSync(file, fs.constants.W_OK);
   const target = existing === undefined ? file : fs.realpathSync(file);

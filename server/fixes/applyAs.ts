@@ -2,7 +2,7 @@ import type { TextEdit } from "../../shared/manifest/model.ts";
 import { isJsonText } from "../../shared/manifest/printYaml.ts";
 import { findConditionalRemovals } from "../../shared/ownership/conditionalRemovals.ts";
 import type { Fix } from "./fix.ts";
-import { withText } from "./titles.ts";
+import { fitTextIntoTitle } from "./titles.ts";
 
 /** Declares the document's applier in a comment at its top. Offers the most likely managers, and kubectl. */
 export const applyAs: Fix = {
@@ -10,11 +10,11 @@ export const applyAs: Fix = {
   codes: ["who-applies"],
   offer({ snapshot }) {
     const { applier, document } = snapshot;
-    const at = commentOffset(document.text);
+    const at = findCommentOffset(document.text);
     if (applier.decided || at === undefined) return [];
     const likely = applier.candidates.map(({ manager }) => manager).filter((manager) => /^[!-~]+$/.test(manager));
     return [...new Set([...likely.slice(0, 3), "kubectl"])].map((manager) => ({
-      title: withText(manager, (name) => `Applied by ${name} (adds a comment to the file)`),
+      title: fitTextIntoTitle(manager, (name) => `Applied by ${name} (adds a comment to the file)`),
       link: `Applied by ${manager}`,
       declares: true,
       edits: [insertComment(document.text, at, `field-manager: ${manager}`)],
@@ -28,7 +28,7 @@ export const recordPartial: Fix = {
   codes: ["removes-field"],
   offer({ snapshot }) {
     const { text } = snapshot.document;
-    const at = commentOffset(text);
+    const at = findCommentOffset(text);
     if (at === undefined || snapshot.rendered !== undefined || findConditionalRemovals(snapshot).length === 0) return [];
     return [
       {
@@ -51,7 +51,7 @@ function insertComment(text: string, at: number, comment: string): TextEdit {
 }
 
 /** The insertion offset, after a byte order mark and the `---` that starts the document; undefined in JSON, which has no comments. */
-function commentOffset(text: string): number | undefined {
+function findCommentOffset(text: string): number | undefined {
   if (isJsonText(text)) return undefined;
   return /^\uFEFF?(?:---[^\n]*\n)?/.exec(text)?.[0].length ?? 0;
 }

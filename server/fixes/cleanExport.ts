@@ -1,6 +1,6 @@
 import { dropFields } from "../../shared/manifest/dropFields.ts";
-import { exportLeftovers } from "../../shared/ownership/exportLeftovers.ts";
-import { counted } from "../../shared/ownership/words.ts";
+import { findServerSetFields } from "../../shared/ownership/exportLeftovers.ts";
+import { formatCount } from "../../shared/ownership/words.ts";
 import type { Fix } from "./fix.ts";
 
 /** Removes all server-set fields that an export from a cluster left in the manifest. */
@@ -9,13 +9,13 @@ export const cleanExport: Fix = {
   codes: ["server-set-field", "stale-resource-version"],
   offer({ snapshot, code, path }) {
     const { object, kind } = snapshot;
-    const leftovers = exportLeftovers(snapshot);
+    const leftovers = findServerSetFields(snapshot);
     const refused = new Set(dropFields(object, leftovers, kind.type).refused.map((one) => one.path));
     const gone = leftovers.filter((leftover) => !refused.has(leftover));
     const resolves = [path, ...gone].map((at) => ({ snapshot, code: at === path ? code : "server-set-field", path: at }));
     return {
-      title: `Remove from the file what only the server sets (${counted(gone.length, "field")})`,
-      link: `Remove ${counted(gone.length, "field")} from file`,
+      title: `Remove from the file what only the server sets (${formatCount(gone.length, "field")})`,
+      link: `Remove ${formatCount(gone.length, "field")} from file`,
       preferred: refused.size === 0,
       removes: gone.map((leftover) => ({ path: leftover })),
       resolves,

@@ -1,15 +1,15 @@
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
-import { defaultInPlace } from "../../shared/ownership/defaults.ts";
+import { findDefaultOfLiveField } from "../../shared/ownership/defaults.ts";
 import { staysWithout } from "../../shared/ownership/droppedFields.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
-import { knownManager } from "../../shared/ownership/managers.ts";
-import { type Contested, contestedAt, type FieldConflict } from "../../shared/ownership/predict.ts";
+import { findKnownManager } from "../../shared/ownership/managers.ts";
+import { type ContestedField, type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { isRequired, keepersOf } from "../../shared/ownership/withoutField.ts";
-import { shortValue } from "../../shared/ownership/words.ts";
+import { findRemainingOwners, isRequired } from "../../shared/ownership/withoutField.ts";
+import { shortenValue } from "../../shared/ownership/words.ts";
 import type { Fix } from "./fix.ts";
-import { withField } from "./titles.ts";
+import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Leaves a field to its owner by removing it, and any emptied parent, from the manifest. The live object keeps the field, but the file must
@@ -20,17 +20,17 @@ export const dropField: Fix = {
   id: "drop-field",
   codes: ["apply-conflict", "takes-over", "replaces-list"],
   offer({ snapshot, path }) {
-    const contested = contestedAt(snapshot, path);
+    const contested = findContestedField(snapshot, path);
     if (contested === undefined || !canBeLeft(snapshot, contested.conflict)) return [];
     const isFilled = isFilledAnyway(snapshot, path, contested.conflict.managers);
-    const start = isFilled ? undefined : scaledFrom(snapshot, contested.conflict);
+    const start = isFilled ? undefined : getInitialReplicas(snapshot, contested.conflict);
     const isReset = start !== undefined && snapshot.applier.decided && snapshot.applier.with === "helm3";
     const remarks = [
-      ...afterwards(snapshot, contested),
+      ...describeResult(snapshot, contested),
       ...(start === undefined ? [] : [isReset ? `${start} at first` : `${start} in a new cluster`]),
     ];
     const describe = (name: string): string => `Remove ${name} from the file`;
-    const [title, shortTitle] = [withField(path, describe, remarks), withField(path, describe)];
+    const [title, shortTitle] = [fitFieldIntoTitle(path, describe, remarks), fitFieldIntoTitle(path, describe)];
     const preferred = isFilled || (start !== undefined && !isReset);
     return { title, shortTitle, remarks, link: "Remove from file", preferred, onlyWhenAsked: start !== undefined, removes: [{ path }] };
   },
@@ -43,23 +43,23 @@ export const dropField: Fix = {
 export function canBeLeft(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { applier } = snapshot;
   const isPatch = applier.decided && applier.with !== "server-side";
-  if (isPatch && !staysWithout(snapshot, conflict) && !(applier.with === "helm3" && scaledFrom(snapshot, conflict) !== undefined))
+  if (isPatch && !staysWithout(snapshot, conflict) && !(applier.with === "helm3" && getInitialReplicas(snapshot, conflict) !== undefined))
     return false;
-  const { keepers } = keepersOf(snapshot, conflict);
-  return keepers.some((owner) => knownManager(owner)?.kind !== "nobody") && !isRequired(snapshot.object, conflict.path);
+  const { keepers } = findRemainingOwners(snapshot, conflict);
+  return keepers.some((owner) => findKnownManager(owner)?.kind !== "nobody") && !isRequired(snapshot.object, conflict.path);
 }
 
 /** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
-function scaledFrom(snapshot: Snapshot, { path, managers }: FieldConflict): string | undefined {
-  if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => knownManager(owner)?.kind === "autoscaler")) return undefined;
-  const start = defaultInPlace(snapshot, path);
-  return typeof start === "string" ? undefined : shortValue(start.value);
+function getInitialReplicas(snapshot: Snapshot, { path, managers }: FieldConflict): string | undefined {
+  if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
+  const start = findDefaultOfLiveField(snapshot, path);
+  return typeof start === "string" ? undefined : shortenValue(start.value);
 }
 
 /** A remark for the title, such as "5 stays". If every apply forces the field, the live value may not be the other manager's. */
-function afterwards(snapshot: Snapshot, { conflict, taken }: Contested): readonly string[] {
+function describeResult(snapshot: Snapshot, { conflict, taken }: ContestedField): readonly string[] {
   const { live } = conflict;
   if (taken) return ["others decide"];
   if (live === undefined || !staysWithout(snapshot, conflict)) return [];
-  return isList(live) || isMap(live) || String(live).length > 12 ? ["stays in this cluster"] : [`${shortValue(live)} stays`];
+  return isList(live) || isMap(live) || String(live).length > 12 ? ["stays in this cluster"] : [`${shortenValue(live)} stays`];
 }

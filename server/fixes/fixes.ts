@@ -10,13 +10,13 @@ import { force } from "./force.ts";
 import { keepField } from "./keepField.ts";
 import { keepHandEdit } from "./keepHandEdit.ts";
 import { keepItemKey } from "./keepItemKey.ts";
+import { transferRecord } from "./mergeEntry.ts";
 import { removeDuplicate } from "./removeDuplicate.ts";
 import { removeField } from "./removeField.ts";
 import { removeLive } from "./removeLive.ts";
 import { renameField } from "./renameField.ts";
 import { retypeValue } from "./retypeValue.ts";
 import { breaksCreation, causesNewError, endsFinding, simulateEdits } from "./simulate.ts";
-import { transferRecord } from "./transferRecord.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 
@@ -42,24 +42,24 @@ export const fixes: readonly Fix[] = [
 ];
 
 /** The simulated fixes of a finding in menu order. They are computed from the target's text, so they are never stale. */
-export function offersFor(target: FixTarget): readonly Offer[] {
+export function listSimulatedFixes(target: FixTarget): readonly Offer[] {
   const tried = proposeFixes(target).map((offer) => ({ offer, result: tryOffer(target, offer) }));
-  const withResult = (wanted: Trial): Offer[] => tried.flatMap(({ offer, result }) => (result === wanted ? [offer] : []));
-  const [first, ...others] = withResult("ends").sort((a, b) => rankOf(a) - rankOf(b));
+  const withResult = (wanted: SimulationResult): Offer[] => tried.flatMap(({ offer, result }) => (result === wanted ? [offer] : []));
+  const [first, ...others] = withResult("ends").sort((a, b) => rankOffer(a) - rankOffer(b));
   if (first === undefined) return [];
   // A step that leaves the finding can still be needed: adding another manager's item to a list before forcing it.
   const rest = [...others, ...withResult("remains")].sort((a, b) => Number(a.drops === true) - Number(b.drops === true));
   return [first, ...rest.map((offer) => (offer.preferred ? { ...offer, preferred: false } : offer))];
 }
 
-function rankOf({ preferred, keepsEdit, drops }: Offer): number {
+function rankOffer({ preferred, keepsEdit, drops }: Offer): number {
   if (preferred) return 0;
   return drops ? 3 : keepsEdit ? 1 : 2;
 }
 
-type Trial = "ends" | "remains" | "harms";
+type SimulationResult = "ends" | "remains" | "harms";
 
-function tryOffer(target: FixTarget, offer: Offer): Trial {
+function tryOffer(target: FixTarget, offer: Offer): SimulationResult {
   const { snapshot } = target;
   if (offer.declares) return "ends";
   const after = offer.afterCommand?.() ?? simulateEdits([snapshot], offer.edits)?.[0];
@@ -70,10 +70,10 @@ function tryOffer(target: FixTarget, offer: Offer): Trial {
 
 /** The fixes of a finding before they are simulated. */
 export function proposeFixes(target: FixTarget): readonly Offer[] {
-  return fixes.flatMap((fix) => offersOf(fix, target));
+  return fixes.flatMap((fix) => listOffers(fix, target));
 }
 
-function offersOf(fix: Fix, target: FixTarget): readonly Offer[] {
+function listOffers(fix: Fix, target: FixTarget): readonly Offer[] {
   const { snapshot, code, path, preferredOnly } = target;
   if (!fix.codes.includes(code)) return [];
   return [fix.offer(target)].flat().flatMap((proposal): readonly Offer[] => {

@@ -4,19 +4,19 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { partChanges } from "../../shared/ownership/changeText.ts";
-import { droppedFields, isPartial } from "../../shared/ownership/droppedFields.ts";
-import { applyCommand, fileTarget } from "../../shared/ownership/kubectlCommands.ts";
-import { forcingOf, knownManager } from "../../shared/ownership/managers.ts";
+import { compareParts } from "../../shared/ownership/changeText.ts";
+import { findDroppedFields, isPartial } from "../../shared/ownership/droppedFields.ts";
+import { applyCommand, toFileTarget } from "../../shared/ownership/kubectlCommands.ts";
+import { findKnownManager, getForceMethod } from "../../shared/ownership/managers.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { outcomeOf } from "../../shared/ownership/outcome.ts";
+import { getOutcome } from "../../shared/ownership/outcome.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
-import { asUnrecorded, contestedAt, type FieldConflict, predict } from "../../shared/ownership/predict.ts";
+import { assumeNoManagedFields, type FieldConflict, findContestedField, predict } from "../../shared/ownership/predict.ts";
 import { currentObject, type LiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted } from "../../shared/ownership/words.ts";
+import { formatCount } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix, Proposal, SavedFile } from "./fix.ts";
-import { withField, withText } from "./titles.ts";
+import { fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
 
 /**
  * Forces the conflict with the deployer's own mechanism and manager name; under a different name the next normal apply would fail. The
@@ -32,11 +32,12 @@ export const force: Fix = {
     const { applier, object } = snapshot;
     if (preferredOnly) return [];
     // A first-apply finding refers to the whole object, so use its first conflict.
-    const conflict = code === "first-apply" ? predict(asUnrecorded(snapshot)).conflicts[0] : contestedAt(snapshot, path)?.conflict;
-    const forcing = applier.decided ? forcingOf(applier.manager) : undefined;
+    const conflict =
+      code === "first-apply" ? predict(assumeNoManagedFields(snapshot)).conflicts[0] : findContestedField(snapshot, path)?.conflict;
+    const forcing = applier.decided ? getForceMethod(applier.manager) : undefined;
     if (conflict === undefined || forcing === undefined || isAutoscaled(conflict)) return [];
     const affected = [snapshot, ...((["kubectl", "helm"].includes(forcing.by) && conflicting?.()) || [])];
-    const succeeds = affected.every((one) => outcomeOf(withForce(one)).verdict !== "refused");
+    const succeeds = affected.every((one) => getOutcome(withForce(one)).verdict !== "refused");
     const common = { keepsEdit: wasJustChanged(snapshot, conflict.path), afterCommand: () => withForce(snapshot) };
     if (forcing.by !== "kubectl") {
       const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
@@ -48,21 +49,21 @@ export const force: Fix = {
       ];
     }
     const saved = succeeds ? file?.() : undefined;
-    const copied = saved && forcedApply(saved);
-    if (saved === undefined || copied === undefined) return formerName(snapshot, conflict);
+    const copied = saved && offerForcedApply(saved);
+    if (saved === undefined || copied === undefined) return offerFormerManager(snapshot, conflict);
     const [noun, copies] = copied;
-    const conflicts = conflictsOf(saved);
+    const conflicts = listConflicts(saved);
     const more = conflicts.length - 1;
     const drops = conflicts.some(dropsItems);
     const titled = (what: string): string =>
-      `Copy ${noun} to force-apply ${what}${more === 0 ? "" : ` and ${counted(more, "more field")}`}`;
-    return [...formerName(snapshot, conflict), { ...common, title: withField(conflict.path, titled), copies, drops }];
+      `Copy ${noun} to force-apply ${what}${more === 0 ? "" : ` and ${formatCount(more, "more field")}`}`;
+    return [...offerFormerManager(snapshot, conflict), { ...common, title: fitFieldIntoTitle(conflict.path, titled), copies, drops }];
   },
 };
 
 const withForce = memoize((snapshot: Snapshot): Snapshot => {
   const { applier } = snapshot;
-  return applier.decided ? { ...asUnrecorded(snapshot), applier: { ...applier, force: true } } : snapshot;
+  return applier.decided ? { ...assumeNoManagedFields(snapshot), applier: { ...applier, force: true } } : snapshot;
 });
 
 /** Whether the user has changed the value since the file was opened, or in an export of the current live object. */
@@ -74,30 +75,30 @@ function wasJustChanged({ object, kind, live, earlier }: Snapshot, path: FieldPa
 }
 
 /** Offers kubectl's flag for the manager name that applied the whole object before, which avoids this conflict. */
-function formerName(snapshot: Snapshot, { path, managers }: FieldConflict): readonly Proposal[] {
+function offerFormerManager(snapshot: Snapshot, { path, managers }: FieldConflict): readonly Proposal[] {
   const { applier, live } = snapshot;
   const [owner] = managers;
-  const isRelease = owner?.operation === "Apply" && knownManager(owner)?.kind === "release";
+  const isRelease = owner?.operation === "Apply" && findKnownManager(owner)?.kind === "release";
   if (!isRelease || managers.length > 1 || !applier.decided || live.state !== "live") return [];
   if (live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry))) return [];
   const again: Snapshot = { ...snapshot, applier: { ...applier, manager: owner.manager } };
-  if (contestedAt(again, path) !== undefined || !sendsAll(again)) return [];
-  const title = withText(owner.manager, (name) => `Copy --field-manager=${name}, the name used before`);
+  if (findContestedField(again, path) !== undefined || !sendsCompleteObject(again)) return [];
+  const title = fitTextIntoTitle(owner.manager, (name) => `Copy --field-manager=${name}, the name used before`);
   return [{ title, preferred: true, copies: `--field-manager=${owner.manager}\n`, afterCommand: () => again }];
 }
 
-function conflictsOf({ objects }: SavedFile): readonly FieldConflict[] {
+function listConflicts({ objects }: SavedFile): readonly FieldConflict[] {
   return objects.flatMap((snapshot) => predict(snapshot).conflicts);
 }
 
 /** Repeats the file's apply with force. Undefined if that would do more than take the conflicting fields. */
-function forcedApply(file: SavedFile): readonly [noun: "command" | "flag", copies: string] | undefined {
+function offerForcedApply(file: SavedFile): readonly [noun: "command" | "flag", copies: string] | undefined {
   const [first] = file.objects;
   if (first === undefined || !first.applier.decided) return undefined;
   const { manager } = first.applier;
-  if (!file.objects.every((snapshot) => isWhole(snapshot, manager)) || conflictsOf(file).some(isAutoscaled)) return undefined;
+  if (!file.objects.every((snapshot) => isWhole(snapshot, manager)) || listConflicts(file).some(isAutoscaled)) return undefined;
   if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return ["flag", "--force-conflicts\n"];
-  const target = fileTarget(file.objects);
+  const target = toFileTarget(file.objects);
   const copies = target && applyCommand(target, { manager, force: true, source: file.source });
   return copies === undefined ? undefined : ["command", copies];
 }
@@ -108,23 +109,23 @@ function isWhole(snapshot: Snapshot, manager: string): boolean {
   if (!applier.decided || applier.manager !== manager || applier.with !== "server-side" || duplicates !== undefined) return false;
   // Rendered chart output is applied by Helm.
   if (holdsPlaceholder(object) || stringAt(object.value, "metadata", "labels", "app.kubernetes.io/managed-by") === "Helm") return false;
-  return sendsAll(snapshot) && !(live.state === "live" && migratesByItself(live.live));
+  return sendsCompleteObject(snapshot) && !(live.state === "live" && migratesByItself(live.live));
 }
 
 /** Whether the apply would succeed apart from conflicts, without removing fields that the same manager applied before. */
-function sendsAll(snapshot: Snapshot): boolean {
+function sendsCompleteObject(snapshot: Snapshot): boolean {
   const isJudged = !["refused", "undecided"].includes(predict(snapshot).verdict);
-  return isJudged && !isPartial(snapshot) && droppedFields(snapshot).removed.length === 0;
+  return isJudged && !isPartial(snapshot) && findDroppedFields(snapshot).removed.length === 0;
 }
 
 function isAutoscaled({ managers }: FieldConflict): boolean {
-  return managers.some((owner) => knownManager(owner)?.kind === "autoscaler");
+  return managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler");
 }
 
 /** Whether forcing would drop list items or map keys that other managers added and will not restore. */
 function dropsItems({ live, sent, managers }: FieldConflict): boolean {
-  const isKept = managers.every((owner) => knownManager(owner)?.returns === "yes");
-  return !isKept && (partChanges(live, sent)?.lacks.length ?? 0) > 0;
+  const isKept = managers.every((owner) => findKnownManager(owner)?.returns === "yes");
+  return !isKept && (compareParts(live, sent)?.lacks.length ?? 0) > 0;
 }
 
 /** For a chart's CRDs that were installed with kubectl: makes Helm skip them. */

@@ -1,10 +1,10 @@
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { writeValues } from "../../shared/manifest/writeValues.ts";
-import { byAncestor } from "../../shared/ownership/groupByAncestor.ts";
-import { handEditsOf } from "../../shared/ownership/handEdits.ts";
+import { groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { findManualEdits } from "../../shared/ownership/manualEdits.ts";
 import type { Fix } from "./fix.ts";
-import { additionTitle } from "./keepField.ts";
-import { liveLink, liveTitle } from "./useLiveValue.ts";
+import { composeAdditionTitle } from "./keepField.ts";
+import { composeLiveValueLink, composeLiveValueTitle } from "./useLiveValue.ts";
 
 /** Copies a manual edit from the live object into the manifest, so that the next apply keeps it. Never offered for Secrets. */
 export const keepHandEdit: Fix = {
@@ -12,16 +12,16 @@ export const keepHandEdit: Fix = {
   codes: ["edited-by-hand"],
   offer({ snapshot, path, preferredOnly }) {
     const { object, kind } = snapshot;
-    const edits = preferredOnly ? [] : handEditsOf(snapshot);
+    const edits = preferredOnly ? [] : findManualEdits(snapshot);
     const edit = edits.find((candidate) => equalPaths(candidate.path, path));
     // A Secret's live values are masked.
     if (edit === undefined || object.kind === "Secret") return [];
     const alike = edits.filter(({ sent, goes }) => sent === undefined && goes === edit.goes);
-    const group = edit.sent === undefined ? (byAncestor(snapshot, alike).find((one) => one.includes(edit)) ?? [edit]) : [edit];
+    const group = edit.sent === undefined ? (groupByAncestor(snapshot, alike).find((one) => one.includes(edit)) ?? [edit]) : [edit];
     const writings = group.map((one) => ({ path: one.path, value: one.live }));
     const written = writeValues(object, writings, kind.type);
     if (written === undefined) return [];
-    if (edit.sent === undefined) return { title: additionTitle(group, path), link: "Add to file", edits: written };
-    return { title: liveTitle(path, edit.live, edit.sent), link: liveLink(edit.live, edit.sent), edits: written };
+    if (edit.sent === undefined) return { title: composeAdditionTitle(group, path), link: "Add to file", edits: written };
+    return { title: composeLiveValueTitle(path, edit.live, edit.sent), link: composeLiveValueLink(edit.live, edit.sent), edits: written };
   },
 };

@@ -1,13 +1,13 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, type PathElement } from "../../shared/fieldpath/pathElement.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
-import { type Writing, writeValues } from "../../shared/manifest/writeValues.ts";
-import { movedItems } from "../../shared/ownership/droppedFields.ts";
-import { partialKeys } from "../../shared/ownership/partialKeys.ts";
-import { listed, shortValue } from "../../shared/ownership/words.ts";
+import { type ValueWrite, writeValues } from "../../shared/manifest/writeValues.ts";
+import { findMovedItems } from "../../shared/ownership/droppedFields.ts";
+import { findPartialKeys } from "../../shared/ownership/partialKeys.ts";
+import { formatList, shortenValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix, FixTarget } from "./fix.ts";
-import { withText } from "./titles.ts";
+import { fitTextIntoTitle } from "./titles.ts";
 
 /** Restores a changed or omitted merge key, so that the manifest's item matches the live item. */
 export const keepItemKey: Fix = {
@@ -15,31 +15,35 @@ export const keepItemKey: Fix = {
   codes: ["moved-item", "partial-key"],
   offer(target) {
     const { snapshot, code, preferredOnly } = target;
-    const other = preferredOnly ? undefined : liveItem(target);
+    const other = preferredOnly ? undefined : findLiveItem(target);
     // Do not create a duplicate item.
     if (other === undefined || valueAtPath(snapshot.object.value, other, snapshot.kind.type) !== undefined) return [];
-    const writings = writingsFor(target, other);
+    const writings = listKeyWrites(target, other);
     const edits = writings.length === 0 ? undefined : writeValues(snapshot.object, writings, snapshot.kind.type);
     if (edits === undefined) return [];
-    const keys = listed(writings.map(({ path: at, value }) => `${nameOf(at.at(-1))}: ${shortValue(value, 30)}`));
+    const keys = formatList(writings.map(({ path: at, value }) => `${nameOf(at.at(-1))}: ${shortenValue(value, 30)}`));
     return code === "moved-item"
       ? {
-          title: withText(keys, (text) => `Use the live ${text}`),
-          link: withText(keys, (text) => `Change to ${text}`),
+          title: fitTextIntoTitle(keys, (text) => `Use the live ${text}`),
+          link: fitTextIntoTitle(keys, (text) => `Change to ${text}`),
           edits,
         }
-      : { title: withText(keys, (text) => `Add the live ${text} to the file`), link: withText(keys, (text) => `Add ${text}`), edits };
+      : {
+          title: fitTextIntoTitle(keys, (text) => `Add the live ${text} to the file`),
+          link: fitTextIntoTitle(keys, (text) => `Add ${text}`),
+          edits,
+        };
   },
 };
 
-function liveItem({ snapshot, code, path }: FixTarget): FieldPath | undefined {
-  if (code === "moved-item") return movedItems(snapshot).find(({ to }) => equalPaths(to, path))?.from;
-  const partial = partialKeys(snapshot).find((one) => one.live && equalPaths(one.path, path));
+function findLiveItem({ snapshot, code, path }: FixTarget): FieldPath | undefined {
+  if (code === "moved-item") return findMovedItems(snapshot).find(({ to }) => equalPaths(to, path))?.from;
+  const partial = findPartialKeys(snapshot).find((one) => one.live && equalPaths(one.path, path));
   return partial && [...path.slice(0, -1), partial.other];
 }
 
 /** Only keys that differ; a key that the live item lacks cannot be written. */
-function writingsFor({ snapshot, path }: FixTarget, other: FieldPath): readonly Writing[] {
+function listKeyWrites({ snapshot, path }: FixTarget, other: FieldPath): readonly ValueWrite[] {
   const [own, old] = [path.at(-1), other.at(-1)];
   if (own?.kind !== "key" || old?.kind !== "key" || own.keys.some(({ name }) => !old.keys.some((key) => key.name === name))) return [];
   const item = valueAtPath(snapshot.object.value, path, snapshot.kind.type);

@@ -5,7 +5,7 @@ import type { FieldLocation } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix } from "./fix.ts";
-import { withField } from "./titles.ts";
+import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Removes a duplicate list item or map key. Preferred if the removed one had no effect: kubectl sends the last duplicate key, containers
@@ -26,14 +26,14 @@ export const removeDuplicate: Fix = {
       const around = locate(snapshot.object, path.slice(0, -1), snapshot.kind.type);
       if (own.effective || around.length > 1) return [];
       return {
-        title: withField(path, (field) => `Remove ${field} from the file`, ["this one is not sent"]),
+        title: fitFieldIntoTitle(path, (field) => `Remove ${field} from the file`, ["this one is not sent"]),
         link: "Remove from file",
         preferred: true,
         removes,
       };
     }
     if (before === undefined) return [];
-    const title = (which: string): string => withField([element], (item) => `Remove ${which} ${item} from the file`);
+    const title = (which: string): string => fitFieldIntoTitle([element], (item) => `Remove ${which} ${item} from the file`);
     const textOf = ({ value }: FieldLocation): string => snapshot.object.source.text.slice(value.start, value.end);
     if (places.every((place) => textOf(place) === textOf(own)))
       return { title: title("this second"), link: "Remove from file", preferred: true, removes };

@@ -1,19 +1,19 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { comparePathElements, equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { byAncestor } from "../../shared/ownership/groupByAncestor.ts";
-import { handEditsOf } from "../../shared/ownership/handEdits.ts";
-import { liveTarget, operation, patchCommand } from "../../shared/ownership/kubectlCommands.ts";
-import { leftoversOf } from "../../shared/ownership/leftovers.ts";
+import { groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { composePatchCommand, createPatchOperation, toLiveTarget } from "../../shared/ownership/kubectlCommands.ts";
+import { findLeftovers } from "../../shared/ownership/leftovers.ts";
+import { findManualEdits } from "../../shared/ownership/manualEdits.ts";
 import { withoutFields } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted } from "../../shared/ownership/words.ts";
+import { formatCount } from "../../shared/ownership/words.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { isProblem, itemElements } from "../../shared/typed/listItem.ts";
 import type { Fix, FixTarget } from "./fix.ts";
-import { withLive } from "./simulate.ts";
-import { withField } from "./titles.ts";
+import { replaceLiveObject } from "./simulate.ts";
+import { fitFieldIntoTitle } from "./titles.ts";
 
 /** Offers a command that removes live fields which no apply of the file would: manual additions and leftovers of earlier applies. */
 export const removeLive: Fix = {
@@ -21,26 +21,31 @@ export const removeLive: Fix = {
   codes: ["edited-by-hand", "left-behind"],
   offer(target) {
     const { snapshot, path, preferredOnly } = target;
-    const live = preferredOnly ? undefined : liveTarget(snapshot);
-    const paths = live === undefined ? [] : staying(target);
-    const patch = live && removalPatch(snapshot, live.live, paths);
-    const copies = live && patch && patchCommand(live, patch);
+    const live = preferredOnly ? undefined : toLiveTarget(snapshot);
+    const paths = live === undefined ? [] : listRemainingFields(target);
+    const patch = live && buildRemovalPatch(snapshot, live.live, paths);
+    const copies = live && patch && composePatchCommand(live, patch);
     if (live === undefined || copies === undefined) return [];
-    const afterCommand = (): Snapshot => withLive(snapshot, { object: withoutFields(live.live.object, paths, snapshot.kind.type) });
+    const afterCommand = (): Snapshot =>
+      replaceLiveObject(snapshot, { object: withoutFields(live.live.object, paths, snapshot.kind.type) });
     const titled = (what: string): string => `Copy command to remove ${what} from the cluster`;
-    return { title: paths.length === 1 ? withField(path, titled) : titled(counted(paths.length, "field")), copies, afterCommand };
+    return {
+      title: paths.length === 1 ? fitFieldIntoTitle(path, titled) : titled(formatCount(paths.length, "field")),
+      copies,
+      afterCommand,
+    };
   },
 };
 
 /** The fields of the finding that stay in the live object whatever is applied. */
-function staying({ snapshot, code, path }: FixTarget): readonly FieldPath[] {
+function listRemainingFields({ snapshot, code, path }: FixTarget): readonly FieldPath[] {
   const all =
     code === "left-behind"
-      ? leftoversOf(snapshot).filter(({ clientSide }) => !clientSide)
-      : handEditsOf(snapshot).filter(({ sent, goes }) => sent === undefined && !goes);
+      ? findLeftovers(snapshot).filter(({ clientSide }) => !clientSide)
+      : findManualEdits(snapshot).filter(({ sent, goes }) => sent === undefined && !goes);
   const own = all.find((one) => equalPaths(one.path, path));
   return (
-    (own && byAncestor<{ readonly path: FieldPath }>(snapshot, all).find((group) => group.includes(own)))?.map((one) => one.path) ?? []
+    (own && groupByAncestor<{ readonly path: FieldPath }>(snapshot, all).find((group) => group.includes(own)))?.map((one) => one.path) ?? []
   );
 }
 
@@ -48,29 +53,29 @@ function staying({ snapshot, code, path }: FixTarget): readonly FieldPath[] {
  * Builds a JSON patch that removes the fields, or undefined if one is not found. The patch tests that their positions and values are
  * unchanged. Secret values are never included; for a Secret it tests that the whole object is unchanged.
  */
-function removalPatch({ object, kind }: Snapshot, live: LiveObject, paths: readonly FieldPath[]): readonly Value[] | undefined {
-  const places = paths.map((path) => placeOf(live.object, path, kind.type));
+function buildRemovalPatch({ object, kind }: Snapshot, live: LiveObject, paths: readonly FieldPath[]): readonly Value[] | undefined {
+  const places = paths.map((path) => locateLiveField(live.object, path, kind.type));
   if (places.length === 0 || !places.every((place) => place !== undefined)) return undefined;
   const version = stringAt(live.object, "metadata", "resourceVersion");
   if (version === undefined) return undefined;
   const tests =
     object.kind === "Secret"
-      ? [operation("test", ["metadata", "resourceVersion"], version)]
-      : places.flatMap(({ tests: keys, steps, value }) => [...keys, operation("test", steps, value)]);
+      ? [createPatchOperation("test", ["metadata", "resourceVersion"], version)]
+      : places.flatMap(({ tests: keys, steps, value }) => [...keys, createPatchOperation("test", steps, value)]);
   // Remove list items back to front, so that the remaining indexes stay valid.
-  const removals = [...places].sort((a, b) => compareSteps(b.steps, a.steps)).map(({ steps }) => operation("remove", steps));
+  const removals = [...places].sort((a, b) => compareSteps(b.steps, a.steps)).map(({ steps }) => createPatchOperation("remove", steps));
   return [...tests, ...removals];
 }
 
 /** A field in the live object. */
-interface Place {
+interface LiveField {
   readonly steps: readonly (string | number)[];
   readonly value: Value;
   /** JSON patch tests that verify the identity of each list item on the path. */
   readonly tests: readonly Value[];
 }
 
-function placeOf(root: Value, path: FieldPath, type: Snapshot["kind"]["type"]): Place | undefined {
+function locateLiveField(root: Value, path: FieldPath, type: Snapshot["kind"]["type"]): LiveField | undefined {
   const steps: (string | number)[] = [];
   const tests: Value[] = [];
   for (const [depth, element] of path.entries()) {
@@ -86,7 +91,7 @@ function placeOf(root: Value, path: FieldPath, type: Snapshot["kind"]["type"]): 
     if (element.kind !== "key" || depth === path.length - 1) continue;
     for (const { name } of element.keys) {
       const value = valueAt(list[index], name);
-      if (value !== undefined) tests.push(operation("test", [...steps, name], value));
+      if (value !== undefined) tests.push(createPatchOperation("test", [...steps, name], value));
     }
   }
   const value = valueAtPath(root, path, type);
@@ -104,7 +109,7 @@ function indexIn(list: readonly Value[], element: FieldPath[number], type: Snaps
 }
 
 /** Orders JSON pointer paths, comparing list indexes numerically. */
-function compareSteps(a: Place["steps"], b: Place["steps"]): number {
+function compareSteps(a: LiveField["steps"], b: LiveField["steps"]): number {
   for (let at = 0; at < Math.min(a.length, b.length); at++) {
     const [one, other] = [a[at], b[at]];
     if (typeof one === "number" && typeof other === "number" && one !== other) return one - other;

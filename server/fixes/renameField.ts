@@ -1,10 +1,10 @@
 import { field } from "../../shared/fieldpath/pathElement.ts";
 import { locate, usesAt } from "../../shared/manifest/locate.ts";
-import { meantField } from "../../shared/ownership/schemaProblems.ts";
+import { suggestFieldName } from "../../shared/ownership/schemaProblems.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { validate } from "../../shared/typed/validate.ts";
 import type { Fix, FixTarget } from "./fix.ts";
-import { withText } from "./titles.ts";
+import { fitTextIntoTitle } from "./titles.ts";
 
 /**
  * Renames an unknown field to a similar name from the schema, keeping the key's quotes. Preferred if the value fits that field and the
@@ -16,7 +16,7 @@ export const renameField: Fix = {
   offer(target) {
     const { snapshot, path, ordinal } = target;
     const { object, kind } = snapshot;
-    const meant = meantField(snapshot, path);
+    const meant = suggestFieldName(snapshot, path);
     const key = locate(object, path, kind.type).find((place) => place.ordinal === ordinal)?.key;
     if (meant === undefined || key === undefined) return [];
     const [quote = ""] = /^["']?/.exec(object.source.text.slice(key.start, key.end)) ?? [];
@@ -24,7 +24,7 @@ export const renameField: Fix = {
     const isUsedElsewhere = usesAt(object, key.start, path, kind.type).length > 0;
     const preferred = kind.schemaSource === "server" && !isUsedElsewhere && fits(target, meant);
     return {
-      title: withText(meant, (name) => `Rename it to ${name} in the file`),
+      title: fitTextIntoTitle(meant, (name) => `Rename it to ${name} in the file`),
       link: `Rename to ${meant}`,
       preferred,
       onlyWhenAsked: true,

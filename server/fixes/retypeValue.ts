@@ -3,7 +3,7 @@ import type { TextEdit } from "../../shared/manifest/model.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import { typeAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix } from "./fix.ts";
-import { withText } from "./titles.ts";
+import { fitTextIntoTitle } from "./titles.ts";
 
 /** Adds or removes quotes so that kubectl sends the scalar type that the schema expects. */
 export const retypeValue: Fix = {
@@ -25,8 +25,8 @@ export const retypeValue: Fix = {
     const title =
       shown === undefined
         ? `${quotes ? "Add" : "Remove"} the quotes in the file`
-        : withText(shown, (value) => `Change the file to ${value}`);
-    const link = shown === undefined ? `${quotes ? "Add" : "Remove"} the quotes` : withText(shown, (value) => `Change to ${value}`);
+        : fitTextIntoTitle(shown, (value) => `Change the file to ${value}`);
+    const link = shown === undefined ? `${quotes ? "Add" : "Remove"} the quotes` : fitTextIntoTitle(shown, (value) => `Change to ${value}`);
     // Edit only the quotes, so that no Secret value is part of the edit. Plain numbers, booleans and dates need no escaping.
     const edit = (from: number, to: number): TextEdit => ({ range: { start: from, end: to }, newText: quotes ? '"' : "" });
     const edits = quotes ? [edit(start, start), edit(end, end)] : [edit(start, start + 1), edit(end - 1, end)];

@@ -4,9 +4,9 @@ import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
-import { invalidFields } from "../../shared/ownership/invalidFields.ts";
+import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { maskSecret, saysSecret } from "../../shared/ownership/secrets.ts";
+import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
 import type { Applier, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { processDigest } from "../files/processDigest.ts";
 import { check } from "../rules/check.ts";
@@ -20,35 +20,35 @@ export function simulateEdits(snapshots: readonly Snapshot[], edits: readonly Te
   const edited = new Map(before.objects.map(({ range }, index) => [range.start, document.objects[index]]));
   return snapshots.map((snapshot) => {
     const object = { ...snapshot.object, ...edited.get(snapshot.object.range.start) };
-    const value = object.hidesValues ? maskSecret(object.value, processDigest, saysSecret(object.source.root)) : object.value;
+    const value = object.hidesValues ? maskSecret(object.value, processDigest, mentionsSecretKind(object.source.root)) : object.value;
     return { ...snapshot, document, object: { ...object, value } };
   });
 }
 
 /** The snapshot after a command has changed the live object. */
-export function withLive(snapshot: Snapshot, change: Partial<LiveObject>): Snapshot {
+export function replaceLiveObject(snapshot: Snapshot, change: Partial<LiveObject>): Snapshot {
   const { live } = snapshot;
   return live.state === "live" ? { ...snapshot, live: { ...live, live: { ...live.live, ...change } } } : snapshot;
 }
 
 type FindingId = Pick<Finding, "code" | "path">;
 
-const findingsOf = memoize(check);
+const getFindings = memoize(check);
 
-function keyOf({ code, path }: FindingId): string {
+function getFindingKey({ code, path }: FindingId): string {
   return `${code} ${printPath(path)}`;
 }
 
 /** Findings are counted, because an item that is written three times has two findings with one path. */
 export function endsFinding(before: Snapshot, after: Snapshot, finding: FindingId): boolean {
-  const key = keyOf(finding);
-  const count = (snapshot: Snapshot): number => findingsOf(snapshot).filter((other) => keyOf(other) === key).length;
+  const key = getFindingKey(finding);
+  const count = (snapshot: Snapshot): number => getFindings(snapshot).filter((other) => getFindingKey(other) === key).length;
   return count(after) < Math.max(count(before), 1);
 }
 
 export function causesNewError(before: Snapshot, after: Snapshot): boolean {
   const errorsOf = (snapshot: Snapshot): readonly string[] =>
-    findingsOf(snapshot).flatMap((finding) => (finding.severity === "error" ? [keyOf(finding)] : []));
+    getFindings(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));
   return hasNew(errorsOf(before), errorsOf(after));
 }
 
@@ -60,7 +60,7 @@ export function breaksCreation(before: Snapshot, after: Snapshot): boolean {
 /** A replace takes nothing from the live object, so its result is validated like a new object. */
 const validateAlone = memoize((snapshot: Snapshot): readonly string[] => {
   const applier: Applier = { decided: true, manager: "", with: "replace", force: null, inferred: false, partial: false, evidence: "" };
-  return invalidFields({ ...snapshot, applier }).map(({ path, problem }) => keyOf({ code: problem.kind, path }));
+  return findInvalidFields({ ...snapshot, applier }).map(({ path, problem }) => getFindingKey({ code: problem.kind, path }));
 });
 
 function hasNew(before: readonly string[], after: readonly string[]): boolean {

@@ -3,7 +3,7 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { shortenPair } from "../../shared/ownership/differingText.ts";
-import { shortPath, shortValue } from "../../shared/ownership/words.ts";
+import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 
 export const maxTitle = 60;
 
@@ -11,32 +11,32 @@ export const maxTitle = 60;
  * Builds a title with the longest suffix of the field name that fits: "livenessProbe.initialDelaySeconds". `remarks` follow a complete name
  * in parentheses; the first ones are included only if all fit.
  */
-export function withField(path: FieldPath, title: (name: string) => string, remarks: readonly string[] = []): string {
+export function fitFieldIntoTitle(path: FieldPath, title: (name: string) => string, remarks: readonly string[] = []): string {
   const whole = title(nameOf(path));
   const remarked = remarks.map((_, from) => `${whole} (${remarks.slice(from).join("; ")})`).find(({ length }) => length <= maxTitle);
   if (remarked !== undefined) return remarked;
   const room = maxTitle - title("").length;
   const names = path.flatMap((step, from) => (from === 0 || step.kind === "field" ? [nameOf(path.slice(from))] : []));
-  return title(names.find((name) => name.length <= room) ?? cut(nameOf(path.slice(-1)), room));
+  return title(names.find((name) => name.length <= room) ?? truncate(nameOf(path.slice(-1)), room));
 }
 
 /** A list item is named by its bare key: `LOG_LEVEL`, not `[LOG_LEVEL]`. */
 function nameOf(path: FieldPath): string {
-  return shortPath(path).replace(/^\[(.*?)\]/, "$1");
+  return shortenPath(path).replace(/^\[(.*?)\]/, "$1");
 }
 
 /** Builds a title with the longest prefix of the text that fits. */
-export function withText(text: string, title: (text: string) => string): string {
-  return title(cut(text, maxTitle - title("").length));
+export function fitTextIntoTitle(text: string, title: (text: string) => string): string {
+  return title(truncate(text, maxTitle - title("").length));
 }
 
 /** Builds a title with a value. A long string is cut to the part that differs from the other value: "…:1.5.0". */
-export function withValue(value: Value, other: Value | undefined, title: (value: string) => string): string {
+export function fitValueIntoTitle(value: Value, other: Value | undefined, title: (value: string) => string): string {
   const room = maxTitle - title("").length;
   // Two characters are for the quotes or ellipses.
-  return title(cut(other === undefined ? shortValue(value, room) : shortenPair(value, other, room - 2)[0], room));
+  return title(truncate(other === undefined ? shortenValue(value, room) : shortenPair(value, other, room - 2)[0], room));
 }
 
-function cut(text: string, room: number): string {
+function truncate(text: string, room: number): string {
   return text.length <= room ? text : `${text.slice(0, room - 1)}…`;
 }

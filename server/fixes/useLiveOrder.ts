@@ -5,7 +5,7 @@ import { writeValues } from "../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { type Part, partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix } from "./fix.ts";
-import { withField } from "./titles.ts";
+import { fitFieldIntoTitle } from "./titles.ts";
 
 /** Puts the items of a list into the order that the live object has, each with its text and comments. */
 export const useLiveOrder: Fix = {
@@ -20,7 +20,7 @@ export const useLiveOrder: Fix = {
     if (sorted.some(({ place }) => place < 0)) return [];
     const edits = writeValues(object, [{ path, value: sorted.map(({ value }) => value) }], kind.type);
     if (edits === undefined || edits.length === 0) return [];
-    return { title: withField(path, (name) => `Use the live order of ${name}`), link: "Change the order", edits };
+    return { title: fitFieldIntoTitle(path, (name) => `Use the live order of ${name}`), link: "Change the order", edits };
   },
 };
 

@@ -5,16 +5,16 @@ import { isList, isMap, type Value, type ValueList } from "../../shared/fieldpat
 import { dropFields } from "../../shared/manifest/dropFields.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
-import { says, untriedEdits } from "../../shared/manifest/writeValues.ts";
-import { itemIdentity } from "../../shared/ownership/changeText.ts";
-import { spellingOf } from "../../shared/ownership/compareValues.ts";
+import { buildUnverifiedEdits, parsesToValues } from "../../shared/manifest/writeValues.ts";
+import { identifyItem } from "../../shared/ownership/changeText.ts";
+import { explainNotation } from "../../shared/ownership/compareValues.ts";
 import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
-import { contestedAt } from "../../shared/ownership/predict.ts";
+import { findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix, Proposal } from "./fix.ts";
-import { withField, withText, withValue } from "./titles.ts";
+import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
 /**
  * Writes the live value into the manifest, to share ownership of the field or leave an immutable field unchanged. Maps and lists are edited
@@ -29,14 +29,15 @@ export const useLiveValue: Fix = {
     if (change?.live === undefined || change.live === null || change.sent === undefined || snapshot.object.kind === "Secret") return [];
     const { live, sent } = change;
     if (isOfThisObject(snapshot, code, path, live)) return [];
-    const causes = spellingOf(snapshot, path, live, sent);
+    const causes = explainNotation(snapshot, path, live, sent);
     const same = causes !== undefined;
     // Some fields mean different things by 80 and "80": a port's number and its name.
     const preferred = same && !causes.includes("numberOrText");
     if (preferredOnly && !preferred) return [];
-    return ways(path, live, sent, same).flatMap(({ value, ...named }) => {
-      const edits = rewritten(snapshot, path, sent, value);
-      const isDone = edits !== undefined && edits.length > 0 && says(snapshot.object, [{ path, value }], edits, snapshot.kind.type);
+    return listAlternatives(path, live, sent, same).flatMap(({ value, ...named }) => {
+      const edits = buildRewriteEdits(snapshot, path, sent, value);
+      const isDone =
+        edits !== undefined && edits.length > 0 && parsesToValues(snapshot.object, [{ path, value }], edits, snapshot.kind.type);
       return isDone ? [{ ...named, preferred, edits }] : [];
     });
   },
@@ -44,7 +45,7 @@ export const useLiveValue: Fix = {
 
 /** Whether the live value is specific to this instance of the object, such as an injected value or a generated name. */
 function isOfThisObject(snapshot: Snapshot, code: string, path: FieldPath, live: Value): boolean {
-  const managers = contestedAt(snapshot, path)?.conflict.managers ?? [];
+  const managers = findContestedField(snapshot, path)?.conflict.managers ?? [];
   if (isFilledAnyway(snapshot, path, managers)) return true;
   // Entries that a controller adds to a map, as to a selector, and the secrets of a ServiceAccount.
   return code === "replaces-list"
@@ -52,16 +53,16 @@ function isOfThisObject(snapshot: Snapshot, code: string, path: FieldPath, live:
     : snapshot.object.kind === "ServiceAccount" && /^\.(imagePullS|s)ecrets$/.test(printPath(path));
 }
 
-interface Way extends Pick<Proposal, "title" | "link"> {
+interface ValueEdit extends Pick<Proposal, "title" | "link"> {
   readonly value: Value;
 }
 
 /** The alternatives to offer: the whole live value, or only the list items that the file lacks. */
-function ways(path: FieldPath, live: Value, sent: Value, same: boolean): readonly Way[] {
-  const whole = { value: live, title: liveTitle(path, live, sent, same), link: liveLink(live, sent) };
-  const missing = !same && isList(live) && isList(sent) ? missingItems(live, sent) : [];
+function listAlternatives(path: FieldPath, live: Value, sent: Value, same: boolean): readonly ValueEdit[] {
+  const whole = { value: live, title: composeLiveValueTitle(path, live, sent, same), link: composeLiveValueLink(live, sent) };
+  const missing = !same && isList(live) && isList(sent) ? listMissingItems(live, sent) : [];
   if (!isList(sent) || !isList(live) || missing.length === 0) return [whole];
-  const addition = { title: missingTitle(path, missing.length), link: "Add to file" };
+  const addition = { title: composeMissingItemsTitle(path, missing.length), link: "Add to file" };
   // If the file has no items of its own, adding the missing ones gives the live list.
   const isWithin = sent.every((item) => live.some((other) => equalValues(item, other)));
   if (isWithin && missing.length + sent.length === live.length) return [{ ...addition, value: live }];
@@ -71,28 +72,28 @@ function ways(path: FieldPath, live: Value, sent: Value, same: boolean): readonl
 }
 
 /** "Use the live value …:1.4.1" */
-export function liveTitle(path: FieldPath, live: Value, sent: Value, same = false): string {
+export function composeLiveValueTitle(path: FieldPath, live: Value, sent: Value, same = false): string {
   const remark = same ? " (equivalent)" : "";
-  if (isMap(live) || isList(live)) return withField(path, (name) => `Use the live value of ${name}${remark}`);
-  return withValue(live, sent, (value) => `Use the live value ${value}${remark}`);
+  if (isMap(live) || isList(live)) return fitFieldIntoTitle(path, (name) => `Use the live value of ${name}${remark}`);
+  return fitValueIntoTitle(live, sent, (value) => `Use the live value ${value}${remark}`);
 }
 
 /** The fix's link text in a hover. */
-export function liveLink(live: Value, sent: Value): string {
-  return isMap(live) || isList(live) ? "Use the live value" : withValue(live, sent, (value) => `Change to ${value}`);
+export function composeLiveValueLink(live: Value, sent: Value): string {
+  return isMap(live) || isList(live) ? "Use the live value" : fitValueIntoTitle(live, sent, (value) => `Change to ${value}`);
 }
 
 /** The live items whose name matches no item in the file. */
-function missingItems(live: ValueList, sent: ValueList): ValueList {
-  const own = new Set(sent.map(itemIdentity));
-  return live.filter((item) => !own.has(itemIdentity(item)));
+function listMissingItems(live: ValueList, sent: ValueList): ValueList {
+  const own = new Set(sent.map(identifyItem));
+  return live.filter((item) => !own.has(identifyItem(item)));
 }
 
 /** "Add the missing toleration to the file" */
-function missingTitle(path: FieldPath, count: number): string {
+function composeMissingItemsTitle(path: FieldPath, count: number): string {
   const list = path.findLast((step) => step.kind === "field")?.name ?? "";
   const items = list.endsWith("s") ? list : `${list} items`;
-  return withText(count === 1 ? items.slice(0, -1) : items, (name) =>
+  return fitTextIntoTitle(count === 1 ? items.slice(0, -1) : items, (name) =>
     count === 1 ? `Add the missing ${name} to the file` : `Add the ${count} missing ${name} to the file`,
   );
 }
@@ -100,17 +101,17 @@ function missingTitle(path: FieldPath, count: number): string {
 function changeAt(snapshot: Snapshot, code: string, path: FieldPath) {
   const { object, kind, live } = snapshot;
   if (code === "immutable-field") return findImmutableChanges(snapshot).find((candidate) => equalPaths(candidate.path, path));
-  if (code !== "spelling") return contestedAt(snapshot, path)?.conflict;
+  if (code !== "spelling") return findContestedField(snapshot, path)?.conflict;
   if (live.state !== "live") return undefined;
   return { live: valueAtPath(live.live.object, path, kind.type), sent: valueAtPath(object.value, path, kind.type) };
 }
 
 /** The edits that turn the written value into the live one; undefined where it cannot be done as text. */
-function rewritten(snapshot: Snapshot, path: FieldPath, sent: Value, live: Value): readonly TextEdit[] | undefined {
+function buildRewriteEdits(snapshot: Snapshot, path: FieldPath, sent: Value, live: Value): readonly TextEdit[] | undefined {
   const { object, kind } = snapshot;
   if (isList(sent) && isList(live))
-    return itemByItem(snapshot, path, sent, live) ?? untriedEdits(object, [{ path, value: live }], kind.type);
-  if (!isMap(sent) || !isMap(live)) return isMap(live) ? undefined : untriedEdits(object, [{ path, value: live }], kind.type);
+    return editItemsInPlace(snapshot, path, sent, live) ?? buildUnverifiedEdits(object, [{ path, value: live }], kind.type);
+  if (!isMap(sent) || !isMap(live)) return isMap(live) ? undefined : buildUnverifiedEdits(object, [{ path, value: live }], kind.type);
   const at = (key: string): FieldPath => [...path, field(key)];
   const gone = [...sent.keys()].filter((key) => !live.has(key));
   const added = [...live].filter(([key]) => !sent.has(key));
@@ -118,14 +119,14 @@ function rewritten(snapshot: Snapshot, path: FieldPath, sent: Value, live: Value
   const last = [...sent.keys()].at(-1) ?? "";
   if (gone.length === sent.size || (added.length > 0 && !live.has(last))) return undefined;
   const dropped = dropFields(object, gone.map(at), kind.type);
-  const written = untriedEdits(
+  const written = buildUnverifiedEdits(
     object,
     added.map(([key, value]) => ({ path: at(key), value })),
     kind.type,
   );
   const changed = [...live].map(([key, value]) => {
     const own = sent.get(key);
-    return own === undefined || equalValues(own, value) ? [] : rewritten(snapshot, at(key), own, value);
+    return own === undefined || equalValues(own, value) ? [] : buildRewriteEdits(snapshot, at(key), own, value);
   });
   // A value from a YAML alias or merge key is shared with other fields.
   const place = locate(object, path, kind.type).find(({ effective }) => effective);
@@ -136,14 +137,14 @@ function rewritten(snapshot: Snapshot, path: FieldPath, sent: Value, live: Value
 }
 
 /** Edits each list item in place. Undefined unless all items keep their identity. */
-function itemByItem(snapshot: Snapshot, path: FieldPath, sent: ValueList, live: ValueList): readonly TextEdit[] | undefined {
+function editItemsInPlace(snapshot: Snapshot, path: FieldPath, sent: ValueList, live: ValueList): readonly TextEdit[] | undefined {
   if (sent.length !== live.length) return undefined;
   const edits = sent.map((own, index) => {
     const now = live[index] ?? null;
     if (equalValues(own, now)) return [];
     const at: FieldPath = [...path, { kind: "index", index }];
     const shares = isMap(own) && isMap(now) && [...own].some(([key, value]) => equalValues(value, now.get(key) ?? null));
-    return shares || spellingOf(snapshot, at, now, own) !== undefined ? rewritten(snapshot, at, own, now) : undefined;
+    return shares || explainNotation(snapshot, at, now, own) !== undefined ? buildRewriteEdits(snapshot, at, own, now) : undefined;
   });
   return edits.every((some) => some !== undefined) ? edits.flat() : undefined;
 }

@@ -2,7 +2,7 @@
 import { isList, stringAt, textsAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations, releaseNameAnnotation } from "../../shared/manifest/helmMetadata.ts";
 import type { ChartTargets } from "../catalog/renderings.ts";
-import { entryPathOf } from "../catalog/units.ts";
+import { getEntryPath } from "../catalog/units.ts";
 import type { Capabilities, ClusterTarget, HelmRelease, StoredRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Targets } from "../documents/targets.ts";
@@ -28,7 +28,7 @@ const maxWaitMs = 10_000;
 
 export function createChartTargets({ files, targets, clusters, given }: TargetSources): ChartTargets & LastReleaseReader {
   function resolveTarget(unit: ApplyUnit): { readonly target: ClusterTarget; loadCluster: Clusters["loadAllowed"] } {
-    const entry = entryPathOf(unit);
+    const entry = getEntryPath(unit);
     const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.rulesOf(entry);
     // A broken `.field-ownership.yaml` may have named another cluster.
     return { target: targets.of(entry, rules), loadCluster: () => (rules?.error === undefined ? clusters.loadAllowed() : undefined) };

@@ -1,6 +1,6 @@
 /** Provides cluster access. It is loaded lazily and requires the user's consent and a trusted workspace. */
 import type { TargetAnswer } from "../../shared/messages.ts";
-import { oneLine } from "../../shared/ownership/words.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { Cluster, ClusterTarget, TargetDescription } from "../cluster/ports.ts";
 import { targetId } from "../documents/targets.ts";
@@ -49,14 +49,17 @@ export function createClusters({ cluster, connected, settings, folders = [], ...
       if ("problem" in description) return description;
       const { context, server, identity, allowed } = consent.of(target, description);
       const { chosenBy } = target;
-      const lines = [...(chosenBy === undefined ? [] : [chosenByWorkspace(chosenBy)]), ...involved(server, description.reach)];
+      const lines = [
+        ...(chosenBy === undefined ? [] : [describeWorkspaceChoice(chosenBy)]),
+        ...describeConnection(server, description.reach),
+      ];
       return {
         context,
         server,
         identity,
         connected: allowed,
-        question: oneLine(`Connect to ${context}?`),
-        detail: lines.map(oneLine).join("\n"),
+        question: toOneLine(`Connect to ${context}?`),
+        detail: lines.map(toOneLine).join("\n"),
       };
     },
     async contextsFor({ kubeconfig, chosenBy }) {
@@ -88,26 +91,26 @@ function pathsOf(folders: readonly FolderSettings[]): readonly string[] {
   return folders.map(({ path }) => path);
 }
 
-function chosenByWorkspace({ place, of }: NonNullable<ClusterTarget["chosenBy"]>): string {
+function describeWorkspaceChoice({ place, of }: NonNullable<ClusterTarget["chosenBy"]>): string {
   return of === "kubeconfig"
     ? `This workspace brings its own kubeconfig (${place}). Connect only if you trust its authors.`
     : `This workspace chose the context (${place}), not you.`;
 }
 
 /** What connecting to a server involves, one sentence each. */
-function involved(server: string, { proxy, checksCertificate, runs, reads, kubeconfigs }: Involved): readonly string[] {
+function describeConnection(server: string, { proxy, checksCertificate, runs, reads, kubeconfigs }: ConnectionDetails): readonly string[] {
   const program = runs && [runs.program, ...runs.args].map((part) => (/^[^\s"']+$/.test(part) ? part : JSON.stringify(part))).join(" ");
-  const variables = runs === undefined || runs.env.length === 0 ? "" : `, with ${shown(runs.env.join(", "))} set`;
+  const variables = runs === undefined || runs.env.length === 0 ? "" : `, with ${truncate(runs.env.join(", "))} set`;
   return [
-    `Live objects are read from ${shown(server)}${checksCertificate ? "" : ", whose certificate isn't checked"}. Nothing is changed there.`,
-    ...(proxy === undefined ? [] : [`All of it goes through the proxy ${shown(proxy)}.`]),
-    ...(program === undefined ? [] : [`To sign in this is run: ${shown(program)}${variables}`]),
-    ...(reads.length === 0 ? [] : [`To connect these files are read: ${shown(reads.join(", "))}`]),
-    `Kubeconfig: ${shown(kubeconfigs.join(", "))}`,
+    `Live objects are read from ${truncate(server)}${checksCertificate ? "" : ", whose certificate isn't checked"}. Nothing is changed there.`,
+    ...(proxy === undefined ? [] : [`All of it goes through the proxy ${truncate(proxy)}.`]),
+    ...(program === undefined ? [] : [`To sign in this is run: ${truncate(program)}${variables}`]),
+    ...(reads.length === 0 ? [] : [`To connect these files are read: ${truncate(reads.join(", "))}`]),
+    `Kubeconfig: ${truncate(kubeconfigs.join(", "))}`,
   ];
 }
 
-interface Involved {
+interface ConnectionDetails {
   readonly proxy: string | undefined;
   readonly checksCertificate: boolean;
   readonly runs: { readonly program: string; readonly args: readonly string[]; readonly env: readonly string[] } | undefined;
@@ -116,7 +119,7 @@ interface Involved {
 }
 
 /** Truncates long text so that it can't push other text off screen, and states how much was cut. */
-function shown(text: string): string {
+function truncate(text: string): string {
   const max = 400;
   return text.length <= max ? text : `${text.slice(0, max)}… (and ${text.length - max} more characters)`;
 }

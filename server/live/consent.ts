@@ -12,7 +12,7 @@ export const untrusted = "The workspace isn't trusted: no kubeconfig is read and
 
 export interface Consent {
   /** Describes the connection that a target needs, and whether the user allowed it. */
-  of(target: ClusterTarget, description: Described): Connectable & { readonly allowed: boolean };
+  of(target: ClusterTarget, description: ResolvedTarget): Connectable & { readonly allowed: boolean };
   /** Replaces the set of approved connections. */
   connect(identities: readonly string[]): void;
   /** Mode `auto` allows all of the user's own contexts. `folders`: the workspace folders. */
@@ -22,7 +22,7 @@ export interface Consent {
 }
 
 /** A target that was successfully resolved from a kubeconfig. */
-export type Described = Exclude<TargetDescription, { readonly problem: string }>;
+export type ResolvedTarget = Exclude<TargetDescription, { readonly problem: string }>;
 
 type Mode = "ask" | "auto" | "off";
 
@@ -41,7 +41,7 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
   let { mode, folders } = options;
 
   /** Whether the kubeconfig or its credential plugin comes from the workspace. Mode `auto` does not cover those. */
-  function isBrought({ chosenBy }: ClusterTarget, { reach: { kubeconfigs, runs } }: Described): boolean {
+  function isBrought({ chosenBy }: ClusterTarget, { reach: { kubeconfigs, runs } }: ResolvedTarget): boolean {
     const files = [...kubeconfigs, ...(runs === undefined ? [] : [runs.program])];
     return chosenBy?.of === "kubeconfig" || files.some((file) => folders.some((folder) => isWithin(file, folder)));
   }
@@ -56,7 +56,7 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
   };
 
   /** Pins the target to its current identity, or returns why access is refused. */
-  function checked(cluster: Cluster, target: ClusterTarget): Checked {
+  function checked(cluster: Cluster, target: ClusterTarget): ConsentResult {
     if (mode === "off") return { refusal: { state: "off", message: switchedOff } };
     const description = cluster.describe(target);
     onAsk(target, description);
@@ -135,7 +135,7 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
   };
 }
 
-type Checked =
+type ConsentResult =
   | { readonly target: ClusterTarget; readonly refusal?: undefined }
   | { readonly target?: undefined; readonly refusal: Extract<LiveAnswer, { readonly state: "off" }> };
 

@@ -7,7 +7,7 @@ import type { Graph } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import type { Files } from "../files/files.ts";
 
-export interface Definitions {
+export interface CrdLookup {
   /** Returns the kind from a workspace CRD; undefined if there is none or the scan is pending. */
   kind(apiVersion: string, kind: string): CustomKind | undefined;
   /** Whether the workspace has a CRD for a kind; undefined until scanned. */
@@ -30,7 +30,7 @@ export interface Definitions {
 const maxKinds = 5_000;
 
 /** `otherGitOps` is called when the Flux and Argo CD objects change while no caller is waiting for them. */
-export function createDefinitions(graph: Graph, files: Files, otherGitOps: () => void): Definitions {
+export function createCrdLookup(graph: Graph, files: Files, otherGitOps: () => void): CrdLookup {
   /** Lookup results by apiVersion and kind, including misses. */
   const found = graph.table<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
   const asked = new Map<string, Promise<void>>();

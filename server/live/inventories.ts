@@ -4,11 +4,11 @@
  */
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { findReleaseMembership } from "../../shared/manifest/helmMetadata.ts";
-import { listed } from "../../shared/ownership/words.ts";
+import { formatList } from "../../shared/ownership/words.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ReleaseObjects } from "../cluster/ports.ts";
 import { type Graph, isSameText } from "../common/graph.ts";
 import type { NotChecked } from "../deployers/applyUnit.ts";
-import { isBy, keyOf, liveDeployer } from "../deployers/deployedBy.ts";
+import { getControllerKey, isTrackedBy, readLiveController } from "../deployers/deployedBy.ts";
 import { type Deployer, describeController, isSameTracker, type LastRelease, type Tracker } from "../deployers/deployer.ts";
 import { targetId } from "../documents/targets.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
@@ -70,14 +70,14 @@ export function createInventories(graph: Graph, { live, releases, cluster, now }
 
   return {
     ofController(target, deployer, controller) {
-      const current = liveDeployer(live, target, controller);
+      const current = readLiveController(live, target, controller);
       if (current !== undefined) return { keys: deployer.inventory?.(current) ?? [] };
-      const key = keyOf(controller);
+      const key = getControllerKey(controller);
       const answer = key && live.answer(target, key);
       const isElsewhere = answer !== undefined && "live" in answer;
       const keys = isElsewhere
         ? []
-        : live.findSaved(target, deployer.manager, (one) => isBy(controller, one) && isWrittenBy(deployer, one));
+        : live.findSaved(target, deployer.manager, (one) => isTrackedBy(controller, one) && isWrittenBy(deployer, one));
       const prunes = deployer.prunePolicy({ controller }, null).keptBecause === undefined;
       if (keys.length > 0 || !prunes || answer?.state === "absent") return { keys };
       // Saved objects stand for the cluster. Those that the deployer wrote without tracking them are never pruned.
@@ -94,7 +94,7 @@ export function createInventories(graph: Graph, { live, releases, cluster, now }
       if ("problem" in found) return saved.length > 0 ? { keys: saved } : { keys: [], gap: { reason: found.problem, nextStep } };
       const keys = [...new Map([...saved, ...found.objects].map((key) => [JSON.stringify(key), key])).values()];
       if (found.unlistedKinds.length === 0) return { keys };
-      return { keys, gap: { reason: `objects of the kinds ${listed(found.unlistedKinds)} could not be listed`, nextStep } };
+      return { keys, gap: { reason: `objects of the kinds ${formatList(found.unlistedKinds)} could not be listed`, nextStep } };
     },
     async search(target, release, rendered) {
       if (findLastRelease(target, release, rendered) !== undefined) return;

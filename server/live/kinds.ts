@@ -5,14 +5,14 @@
  */
 import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
 import type { KindInfo } from "../../shared/ownership/snapshot.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { Cluster, ClusterKind, ClusterTarget, Log } from "../cluster/ports.ts";
 import type { Derived, Graph } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { safeStack } from "../common/safeStack.ts";
+import { formatStackWithoutMessage } from "../common/safeStack.ts";
 
 export interface Kinds {
   info(target: ClusterTarget, apiVersion: string, kind: string): KindInfo;
@@ -42,7 +42,7 @@ export interface KindsOptions {
   readonly isBatch?: boolean;
 }
 
-interface Asked {
+interface KindRequest {
   readonly cluster: Cluster;
   readonly target: ClusterTarget;
   readonly apiVersion: string;
@@ -57,19 +57,19 @@ const laterMs = 300;
 const maxKinds = 500;
 
 export function createKinds(graph: Graph, { custom, onChange, log, isBatch = false }: KindsOptions): Kinds {
-  const asked = createLruCache<string, Asked>(maxKinds);
+  const asked = createLruCache<string, KindRequest>(maxKinds);
   const learnt = graph.table<ClusterKind>(isSame);
   const infos = createLruCache<string, Derived<KindInfo>>(maxKinds);
   const flights = new Map<string, Promise<void>>();
-  const waiting = new Map<string, Asked>();
+  const waiting = new Map<string, KindRequest>();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let abort = new AbortController();
 
   function make(target: ClusterTarget, apiVersion: string, kind: string): KindInfo {
     const { type, source } = schemaOf(target, apiVersion, kind);
-    const known = learnt.get(keyOf(target, apiVersion, kind)) ?? bundledKind(apiVersion, kind) ?? custom(apiVersion, kind);
+    const known = learnt.get(getKindKey(target, apiVersion, kind)) ?? findBundledKind(apiVersion, kind) ?? custom(apiVersion, kind);
     const subresources = known?.subresources ?? [];
-    const served = learnt.get(keyOf(target, apiVersion, kind))?.served;
+    const served = learnt.get(getKindKey(target, apiVersion, kind))?.served;
     return {
       type,
       schemaSource: source,
@@ -85,15 +85,15 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
   }
 
   function schemaOf(target: ClusterTarget, apiVersion: string, kind: string): { type: SchemaType; source: KindInfo["schemaSource"] } {
-    const server = learnt.get(keyOf(target, apiVersion, kind))?.type;
-    const bundled = bundledKind(apiVersion, kind)?.type;
+    const server = learnt.get(getKindKey(target, apiVersion, kind))?.type;
+    const bundled = findBundledKind(apiVersion, kind)?.type;
     if (server !== undefined) return { type: server, source: "server" };
     if (bundled !== undefined) return { type: bundled, source: "bundled" };
     const type = custom(apiVersion, kind)?.type;
     return type === undefined || type === deducedType ? { type: deducedType, source: "deduced" } : { type, source: "workspace" };
   }
 
-  async function ask(key: string, one: Asked, signal: AbortSignal): Promise<void> {
+  async function ask(key: string, one: KindRequest, signal: AbortSignal): Promise<void> {
     const found = await one.cluster.kind(one.target, one.apiVersion, one.kind, signal);
     const known = learnt.get(key);
     if (signal.aborted || found === undefined || (known !== undefined && isSame(known, found))) return;
@@ -101,11 +101,11 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
     onChange();
   }
 
-  function flightOf(key: string, one: Asked): Promise<void> {
+  function flightOf(key: string, one: KindRequest): Promise<void> {
     const under = flights.get(key);
     if (under !== undefined) return under;
     const flight = ask(key, one, abort.signal)
-      .catch((error: unknown) => log("error", `The schema of ${one.kind} could not be read. ${safeStack(error)}`))
+      .catch((error: unknown) => log("error", `The schema of ${one.kind} could not be read. ${formatStackWithoutMessage(error)}`))
       .finally(() => {
         if (flights.get(key) === flight) flights.delete(key);
       });
@@ -113,7 +113,7 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
     return flight;
   }
 
-  function askLater(key: string, one: Asked): void {
+  function askLater(key: string, one: KindRequest): void {
     waiting.set(key, one);
     timer ??= setTimeout(askWaiting, laterMs);
   }
@@ -127,26 +127,26 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
 
   return {
     info(target, apiVersion, kind) {
-      const key = keyOf(target, apiVersion, kind);
+      const key = getKindKey(target, apiVersion, kind);
       const info = infos.get(key) ?? graph.derived(() => make(target, apiVersion, kind));
       infos.set(key, info);
       return info.get();
     },
     described: (target, apiVersion, kind) =>
-      bundledKind(apiVersion, kind) === undefined ? learnt.get(keyOf(target, apiVersion, kind)) : undefined,
+      findBundledKind(apiVersion, kind) === undefined ? learnt.get(getKindKey(target, apiVersion, kind)) : undefined,
     async learn(cluster, target, apiVersion, kind, signal) {
       if (signal.aborted) return;
-      const key = keyOf(target, apiVersion, kind);
+      const key = getKindKey(target, apiVersion, kind);
       const one = { cluster, target, apiVersion, kind };
       asked.set(key, one);
-      const isKnown = bundledKind(apiVersion, kind) !== undefined || learnt.get(key) !== undefined;
+      const isKnown = findBundledKind(apiVersion, kind) !== undefined || learnt.get(key) !== undefined;
       if (isKnown && isBatch) void flightOf(key, one);
       else if (isKnown) askLater(key, one);
-      else await atMost(patienceMs, flightOf(key, one), signal);
+      else await waitAtMost(patienceMs, flightOf(key, one), signal);
     },
     relearn(isUsed) {
       for (const one of asked.values()) {
-        if (isUsed(one.target, one.kind)) void flightOf(keyOf(one.target, one.apiVersion, one.kind), one);
+        if (isUsed(one.target, one.kind)) void flightOf(getKindKey(one.target, one.apiVersion, one.kind), one);
       }
     },
     async settled() {
@@ -164,7 +164,7 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
 }
 
 /** Resolves when `done` does, the signal aborts, or `ms` elapse. */
-function atMost(ms: number, done: Promise<void>, signal: AbortSignal): Promise<void> {
+function waitAtMost(ms: number, done: Promise<void>, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
       clearTimeout(timer);
@@ -183,6 +183,6 @@ function isSame(a: ClusterKind, b: ClusterKind): boolean {
 }
 
 /** A cluster has one description of a kind, whatever the namespace. */
-function keyOf({ kubeconfig, context }: ClusterTarget, apiVersion: string, kind: string): string {
+function getKindKey({ kubeconfig, context }: ClusterTarget, apiVersion: string, kind: string): string {
   return [kubeconfig ?? "", context ?? "", apiVersion, kind].join("\n");
 }

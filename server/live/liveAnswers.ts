@@ -1,6 +1,6 @@
 /** Converts cluster responses and saved files into the live state of a snapshot. */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { ownershipChangesAfter } from "../../shared/ownership/ownershipChanges.ts";
+import { updateOwnershipHistory } from "../../shared/ownership/ownershipChanges.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { decodeLive, type LiveAnswer, type LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../shared/settings.ts";
@@ -10,13 +10,13 @@ import { processDigest } from "../files/processDigest.ts";
 import type { SavedObject } from "../files/savedObjects.ts";
 
 /** Decodes a cluster response and masks Secret values. */
-export function fromCluster(answer: ClusterAnswer): LiveAnswer {
+export function decodeClusterAnswer(answer: ClusterAnswer): LiveAnswer {
   if (answer.state !== "live") return answer;
   return { state: "live", live: decodeLive(maskSecret(answer.object, processDigest)), source: answer.source, readAt: answer.readAt };
 }
 
 /** Flags ownership as unknown if the API server does not track managedFields for the object. `kind`: the cluster's description, if any. */
-export function unlessUntracked(answer: LiveAnswer, key: ObjectKey, kind: ClusterKind | undefined): LiveAnswer {
+export function flagUntrackedOwners(answer: LiveAnswer, key: ObjectKey, kind: ClusterKind | undefined): LiveAnswer {
   if (answer.state !== "live" || kind === undefined) return answer;
   const { kind: name, apiVersion } = key;
   if (!kind.verbs.includes("patch")) {
@@ -39,14 +39,17 @@ export function unlessUntracked(answer: LiveAnswer, key: ObjectKey, kind: Cluste
 const maxVersions = 8;
 
 /** Lists the other API versions in managedFields. Interpreting those entries requires the object at each version. */
-export function versionsToRead(answer: LiveAnswer, { apiVersion }: ObjectKey): readonly string[] {
+export function listOtherVersions(answer: LiveAnswer, { apiVersion }: ObjectKey): readonly string[] {
   if (answer.state !== "live") return [];
   const versions = new Set(answer.live.managedFields.map((entry) => entry.apiVersion));
   return [...versions].filter((version) => version !== apiVersion).slice(0, maxVersions);
 }
 
 /** Attaches the object as read at other API versions. Ignores failed reads and reads of a later write. */
-export function withVersions(answer: LiveAnswer, others: readonly (readonly [apiVersion: string, answer: LiveAnswer])[]): LiveAnswer {
+export function attachOtherVersions(
+  answer: LiveAnswer,
+  others: readonly (readonly [apiVersion: string, answer: LiveAnswer])[],
+): LiveAnswer {
   if (answer.state !== "live" || others.length === 0) return answer;
   const atVersions = new Map<string, Value>();
   for (const [apiVersion, other] of others) {
@@ -56,17 +59,17 @@ export function withVersions(answer: LiveAnswer, others: readonly (readonly [api
 }
 
 /** An answer that contains a live object. */
-export type WithObject = Extract<LiveAnswer, { readonly live: LiveObject }>;
+export type AnswerWithObject = Extract<LiveAnswer, { readonly live: LiveObject }>;
 
-export function fromFile({ file, readAt, value }: SavedObject): WithObject {
-  return savedAnswer(maskSecret(value(), processDigest), file, readAt);
+export function decodeSavedObject({ file, readAt, value }: SavedObject): AnswerWithObject {
+  return toSavedAnswer(maskSecret(value(), processDigest), file, readAt);
 }
 
 /**
  * Wraps a saved object whose Secret values are already masked. Missing managedFields mean that it was saved without
  * `--show-managed-fields`, unless it has no ownable fields.
  */
-export function savedAnswer(object: Value, file: string, readAt: number): WithObject {
+export function toSavedAnswer(object: Value, file: string, readAt: number): AnswerWithObject {
   const recorded = valueAt(object, "metadata", "managedFields") !== undefined || isHollow(object);
   return { state: recorded ? "live" : "ownersUnknown", live: decodeLive(object), source: { from: "file", file }, readAt };
 }
@@ -105,10 +108,10 @@ export function isOlder(answer: LiveAnswer, known: LiveAnswer): boolean {
  * Merges a new answer into the cached one. A newer version records ownership changes; a failed read keeps the last object,
  * flagged as stale.
  */
-export function afterAnswer(known: LiveAnswer, answer: LiveAnswer): LiveAnswer {
+export function mergeAnswer(known: LiveAnswer, answer: LiveAnswer): LiveAnswer {
   if (known.state !== "live") return answer;
   if (answer.state === "live" && uidOf(known.live) === uidOf(answer.live)) {
-    const ownershipChanges = ownershipChangesAfter(known.ownershipChanges ?? [], known.live, answer.live);
+    const ownershipChanges = updateOwnershipHistory(known.ownershipChanges ?? [], known.live, answer.live);
     return ownershipChanges.length === 0 ? answer : { ...answer, ownershipChanges };
   }
   const { state } = answer;
@@ -117,7 +120,7 @@ export function afterAnswer(known: LiveAnswer, answer: LiveAnswer): LiveAnswer {
 }
 
 /** Flags an answer as current at `readAt`. */
-export function asOfNow(answer: LiveAnswer, readAt: number): LiveAnswer {
+export function markCurrent(answer: LiveAnswer, readAt: number): LiveAnswer {
   if (answer.state !== "live") return answer;
   const { stale, ...fresh } = answer;
   return { ...fresh, readAt };
@@ -142,7 +145,7 @@ function versionOf({ object }: LiveObject): string | undefined {
 }
 
 /** If saved live objects are configured, adds that the object was not found among them either. */
-export function orUnsaved(answer: LiveAnswer, settings: Settings): LiveAnswer {
+export function noteNotSaved(answer: LiveAnswer, settings: Settings): LiveAnswer {
   if (answer.state !== "off" || answer.connect !== undefined || settings["live.files"].length === 0) return answer;
   const remedy = "Save it with kubectl get -o yaml --show-managed-fields, or connect to a cluster";
   return { ...answer, message: `no saved live object of it was found. ${remedy} (${answer.message})` };

@@ -5,21 +5,21 @@
  */
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterAnswer, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
-import { backoffMs } from "../common/backoff.ts";
+import { computeBackoffMs } from "../common/backoff.ts";
 import type { Graph } from "../common/graph.ts";
-import { safeStack } from "../common/safeStack.ts";
+import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Kinds } from "./kinds.ts";
 import {
-  afterAnswer,
-  asOfNow,
-  fromCluster,
+  attachOtherVersions,
+  decodeClusterAnswer,
+  flagUntrackedOwners,
   isOlder,
   isOutOfReach,
   isSame,
   isStale,
-  unlessUntracked,
-  versionsToRead,
-  withVersions,
+  listOtherVersions,
+  markCurrent,
+  mergeAnswer,
 } from "./liveAnswers.ts";
 
 /** Identifies an object in a cluster. */
@@ -101,10 +101,10 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
   function take(read: Read, answer: LiveAnswer): void {
     const longest = maxRestMs.get(answer.state);
     read.failures = longest === undefined ? 0 : read.failures + 1;
-    read.restMs = longest === undefined ? 0 : backoffMs(read.failures - 1, firstRestMs, longest);
+    read.restMs = longest === undefined ? 0 : computeBackoffMs(read.failures - 1, firstRestMs, longest);
     markCurrentUntilNow(read);
     read.at = now();
-    const next = afterAnswer(read.answer, answer);
+    const next = mergeAnswer(read.answer, answer);
     // A half-open connection keeps a watch open without delivering events.
     if (read.watch !== undefined && isOutOfReach(next)) read.watch.isFresh = false;
     set(read, next);
@@ -121,7 +121,7 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
   function markCurrentUntilNow(read: Read): void {
     if (read.watch?.isFresh !== true) return;
     read.at = now();
-    read.answer = asOfNow(read.answer, read.at);
+    read.answer = markCurrent(read.answer, read.at);
   }
 
   const isKept = (read: Read): boolean => reads.get(read.address.id) === read;
@@ -145,14 +145,14 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
     const stop = here.watch(read.address.target, read.address.key, {
       answer: (found) =>
         void hear(read, here, found).catch((error: unknown) => {
-          log("error", `${nameOf(read.address)} is not watched any more. ${safeStack(error)}`);
+          log("error", `${nameOf(read.address)} is not watched any more. ${formatStackWithoutMessage(error)}`);
           onEnded();
         }),
       fresh(isFresh) {
         markCurrentUntilNow(read);
         thisWatch.isFresh = isFresh;
         if (isFresh) read.at = now();
-        set(read, isFresh ? asOfNow(read.answer, read.at) : read.answer);
+        set(read, isFresh ? markCurrent(read.answer, read.at) : read.answer);
       },
       ended: onEnded,
     });
@@ -197,7 +197,7 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
       const { told } = read;
       read.flight = fetch(read)
         .catch((error: unknown): LiveAnswer => {
-          log("error", `${nameOf(address)} could not be read. ${safeStack(error)}`);
+          log("error", `${nameOf(address)} could not be read. ${formatStackWithoutMessage(error)}`);
           return { state: "off", message: "The cluster could not be asked: the log says why" };
         })
         .then((answer) => {
@@ -255,10 +255,10 @@ async function withOtherVersions(
   found: ClusterAnswer,
   signal: AbortSignal,
 ): Promise<LiveAnswer> {
-  const answer = unlessUntracked(fromCluster(found), key, kinds.described(target, key.apiVersion, key.kind));
-  const asServed = versionsToRead(answer, key).map(async (apiVersion) => {
+  const answer = flagUntrackedOwners(decodeClusterAnswer(found), key, kinds.described(target, key.apiVersion, key.kind));
+  const asServed = listOtherVersions(answer, key).map(async (apiVersion) => {
     await kinds.learn(cluster, target, apiVersion, key.kind, signal);
-    return [apiVersion, fromCluster(await cluster.get(target, { ...key, apiVersion }, signal))] as const;
+    return [apiVersion, decodeClusterAnswer(await cluster.get(target, { ...key, apiVersion }, signal))] as const;
   });
-  return withVersions(answer, await Promise.all(asServed));
+  return attachOtherVersions(answer, await Promise.all(asServed));
 }

@@ -4,12 +4,12 @@ import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, type Graph, isSameText } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { type Configured, idIn, type Targeted } from "../documents/targets.ts";
+import { getTargetedObjectId, type SessionConfig, type TargetedKey } from "../documents/targets.ts";
 import type { Files } from "../files/files.ts";
 import type { SavedObject } from "../files/savedObjects.ts";
 import { switchedOff, untrusted } from "./consent.ts";
 import type { Kinds } from "./kinds.ts";
-import { fromFile, orUnsaved } from "./liveAnswers.ts";
+import { decodeSavedObject, noteNotSaved } from "./liveAnswers.ts";
 import { createLiveReads } from "./liveReads.ts";
 
 export interface LiveStore {
@@ -17,7 +17,7 @@ export interface LiveStore {
   /** The namespace in which the object was not found; undefined if it exists, its state is unknown, or it is cluster-scoped. */
   absentFrom(target: ClusterTarget, key: ObjectKey): string | undefined;
   /** A small token for the answer's source, stable while the answer is unchanged. */
-  known(target: ClusterTarget, key: ObjectKey): Known;
+  known(target: ClusterTarget, key: ObjectKey): StoredAnswer;
   /** The saved objects that contain a text and pass a test. Only keys are returned: the values are not redacted yet. */
   findSaved(target: ClusterTarget, text: string, accepts: (object: Value) => boolean): readonly ObjectKey[];
   /** When the live object was last known to be current. */
@@ -29,10 +29,10 @@ export interface LiveStore {
   /** The read in flight, if any. */
   flight(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
   /** Watches exactly these objects, where the cluster permits it. */
-  keepFresh(objects: readonly Targeted[]): void;
+  keepFresh(objects: readonly TargetedKey[]): void;
   /** Call after saved objects were reread from disk. */
   filesChanged(): void;
-  /** Forgets all objects but these (see `idIn`), and stops reading them. */
+  /** Forgets all objects but these (see `getTargetedObjectId`), and stops reading them. */
   keepOnly(ids: ReadonlySet<string>): void;
   dispose(): void;
 }
@@ -41,13 +41,13 @@ export interface LiveStoreOptions {
   readonly files: Files;
   readonly kinds: Kinds;
   readonly loadCluster: (() => Promise<Cluster>) | undefined;
-  readonly configured: () => Configured;
+  readonly configured: () => SessionConfig;
   readonly now: () => number;
   readonly clock: () => number;
   readonly log: Log;
 }
 
-export type Known = SavedObject | LiveAnswer;
+export type StoredAnswer = SavedObject | LiveAnswer;
 
 /** The number of decoded saved objects to cache. */
 const maxDecoded = 64;
@@ -56,11 +56,11 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
   let cluster: Promise<Cluster> | undefined;
   const reads = createLiveReads(graph, { cluster: () => (cluster ??= loadCluster?.()), kinds, now, clock, log });
   const disk = graph.elsewhere();
-  const objects = new Map<string, { readonly saved: Derived<SavedObject | undefined>; readonly known: Derived<Known> }>();
+  const objects = new Map<string, { readonly saved: Derived<SavedObject | undefined>; readonly known: Derived<StoredAnswer> }>();
   const decoded = createLruCache<SavedObject, LiveAnswer>(maxDecoded);
 
   function objectOf(target: ClusterTarget, key: ObjectKey) {
-    const id = idIn(target, key);
+    const id = getTargetedObjectId(target, key);
     const made = objects.get(id);
     if (made !== undefined) return made;
     const saved = graph.derived<SavedObject | undefined>(
@@ -72,7 +72,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
       },
       (before, after) => before?.version === after?.version,
     );
-    const known = graph.derived<Known>(() => saved.get() ?? unsaved(target, reads.answer(id)), isSameKnown);
+    const known = graph.derived<StoredAnswer>(() => saved.get() ?? unsaved(target, reads.answer(id)), isSameKnown);
     objects.set(id, { saved, known });
     return { saved, known };
   }
@@ -80,7 +80,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
   const savedOf = (target: ClusterTarget, key: ObjectKey): SavedObject | undefined => objectOf(target, key).saved.get();
 
   function unsaved({ insteadOf }: ClusterTarget, answer: LiveAnswer = refusal() ?? { state: "pending" }): LiveAnswer {
-    return insteadOf === undefined ? orUnsaved(answer, configured().settings) : answer;
+    return insteadOf === undefined ? noteNotSaved(answer, configured().settings) : answer;
   }
 
   /** Returns why cluster access is not allowed, if it isn't. */
@@ -101,7 +101,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
     answer(target, key) {
       const known = objectOf(target, key).known.get();
       if ("state" in known) return known;
-      const answer = decoded.get(known) ?? fromFile(known);
+      const answer = decoded.get(known) ?? decodeSavedObject(known);
       decoded.set(known, answer);
       return answer;
     },
@@ -110,20 +110,20 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
       disk.read();
       return target.insteadOf === undefined ? files.savedMentioning(text).filter(accepts).map(readObjectKey) : [];
     },
-    readAt: (target, key) => savedOf(target, key)?.readAt ?? reads.readAt(idIn(target, key)),
+    readAt: (target, key) => savedOf(target, key)?.readAt ?? reads.readAt(getTargetedObjectId(target, key)),
     absentFrom(target, key) {
       if (savedOf(target, key) !== undefined) return undefined;
-      const answer = reads.answer(idIn(target, key));
+      const answer = reads.answer(getTargetedObjectId(target, key));
       return answer?.state === "absent" && answer.source.from === "cluster" ? answer.source.namespace : undefined;
     },
-    wants: (target, key, olderThan) => mayAsk(target, key) && reads.isDue(idIn(target, key), olderThan),
+    wants: (target, key, olderThan) => mayAsk(target, key) && reads.isDue(getTargetedObjectId(target, key), olderThan),
     async ask(target, key, urgent = false) {
-      if (mayAsk(target, key)) await reads.ask({ id: idIn(target, key), target, key }, urgent);
+      if (mayAsk(target, key)) await reads.ask({ id: getTargetedObjectId(target, key), target, key }, urgent);
     },
-    flight: (target, key) => reads.flight(idIn(target, key)),
+    flight: (target, key) => reads.flight(getTargetedObjectId(target, key)),
     keepFresh(objects) {
       const asked = objects.filter(({ target, key }) => mayAsk(target, key));
-      reads.keepFresh(asked.map(({ target, key }) => ({ id: idIn(target, key), target, key })));
+      reads.keepFresh(asked.map(({ target, key }) => ({ id: getTargetedObjectId(target, key), target, key })));
     },
     filesChanged: disk.changed,
     keepOnly(ids) {
@@ -142,7 +142,7 @@ export function readObjectKey(object: Value): ObjectKey {
   return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "", namespace, name };
 }
 
-function isSameKnown(before: Known, after: Known): boolean {
+function isSameKnown(before: StoredAnswer, after: StoredAnswer): boolean {
   if (before === after) return true;
   if (!("state" in before) || !("state" in after)) return !("state" in before || "state" in after) && before.version === after.version;
   return !("live" in before) && !("live" in after) && isSameText(before, after);

@@ -15,7 +15,7 @@ import type { Derived, Graph } from "../common/graph.ts";
 import { type DeployerConfig, isSameTracker, type LastRelease, type Tracker } from "../deployers/deployer.ts";
 import { helmCommand } from "../deployers/helm/command.ts";
 import { hideSecrets } from "../documents/documentCache.ts";
-import { idIn, type Targeted } from "../documents/targets.ts";
+import { getTargetedObjectId, type TargetedKey } from "../documents/targets.ts";
 import type { DecidingRelease, ReadableRelease } from "../model/plan.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import { switchedOff } from "./consent.ts";
@@ -25,12 +25,12 @@ export interface Releases {
   /** Undefined where it was neither given nor read, or Helm has upgraded since. */
   lastOf(target: ClusterTarget, release: Tracker | undefined): LastRelease | undefined;
   /** Adds what is known about the release of an object to its deployer's configuration. */
-  complete(config: DeployerConfig, object: Targeted): DeployerConfig;
+  complete(config: DeployerConfig, object: TargetedKey): DeployerConfig;
   /** Reads a release's Secret. Returns the problem if it cannot be read. */
   read(target: ClusterTarget, release: ReadableRelease): Promise<string | undefined>;
   /** The releases in that cluster, if the user connected to it. */
   all(target: ClusterTarget): Promise<readonly SeenRelease[]>;
-  /** Forgets the releases that none of these objects belongs to; see `idIn`. */
+  /** Forgets the releases that none of these objects belongs to; see `getTargetedObjectId`. */
   keepOnly(ids: ReadonlySet<string>): void;
 }
 
@@ -41,12 +41,12 @@ export interface ReleasesOptions {
   readonly live: Pick<LiveStore, "answer">;
   readonly cluster: () => Promise<Cluster> | undefined;
   /** The objects of all open files. */
-  readonly objects: () => readonly Targeted[];
+  readonly objects: () => readonly TargetedKey[];
 }
 
 interface ReadRelease extends HelmRelease {
   readonly target: ClusterTarget;
-  readonly members: readonly Targeted[];
+  readonly members: readonly TargetedKey[];
   /** Becomes undefined once Helm writes to a member again. */
   readonly current: Derived<LastRelease | undefined>;
 }
@@ -55,7 +55,7 @@ export function createReleases(graph: Graph, { given, upgradeFlags, live, cluste
   const givenRelease = given === "" ? undefined : parseRelease(given, undefined);
   const read = graph.input<readonly ReadRelease[]>([]);
 
-  function liveOf({ target, key }: Targeted): LiveObject | undefined {
+  function liveOf({ target, key }: TargetedKey): LiveObject | undefined {
     const answer = live.answer(target, key);
     return "live" in answer ? answer.live : undefined;
   }
@@ -93,7 +93,7 @@ export function createReleases(graph: Graph, { given, upgradeFlags, live, cluste
     // The timeout is short because a menu is waiting for the list.
     all: async (target) => (await (await cluster())?.helmReleases(target, AbortSignal.timeout(3_000))) ?? [],
     keepOnly(ids) {
-      const kept = read.get().filter(({ members }) => members.some(({ target, key }) => ids.has(idIn(target, key))));
+      const kept = read.get().filter(({ members }) => members.some(({ target, key }) => ids.has(getTargetedObjectId(target, key))));
       if (kept.length < read.get().length) read.set(kept);
     },
   };
@@ -104,7 +104,7 @@ export function describeRelease(name: string, context: string, namespace: string
 }
 
 /** The release whose last manifest decides what a client-side upgrade does to the object. */
-export function decidingRelease({ applier, live, released }: Snapshot): DecidingRelease | undefined {
+export function findDecidingRelease({ applier, live, released }: Snapshot): DecidingRelease | undefined {
   if (!applier.decided || applier.with !== "helm3" || live.state !== "live") return undefined;
   const release = readReleaseAnnotations(live.live.object);
   return release && { ...release, isKnown: released !== undefined };

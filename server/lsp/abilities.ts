@@ -27,7 +27,10 @@ export function isOurClient(initializationOptions: unknown): boolean {
   return (initializationOptions as Partial<InitializationOptions> | undefined)?.connected !== undefined;
 }
 
-export function abilitiesOf({ capabilities: { textDocument, workspace }, initializationOptions }: InitializeParams): ClientAbilities {
+export function readClientAbilities({
+  capabilities: { textDocument, workspace },
+  initializationOptions,
+}: InitializeParams): ClientAbilities {
   const { ruleDocs, trusted, leftAlone = [] } = (initializationOptions ?? {}) as Partial<InitializationOptions>;
   const links =
     textDocument?.publishDiagnostics?.codeDescriptionSupport === true || textDocument?.diagnostic?.codeDescriptionSupport === true;

@@ -1,14 +1,23 @@
 /** Quick fixes and source actions, and the request behind the diff of "Remove Fields I Don't Own". */
 import { type CodeAction, CodeActionKind, type CodeActionParams } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { counted, listed, oneLine } from "../../shared/ownership/words.ts";
+import { formatCount, formatList, toOneLine } from "../../shared/ownership/words.ts";
 import { removeUnownedCommand, type UnownedPreview, type UnownedScope, unownedFieldsRequest } from "../../shared/protocol/fixes.ts";
 import { touches } from "../analysis/locations.ts";
 import { describeNewCluster } from "../fixes/unowned/summary.ts";
 import type { Session } from "../model/session.ts";
 import type { UnownedRemoval } from "../model/unowned.ts";
 import { type FeatureContext, handleRequest } from "./feature.ts";
-import { editsOf, fromProtocolRange, isAsked, removeUnownedKind, toCodeAction, toEdit, toFixAll, wantedKinds } from "./protocol.ts";
+import {
+  fromProtocolRange,
+  isAsked,
+  readRequestedKinds,
+  removeUnownedKind,
+  toCodeAction,
+  toEdit,
+  toFixAll,
+  toProtocolEdits,
+} from "./protocol.ts";
 
 export function handleCodeActions(context: FeatureContext): void {
   const { connection, client, documents, answer } = context;
@@ -21,7 +30,7 @@ export function handleCodeActions(context: FeatureContext): void {
     const count = removal.fields.filter(({ state }) => state === "ticked").length;
     return count === 0
       ? []
-      : [{ title: `${title} (${counted(count, "field")})`, kind, ...toEdit(document, removal, client.versionedEdits) }];
+      : [{ title: `${title} (${formatCount(count, "field")})`, kind, ...toEdit(document, removal, client.versionedEdits) }];
   }
 
   async function findQuickFixes(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
@@ -39,7 +48,7 @@ export function handleCodeActions(context: FeatureContext): void {
 
   async function findSourceActions(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
     const { uri } = document;
-    const [wanted, asked] = [wantedKinds(params.context.only), isAsked(params.context)];
+    const [wanted, asked] = [readRequestedKinds(params.context.only), isAsked(params.context)];
     const all = wanted.fixAll ? await session.fixAllOf(uri, asked) : undefined;
     // Never on save: the file loses content that the user has to see first.
     const removal = wanted.removeUnowned && asked ? await session.unownedFieldsOf(uri, {}) : undefined;
@@ -54,7 +63,10 @@ export function handleCodeActions(context: FeatureContext): void {
       const document = documents.get(params.textDocument.uri);
       if (document === undefined) return [];
       const sourceActions = await findSourceActions(session, document, params);
-      return [...(wantedKinds(params.context.only).quickFix ? await findQuickFixes(session, document, params) : []), ...sourceActions];
+      return [
+        ...(readRequestedKinds(params.context.only).quickFix ? await findQuickFixes(session, document, params) : []),
+        ...sourceActions,
+      ];
     }),
   );
 
@@ -64,7 +76,7 @@ export function handleCodeActions(context: FeatureContext): void {
     if (ticked === undefined) await session.settled(uri);
     const removal = document && (await session.unownedFieldsOf(uri, { offset: position && document.offsetAt(position), ticked }));
     if (document === undefined || removal === undefined) return { problem: "Open a manifest first" };
-    return hasRemovable(removal) ? toPreview(document, removal) : { problem: oneLine(explainNothingToRemove(removal)) };
+    return hasRemovable(removal) ? toPreview(document, removal) : { problem: toOneLine(explainNothingToRemove(removal)) };
   });
 }
 
@@ -79,7 +91,7 @@ function hasRemovable({ fields }: UnownedRemoval): boolean {
 function explainNothingToRemove({ fields, problems: [problem] }: UnownedRemoval): string {
   if (problem !== undefined) return problem;
   if (fields.length === 0) return "Nothing to remove: no field here belongs only to another manager";
-  return `Cannot remove ${listed(fields.map(({ name, reason }) => `${name} (${reason})`))}`;
+  return `Cannot remove ${formatList(fields.map(({ name, reason }) => `${name} (${reason})`))}`;
 }
 
 function toPreview(document: TextDocument, removal: UnownedRemoval): UnownedPreview {
@@ -88,15 +100,15 @@ function toPreview(document: TextDocument, removal: UnownedRemoval): UnownedPrev
     uri: document.uri,
     version,
     title: titleOf(removal),
-    edits: editsOf(document, removal),
-    summary: oneLine(`${[describeNewCluster(fields), ...problems.slice(0, 1)].join(". ")}.`),
+    edits: toProtocolEdits(document, removal),
+    summary: toOneLine(`${[describeNewCluster(fields), ...problems.slice(0, 1)].join(". ")}.`),
     fields: fields.map(({ id, cause, state, object, name, reason }) => ({
       id,
       cause,
       state,
-      object: oneLine(object),
-      name: oneLine(name),
-      reason: oneLine(reason),
+      object: toOneLine(object),
+      name: toOneLine(name),
+      reason: toOneLine(reason),
     })),
   };
 }

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import type { Connection, WorkspaceFolder } from "vscode-languageserver";
 import { type Setting, type Settings, settings } from "../../shared/settings.ts";
 import type { Log } from "../cluster/ports.ts";
-import { safeStack } from "../common/safeStack.ts";
+import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { FolderSettings } from "../model/session.ts";
 
 export interface AllSettings {
@@ -19,7 +19,7 @@ export interface AllSettings {
 /** Requests the window and folder settings; undefined if the editor doesn't respond. */
 export async function askSettings(connection: Connection, folders: readonly WorkspaceFolder[], log: Log): Promise<AllSettings | undefined> {
   const onDisk = folders.flatMap(({ uri }) => {
-    const root = pathOf(uri);
+    const root = toFilePath(uri);
     return root === undefined ? [] : [{ uri, root }];
   });
   const section = "fieldOwnership";
@@ -32,23 +32,23 @@ export async function askSettings(connection: Connection, folders: readonly Work
       folders: onDisk.map(({ root }, index) => ({ path: root, settings: readSettings(each[index] ?? own) })),
     };
   } catch (error) {
-    log("warn", `The editor did not send its settings. ${safeStack(error)}`);
+    log("warn", `The editor did not send its settings. ${formatStackWithoutMessage(error)}`);
     return undefined;
   }
 }
 
 /** Uses the same settings for all folders, for editors without per-folder settings. */
-export function sameForAll(settings: Settings, roots: readonly string[]): AllSettings {
+export function shareSettingsAcrossFolders(settings: Settings, roots: readonly string[]): AllSettings {
   return { settings, folders: roots.map((root) => ({ path: root, settings })) };
 }
 
 /** Returns the paths of the workspace folders that are on disk. */
-export function rootsOf(folders: readonly WorkspaceFolder[] | null | undefined): string[] {
-  return (folders ?? []).flatMap(({ uri }) => pathOf(uri) ?? []);
+export function listWorkspaceRoots(folders: readonly WorkspaceFolder[] | null | undefined): string[] {
+  return (folders ?? []).flatMap(({ uri }) => toFilePath(uri) ?? []);
 }
 
 /** The path of a file's URI; undefined for buffers that no file holds. */
-export function pathOf(uri: string): string | undefined {
+export function toFilePath(uri: string): string | undefined {
   try {
     return uri.startsWith("file:") ? path.normalize(fileURLToPath(uri)) : undefined;
   } catch {
@@ -59,12 +59,14 @@ export function pathOf(uri: string): string | undefined {
 /** Converts the editor's raw JSON to typed settings. */
 export function readSettings(sent: unknown): Settings {
   const table = Object.entries<Setting<unknown>>(settings);
-  const read = Object.fromEntries(table.map(([name, setting]) => [name, accepted(at(sent, name), setting)])) as unknown as Settings;
-  const chosen = at(sent, "cluster.chosenByWorkspace");
+  const read = Object.fromEntries(
+    table.map(([name, setting]) => [name, acceptSetting(readNested(sent, name), setting)]),
+  ) as unknown as Settings;
+  const chosen = readNested(sent, "cluster.chosenByWorkspace");
   return chosen === "kubeconfig" || chosen === "context" ? { ...read, "cluster.chosenByWorkspace": chosen } : read;
 }
 
-function at(sent: unknown, name: string): unknown {
+function readNested(sent: unknown, name: string): unknown {
   let value = sent;
   for (const key of name.split(".")) {
     if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
@@ -73,7 +75,7 @@ function at(sent: unknown, name: string): unknown {
   return value;
 }
 
-function accepted(value: unknown, setting: Setting<unknown>): unknown {
+function acceptSetting(value: unknown, setting: Setting<unknown>): unknown {
   if (Array.isArray(setting.default)) return Array.isArray(value) ? value.filter((item) => typeof item === "string") : setting.default;
   if (typeof setting.default === "object") return readTexts(value);
   const fits = typeof value === typeof setting.default && (setting.values?.includes(value) ?? true);

@@ -1,11 +1,11 @@
 /** Answers the requests that need no open manifest: Explain Apply Error, and Open Live Object by name. */
 import type { CancellationToken } from "vscode-languageserver";
 import { type LiveObjectAnswer, type LiveObjectsParams, liveObjectsNotification } from "../../shared/messages.ts";
-import { oneLine } from "../../shared/ownership/words.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 import type { ExplainedError, NamedObjectParams } from "../../shared/protocol/explain.ts";
 import { createExplainer, notUnderstood } from "../explain/explainErrors.ts";
 import type { Session } from "../model/session.ts";
-import { pathOf } from "./editorSettings.ts";
+import { toFilePath } from "./editorSettings.ts";
 import type { FeatureContext } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";
 
@@ -40,7 +40,7 @@ export function createExplainHandlers(session: Session, store: PlanStore, { conn
       if (explainer === undefined) return { problem: notUnderstood };
       const cancel = new AbortController();
       token.onCancellationRequested(() => cancel.abort());
-      const files = uris.flatMap((uri) => pathOf(uri) ?? []);
+      const files = uris.flatMap((uri) => toFilePath(uri) ?? []);
       for await (const plan of store.scan(files, { ...explainer.planOptions, signal: cancel.signal })) explainer.addPlan(plan);
       return { errors: explainer.explain() };
     },
@@ -52,10 +52,10 @@ export function createExplainHandlers(session: Session, store: PlanStore, { conn
         return session.liveObjectOf(uri, 0);
       }
       const target = await session.targetOf(uri);
-      if ("problem" in target) return { problem: oneLine(`The kind "${type}" cannot be looked up: ${target.problem}`) };
+      if ("problem" in target) return { problem: toOneLine(`The kind "${type}" cannot be looked up: ${target.problem}`) };
       return target.connected
-        ? { problem: oneLine(`No kind "${type}" was found in ${target.context}`) }
-        : { problem: oneLine(`Connect to ${target.context} to look up "${type}"`), next: "connect" };
+        ? { problem: toOneLine(`No kind "${type}" was found in ${target.context}`) }
+        : { problem: toOneLine(`Connect to ${target.context} to look up "${type}"`), next: "connect" };
     },
   };
 }

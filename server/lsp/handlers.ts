@@ -58,14 +58,14 @@ import {
   verifyRequest,
   visibleNotification,
 } from "../../shared/messages.ts";
-import { safeStack } from "../common/safeStack.ts";
+import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
 import { createDisplay } from "./display.ts";
-import { askSettings, pathOf, readSettings, rootsOf, sameForAll } from "./editorSettings.ts";
+import { askSettings, listWorkspaceRoots, readSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
 import type { FeatureContext } from "./feature.ts";
-import { hoverLinks } from "./hoverLinks.ts";
+import { formatHoverLinks } from "./hoverLinks.ts";
 import { logTo } from "./log.ts";
 import { handleOwners } from "./owners.ts";
 import { toCodeAction, toComparedStates, toMenu, toProtocolRange, toRuleEdits, toVerifyAnswer, toVerifyPlanAnswer } from "./protocol.ts";
@@ -92,7 +92,7 @@ export function handle(
       const session = await starting;
       return token?.isCancellationRequested ? fallback : await work(session);
     } catch (error) {
-      log("error", safeStack(error));
+      log("error", formatStackWithoutMessage(error));
       return fallback;
     }
   }
@@ -107,7 +107,7 @@ export function handle(
   /** Documents for which the client shows live data: a live object, owners or a preview. */
   const followed = new Set<string>();
   /** The editor rejected a refresh request, so it won't fetch the new results. */
-  const refused = (error: unknown): void => log("warn", `The editor may show what is out of date. ${safeStack(error)}`);
+  const refused = (error: unknown): void => log("warn", `The editor may show what is out of date. ${formatStackWithoutMessage(error)}`);
   tell((session) => {
     session.onRefresh((uris) => {
       if (client.pulls) {
@@ -150,7 +150,7 @@ export function handle(
       };
       return tell(() => connection.sendNotification(statusNotification, params));
     }
-    tell((session) => session.open({ uri, path: pathOf(uri), text, version }));
+    tell((session) => session.open({ uri, path: toFilePath(uri), text, version }));
     show([uri]);
   });
   connection.onDidChangeTextDocument(({ textDocument: { uri, version }, contentChanges }) => {
@@ -158,7 +158,7 @@ export function handle(
     if (document === undefined) return;
     const text = TextDocument.update(document, contentChanges, version).getText();
     tell((session) =>
-      leftAlone.delete(uri) ? session.open({ uri, path: pathOf(uri), text, version }) : session.change(uri, text, version),
+      leftAlone.delete(uri) ? session.open({ uri, path: toFilePath(uri), text, version }) : session.change(uri, text, version),
     );
     show([uri]);
   });
@@ -179,7 +179,7 @@ export function handle(
       const found = asked && (await session.hoverAt(uri, asked.offsetAt(position)));
       const document = documents.get(uri);
       if (found === undefined || document === undefined) return null;
-      const links = trusted ? hoverLinks(found, { uri, position: document.positionAt(found.linksAt) }, client.copies) : undefined;
+      const links = trusted ? formatHoverLinks(found, { uri, position: document.positionAt(found.linksAt) }, client.copies) : undefined;
       const value = [found.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
       if (value === "") return null;
       const contents = { kind: MarkupKind.Markdown, value };
@@ -275,7 +275,7 @@ export function handle(
   // Workspace and configuration changes.
   connection.onDidChangeWatchedFiles(({ changes }) =>
     tell((session) => {
-      const files = changes.flatMap((change) => pathOf(change.uri) ?? []);
+      const files = changes.flatMap((change) => toFilePath(change.uri) ?? []);
       session.filesChanged(files);
       return views.filesChanged(files);
     }),
@@ -287,7 +287,7 @@ export function handle(
       if (asked !== undefined) session.configure(asked.settings, asked.folders);
       // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace chose.
       else if (sent !== undefined && !client.configuration) {
-        const { settings: own, folders: each } = sameForAll(readSettings(sent), rootsOf(folders));
+        const { settings: own, folders: each } = shareSettingsAcrossFolders(readSettings(sent), listWorkspaceRoots(folders));
         session.configure(own, each);
       }
     }),
@@ -296,7 +296,7 @@ export function handle(
     folders = [...folders.filter(({ uri }) => !removed.some((gone) => gone.uri === uri)), ...added];
     tell(async (session) => {
       const asked = client.configuration ? await askSettings(connection, folders, log) : undefined;
-      session.setRoots(rootsOf(folders));
+      session.setRoots(listWorkspaceRoots(folders));
       if (asked !== undefined) session.configure(asked.settings, asked.folders);
     });
   });

@@ -13,7 +13,7 @@ import {
   verifyCommand,
 } from "../../shared/messages.ts";
 import type { HoverAction } from "../features/hover.ts";
-import { escaped } from "../features/markdown.ts";
+import { escapeMarkdown } from "../features/markdown.ts";
 import type { LocatedHover } from "../model/session.ts";
 
 /** Fixes beyond these are in the editor's own menu. */
@@ -25,7 +25,7 @@ export interface HoverPlace {
 }
 
 /** Returns the line, or undefined if there are no actions. `linked`: the editor supports our commands. */
-export function hoverLinks(
+export function formatHoverLinks(
   { actions, fixes }: Pick<LocatedHover, "actions" | "fixes">,
   { uri, position }: HoverPlace,
   linked: boolean,
@@ -33,7 +33,7 @@ export function hoverLinks(
   const first = fixes.filter(({ link: label }, i) => fixes.findIndex((other) => other.link === label) === i).slice(0, max);
   const texts = first.map(({ link: label, title }) => {
     const params: ApplyFixParams = { uri, position, title };
-    return linked ? link(label, applyFixCommand, title, params) : escaped(label);
+    return linked ? link(label, applyFixCommand, title, params) : escapeMarkdown(label);
   });
   const place: VerifyParams = { uri, position };
   const others = linked ? actions.map((action) => link(actionLinks[action].label, actionLinks[action].command, undefined, place)) : [];
@@ -50,6 +50,6 @@ const actionLinks: Readonly<Record<HoverAction, { readonly label: string; readon
 function link(label: string, command: string, title: string | undefined, argument: object): string {
   // encodeURIComponent leaves parentheses, which would end the Markdown link.
   const args = encodeURIComponent(JSON.stringify([argument])).replace(/[()]/g, (bracket) => (bracket === "(" ? "%28" : "%29"));
-  const hint = title === undefined ? "" : ` "${escaped(title).replaceAll('"', "&quot;")}"`;
-  return `[${escaped(label)}](command:${command}?${args}${hint})`;
+  const hint = title === undefined ? "" : ` "${escapeMarkdown(title).replaceAll('"', "&quot;")}"`;
+  return `[${escapeMarkdown(label)}](command:${command}?${args}${hint})`;
 }

@@ -3,7 +3,7 @@
 import { setFlagsFromString } from "node:v8";
 import { createConnection } from "vscode-languageserver/node";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
-import { safeStack } from "../common/safeStack.ts";
+import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import { logTo } from "./log.ts";
 import { serve } from "./serve.ts";
 
@@ -16,9 +16,9 @@ cleanUpOnSignals();
 const connection = createConnection();
 
 /** Log unexpected errors instead of crashing the server. */
-const survive = (error: unknown): void => logTo(connection)("error", safeStack(error));
-process.on("uncaughtException", survive);
-process.on("unhandledRejection", survive);
+const logUnexpectedError = (error: unknown): void => logTo(connection)("error", formatStackWithoutMessage(error));
+process.on("uncaughtException", logUnexpectedError);
+process.on("unhandledRejection", logUnexpectedError);
 
 serve(connection, { loadCluster: async (log) => (await import("../cluster/main.ts")).createCluster(log), now: Date.now });
 connection.listen();

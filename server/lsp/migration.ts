@@ -3,20 +3,27 @@
 import path from "node:path";
 import type { CancellationToken } from "vscode-languageserver";
 import type { MigrateFilesAnswer, MigrateFilesParams, NoLiveObject } from "../../shared/messages.ts";
-import { migrationOf } from "../../shared/ownership/migration.ts";
+import { predictMigration } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { visible } from "../../shared/ownership/words.ts";
+import { sanitizeText } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
-import { moveDocuments } from "../features/migration.ts";
-import { codeOf, readRegularFile } from "../files/regularFile.ts";
+import { buildMigrationDocuments } from "../features/migration.ts";
+import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import { writeUndo } from "../migrate/commands.ts";
-import { combined, type MigrationPlan, planMigration, planText, undoText, verdictOn } from "../migrate/plan.ts";
+import {
+  describeMigrationVerdict,
+  describeUndo,
+  type MigrationPlan,
+  mergeMigrationPlans,
+  planMigration,
+  planText,
+} from "../migrate/plan.ts";
 import type { NamedText } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import { explainNoLiveObject } from "../queries/liveDocuments.ts";
-import { pathOf } from "./editorSettings.ts";
+import { toFilePath } from "./editorSettings.ts";
 
 type States = Extract<MigrateFilesAnswer, { readonly states: unknown }>["states"][number];
 
@@ -30,14 +37,14 @@ export async function migrateFiles(
   { uris, folder: folderUri, writesCommands }: MigrateFilesParams,
   { token, log }: { readonly token: CancellationToken; readonly log: Log },
 ): Promise<MigrateFilesAnswer> {
-  const folder = pathOf(folderUri) ?? "";
+  const folder = toFilePath(folderUri) ?? "";
   const service = session.createService();
   const abort = new AbortController();
   const stopping = token.onCancellationRequested(() => abort.abort());
   const states: States[] = [];
   try {
-    const inputs = await manifestsIn(
-      uris.flatMap((uri) => pathOf(uri) ?? []),
+    const inputs = await readManifests(
+      uris.flatMap((uri) => toFilePath(uri) ?? []),
       folder,
       log,
     );
@@ -49,20 +56,20 @@ export async function migrateFiles(
       plans.push(planMigration(unitPlan, { folder, isForced: false, nameOf }));
       for (const { file, snapshot } of listSentObjects([unitPlan])) {
         if (snapshot === undefined) continue;
-        if (states.length < maxStates) states.push(...statesOf(nameOf(file), snapshot));
+        if (states.length < maxStates) states.push(...toMigrationStates(nameOf(file), snapshot));
         const { live, object } = snapshot;
         if (!("live" in live) && live.state !== "absent") unread ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
       }
     }
     if (abort.signal.aborted) return { problem: "Cancelled" };
-    const plan = combined(plans);
+    const plan = mergeMigrationPlans(plans);
     if (plan.objects.length === 0) return unread ?? { problem: planText(plan) };
     const hasCommands = plan.commands.length > 0;
-    const summary = visible(verdictOn(plan.objects));
+    const summary = sanitizeText(describeMigrationVerdict(plan.objects));
     if (!writesCommands || !hasCommands) return { summary, states, hasCommands };
     const undo = await writeUndo(plan, { cwd: folder, name: undefined });
     // No commands are shown unless the undo file was written.
-    return "problem" in undo ? undo : { summary, states, hasCommands, script: scriptOf(plan, folder, undo.name) };
+    return "problem" in undo ? undo : { summary, states, hasCommands, script: printMigrationScript(plan, folder, undo.name) };
   } finally {
     stopping.dispose();
     service.dispose();
@@ -70,11 +77,11 @@ export async function migrateFiles(
 }
 
 /** Reads the files that may contain objects. Unreadable files are logged and skipped. */
-async function manifestsIn(paths: readonly string[], folder: string, log: Log): Promise<readonly NamedText[]> {
+async function readManifests(paths: readonly string[], folder: string, log: Log): Promise<readonly NamedText[]> {
   const inputs: NamedText[] = [];
   for (const file of paths) {
     const text = await readRegularFile(file, maxBytes).then(decodeText, (error: unknown) => {
-      log("warn", `${file} is left out of the migration: it can't be read (${codeOf(error)})`);
+      log("warn", `${file} is left out of the migration: it can't be read (${getErrorCode(error)})`);
       return "";
     });
     if (/apiVersion|resources|kustomize/.test(text)) inputs.push({ name: path.relative(folder, file), path: file, text });
@@ -83,23 +90,23 @@ async function manifestsIn(paths: readonly string[], folder: string, log: Log): 
 }
 
 /** Returns the before and after states if the migration changes more than managedFields. */
-function statesOf(file: string, snapshot: Snapshot): readonly States[] {
-  const move = migrationOf(snapshot);
+function toMigrationStates(file: string, snapshot: Snapshot): readonly States[] {
+  const move = predictMigration(snapshot);
   if (move === undefined || "problem" in move || move.removed.length + move.changed.length + move.conflicts.length === 0) return [];
-  const documents = moveDocuments(snapshot);
+  const documents = buildMigrationDocuments(snapshot);
   return "problem" in documents ? [] : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];
 }
 
 /** Formats the plan as a shell script, with the explanations as comments. */
-function scriptOf(plan: MigrationPlan, folder: string, undo: string): string {
-  const comment = (text: string): string[] => text.split("\n").map((line) => `# ${visible(line)}`.trimEnd());
+function printMigrationScript(plan: MigrationPlan, folder: string, undo: string): string {
+  const comment = (text: string): string[] => text.split("\n").map((line) => `# ${sanitizeText(line)}`.trimEnd());
   return [
     ...comment(planText(plan)),
     "",
     ...comment(`To do it, run in this order, in ${folder}:`),
     ...plan.commands,
     "",
-    ...comment(undoText(plan, undo)),
+    ...comment(describeUndo(plan, undo)),
     "",
   ].join("\n");
 }

@@ -1,7 +1,7 @@
 /** Field managers beside the text: as data for our client's decorations, and as inlay hints for other editors. */
 import type { InlayHint } from "vscode-languageserver";
 import { endOfLine } from "../../shared/manifest/lineIndex.ts";
-import { oneLine } from "../../shared/ownership/words.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 import { type LineOwners, type LineOwnersParams, lineOwnersRequest } from "../../shared/protocol/owners.ts";
 import type { Session } from "../model/session.ts";
 import { type FeatureContext, handleRequest } from "./feature.ts";
@@ -20,7 +20,7 @@ export function handleOwners(context: FeatureContext): void {
     const found = await session.ownersIn(uri, { start, end });
     return found.map(({ offset, note, ...owners }) => ({
       ...owners,
-      ...(note !== undefined && { note: oneLine(note) }),
+      ...(note !== undefined && { note: toOneLine(note) }),
       line: document.positionAt(offset).line,
     }));
   }

@@ -3,14 +3,14 @@ import { setImmediate } from "node:timers/promises";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import type { PreviewTarget } from "../../shared/protocol/preview.ts";
 import { type ApplyUnit, createFilesUnit } from "../deployers/applyUnit.ts";
-import { codeOf, readRegularFile } from "../files/regularFile.ts";
+import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { NamedText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { identifyObject } from "../views/identity.ts";
 import { holdsFileOf, mergeResults, type SourcedPlan, type UnitResult } from "../views/unitResults.ts";
-import { pathOf } from "./editorSettings.ts";
+import { toFilePath } from "./editorSettings.ts";
 import type { FeatureContext } from "./feature.ts";
 
 export interface PlanStore {
@@ -40,7 +40,7 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
   let refreshing: Promise<unknown> = Promise.resolve();
 
   const indexOpen = (): ReadonlyMap<string, TextDocument> =>
-    new Map([...documents].map(([uri, document]) => [pathOf(uri) ?? uri, document]));
+    new Map([...documents].map(([uri, document]) => [toFilePath(uri) ?? uri, document]));
   const readText = async (file: string, open = indexOpen()): Promise<string> =>
     open.get(file)?.getText() ?? decodeText(await readRegularFile(file, maxFileBytes));
 
@@ -53,8 +53,8 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
         inputs.push({ name: file, path: file, text: await readText(file, open) });
       } catch (error) {
         const unit = only ?? createFilesUnit([file], file);
-        const reason = `${file} cannot be read (${codeOf(error)})`;
-        if (codeOf(error) !== "ENOENT") yield assemblePlan(unit, [{ gaps: [{ reason, ...unit.declaredAt }] }]);
+        const reason = `${file} cannot be read (${getErrorCode(error)})`;
+        if (getErrorCode(error) !== "ENOENT") yield assemblePlan(unit, [{ gaps: [{ reason, ...unit.declaredAt }] }]);
       }
     }
     const service = session.createService();

@@ -1,7 +1,7 @@
 /** Answers the requests of Preview Apply. */
 import { TextDocument } from "vscode-languageserver-textdocument";
 import type { NoLiveObject } from "../../shared/messages.ts";
-import { oneLine } from "../../shared/ownership/words.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 import type { ApplyPreview, ChooseParams, ChooseResult, PreviewApplyParams } from "../../shared/protocol/preview.ts";
 import type { Plan } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
@@ -33,7 +33,7 @@ export function createPreviewHandlers(session: Session, store: PlanStore, { conn
       const params = { ...target, shown: [diff] };
       const selected = selectObjects(await planPreview(params), params).find(({ id }) => id === diff);
       const finding = selected?.planned.findings.find((one) => identifyFinding(one) === problem);
-      const fix = finding?.fixes?.find((one) => oneLine(one.title) === title);
+      const fix = finding?.fixes?.find((one) => toOneLine(one.title) === title);
       if (selected === undefined || fix === undefined) return { problem: noLongerOffered };
       if (fix.copies !== undefined) return { copies: fix.copies };
 

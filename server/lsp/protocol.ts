@@ -31,7 +31,7 @@ import {
   verifyCommand,
 } from "../../shared/messages.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import { oneLine } from "../../shared/ownership/words.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { writeDocuments } from "../features/explainWrite.ts";
 import type { ExplainedWrite, LocatedFinding, LocatedFix, LocatedLens, LocatedMenu, VerifyPlan, VerifyReport } from "../model/session.ts";
@@ -70,11 +70,11 @@ export function toDiagnostic(
     code: finding.code,
     ...(page !== undefined && { codeDescription: { href: page } }),
     source: diagnosticSource,
-    message: oneLine(finding.message),
+    message: toOneLine(finding.message),
     relatedInformation: finding.related.flatMap(({ message, range, uri, closedText }) => {
       const at =
         uri === undefined ? document : closedText === undefined ? others.get(uri) : TextDocument.create(uri, "yaml", 0, closedText);
-      return at === undefined ? [] : [{ message: oneLine(message), location: { uri: at.uri, range: toProtocolRange(at, range) } }];
+      return at === undefined ? [] : [{ message: toOneLine(message), location: { uri: at.uri, range: toProtocolRange(at, range) } }];
     }),
     data: { object: finding.object, path: pathToData(finding.path), ordinal: finding.ordinal },
   };
@@ -104,7 +104,9 @@ export function isAsked({ triggerKind }: CodeActionContext): boolean {
 }
 
 /** Determines the requested code action kinds; a kind includes its sub-kinds. Without a filter, source actions are excluded. */
-export function wantedKinds(only: readonly string[] | undefined): Readonly<Record<"quickFix" | "fixAll" | "removeUnowned", boolean>> {
+export function readRequestedKinds(
+  only: readonly string[] | undefined,
+): Readonly<Record<"quickFix" | "fixAll" | "removeUnowned", boolean>> {
   const wants = (kind: string): boolean => only?.some((asked) => asked === "" || kind === asked || kind.startsWith(`${asked}.`)) === true;
   return {
     quickFix: only === undefined || wants(CodeActionKind.QuickFix),
@@ -117,7 +119,7 @@ export function wantedKinds(only: readonly string[] | undefined): Readonly<Recor
 export function toCodeAction(document: TextDocument, fix: LocatedFix, asked: readonly Diagnostic[], versioned: boolean): CodeAction {
   const keys = new Set(fix.findings.map((finding) => keyOf(toDiagnostic(document, finding))));
   return {
-    title: oneLine(fix.title),
+    title: toOneLine(fix.title),
     kind: CodeActionKind.QuickFix,
     diagnostics: asked.filter((diagnostic) => keys.has(keyOf(diagnostic))),
     isPreferred: fix.preferred,
@@ -134,7 +136,7 @@ function keyOf({ code, range }: Diagnostic): string {
 export function toFixAll(document: TextDocument, fix: LocatedFix, { versioned, previews }: FixAllOptions): CodeAction {
   const { title, version } = fix;
   if (!previews || fix.findings.length < 2) return { title, kind: fixAllKind, ...toEdit(document, fix, versioned) };
-  const params: PreviewParams = { uri: document.uri, version, title, edits: editsOf(document, fix) };
+  const params: PreviewParams = { uri: document.uri, version, title, edits: toProtocolEdits(document, fix) };
   return { title, kind: fixAllKind, command: { title, command: previewFixesCommand, arguments: [params] } };
 }
 
@@ -143,7 +145,7 @@ interface FixAllOptions {
   readonly previews: boolean;
 }
 
-export function editsOf(document: TextDocument, { edits }: Pick<LocatedFix, "edits">): TextEdit[] {
+export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedFix, "edits">): TextEdit[] {
   return edits.map(({ range, newText }) => ({ range: toProtocolRange(document, range), newText }));
 }
 
@@ -154,7 +156,7 @@ export function toEdit(
 ): Pick<CodeAction, "edit"> {
   const { otherFile } = fix;
   const edited = otherFile ? TextDocument.create(otherFile.uri ?? pathToFileURL(otherFile.path).href, "yaml", 0, otherFile.text) : document;
-  const edits = editsOf(edited, fix);
+  const edits = toProtocolEdits(edited, fix);
   const textDocument = { uri: edited.uri, version: otherFile ? null : fix.version };
   return { edit: versioned ? { documentChanges: [{ textDocument, edits }] } : { changes: { [edited.uri]: edits } } };
 }
@@ -175,7 +177,7 @@ export function toCodeLens(document: TextDocument, { range, title, opens, unit, 
       ? { command: previewApplyCommand, tooltip: "Preview the apply", arguments: [target] }
       : { command: opens === "menu" ? menuCommand : verifyCommand, arguments: [{ uri, position }] };
   // VS Code reads `$(name)` in a title as an icon.
-  return { range: { start: position, end: position }, command: { title: oneLine(title).replaceAll("$(", () => "$\u200a("), ...action } };
+  return { range: { start: position, end: position }, command: { title: toOneLine(title).replaceAll("$(", () => "$\u200a("), ...action } };
 }
 
 export function toMenu(document: TextDocument, { appliedBy, ...rest }: LocatedMenu): Menu {
@@ -196,12 +198,12 @@ export function toRuleEdits({ text, path, chosen }: RuleEditsParams): RuleEditsA
 export function toVerifyPlanAnswer(plan: VerifyPlan, position: Position): VerifyPlanAnswer {
   if ("problem" in plan) return plan;
   return {
-    question: oneLine(`Send a dry run to ${plan.context}?`),
+    question: toOneLine(`Send a dry run to ${plan.context}?`),
     detail: [
       `${plan.object} is sent to ${plan.server} as a dry run by ${plan.as}. The cluster answers what an apply would do, and changes nothing.`,
       "You are asked once per cluster, until you restart VS Code.",
     ]
-      .map(oneLine)
+      .map(toOneLine)
       .join("\n"),
     plan,
     position,
@@ -213,17 +215,17 @@ export function toComparedStates(explained: ExplainedWrite): ComparedStates {
   if ("problem" in explained) return explained;
   const { snapshot, explanation } = explained;
   const { summary, refusal, next } = explanation;
-  if (refusal !== undefined) return { problem: oneLine([`${summary}: ${refusal.message}`, ...next].join(". ")) };
+  if (refusal !== undefined) return { problem: toOneLine([`${summary}: ${refusal.message}`, ...next].join(". ")) };
   const documents = writeDocuments(snapshot, explanation);
   return documents === undefined
-    ? { problem: oneLine(summary) }
+    ? { problem: toOneLine(summary) }
     : { title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents };
 }
 
 export function toVerifyAnswer({ outcome, summary, details }: VerifyReport): VerifyAnswer {
   return {
-    summary: oneLine(summary),
-    details: details.map(oneLine),
+    summary: toOneLine(summary),
+    details: details.map(toOneLine),
     severity: outcome === "differs" || outcome === "failed" ? "warning" : "information",
   };
 }

@@ -13,10 +13,10 @@ import {
 import type { InitializationOptions } from "../../shared/messages.ts";
 import { type HostNeededParams, hostNeededNotification } from "../../shared/protocol/fetch.ts";
 import type { Cluster, Log } from "../cluster/ports.ts";
-import { safeStack } from "../common/safeStack.ts";
+import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
-import { abilitiesOf, isOurClient } from "./abilities.ts";
-import { type AllSettings, askSettings, readSettings, rootsOf, sameForAll } from "./editorSettings.ts";
+import { isOurClient, readClientAbilities } from "./abilities.ts";
+import { type AllSettings, askSettings, listWorkspaceRoots, readSettings, shareSettingsAcrossFolders } from "./editorSettings.ts";
 import { handle } from "./handlers.ts";
 import { logTo } from "./log.ts";
 import { codeActionKinds } from "./protocol.ts";
@@ -33,19 +33,19 @@ const maxSettingsMs = 2_000;
 export function serve(connection: Connection, ports: ServerPorts): void {
   const log = logTo(connection);
   connection.onInitialize((params): InitializeResult => {
-    const client = abilitiesOf(params);
+    const client = readClientAbilities(params);
     const initialized = new Promise<void>((resolve) => {
       connection.onInitialized(() => {
         if (client.watchesFiles) watchFiles(connection, log);
         resolve();
       });
     });
-    const settings = initialized.then(() => (client.configuration ? firstSettings(connection, params, log) : undefined));
+    const settings = initialized.then(() => (client.configuration ? requestInitialSettings(connection, params, log) : undefined));
     const onHostNeeded = (host: string): void => {
       if (!isOurClient(params.initializationOptions)) return;
       connection
         .sendNotification(hostNeededNotification, { host } satisfies HostNeededParams)
-        .catch((error: unknown) => log("warn", safeStack(error)));
+        .catch((error: unknown) => log("warn", formatStackWithoutMessage(error)));
     };
     const session = startSession(params, ports, settings, log, onHostNeeded);
     handle(connection, client, session, params.workspaceFolders ?? []);
@@ -77,8 +77,8 @@ async function startSession(
   const { openSession } = await import("../service/factory.ts");
   const { trusted = false, connected, contexts, settings: sent } = (params.initializationOptions ?? {}) as Partial<InitializationOptions>;
   // Load folder settings before any cluster request, since a folder may target a different cluster than the window.
-  const roots = rootsOf(params.workspaceFolders);
-  const { settings, folders } = (await asked) ?? sameForAll(readSettings(sent), roots);
+  const roots = listWorkspaceRoots(params.workspaceFolders);
+  const { settings, folders } = (await asked) ?? shareSettingsAcrossFolders(readSettings(sent), roots);
   return openSession({
     disk: {
       roots,
@@ -92,7 +92,7 @@ async function startSession(
     ...(contexts && { contexts }),
     cluster: () =>
       ports.loadCluster(log).catch((error: unknown) => {
-        log("error", `No cluster can be asked. ${safeStack(error)}`);
+        log("error", `No cluster can be asked. ${formatStackWithoutMessage(error)}`);
         throw error;
       }),
     log,
@@ -104,7 +104,11 @@ async function startSession(
 }
 
 /** Requests the settings with a timeout, after which those sent at initialization are used. */
-function firstSettings(connection: Connection, { workspaceFolders }: InitializeParams, log: Log): Promise<AllSettings | undefined> {
+function requestInitialSettings(
+  connection: Connection,
+  { workspaceFolders }: InitializeParams,
+  log: Log,
+): Promise<AllSettings | undefined> {
   const asked = askSettings(connection, workspaceFolders ?? [], log);
   const late = new Promise<undefined>((resolve) => {
     const giveUp = (): void => {
@@ -121,6 +125,6 @@ function firstSettings(connection: Connection, { workspaceFolders }: InitializeP
 function watchFiles(connection: Connection, log: Log): void {
   const watchers = [{ globPattern: "**/*.{yaml,yml,json}" }, { globPattern: "**/Kustomization" }];
   connection.client.register(DidChangeWatchedFilesNotification.type, { watchers }).catch((error: unknown) => {
-    log("warn", `Changes of files on disk are not noticed. ${safeStack(error)}`);
+    log("warn", `Changes of files on disk are not noticed. ${formatStackWithoutMessage(error)}`);
   });
 }

@@ -2,7 +2,7 @@
 import type { CancellationToken } from "vscode-languageserver";
 import { pathFromData } from "../../shared/fieldpath/pathElement.ts";
 import type { LiveObjectAnswer } from "../../shared/messages.ts";
-import { counted, oneLine } from "../../shared/ownership/words.ts";
+import { formatCount, toOneLine } from "../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../shared/protocol/preview.ts";
 import {
   type CheckProgress,
@@ -22,7 +22,7 @@ import { presentLiveObject } from "../views/liveObject.ts";
 import { buildManagerTree } from "../views/managerTree.ts";
 import { type PreviewedObject, requestDetails, selectObjects } from "../views/preview.ts";
 import { buildUnitTree } from "../views/unitTree.ts";
-import { pathOf } from "./editorSettings.ts";
+import { toFilePath } from "./editorSettings.ts";
 import type { FeatureContext } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";
 
@@ -50,7 +50,7 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
       const results = await store.listResults([...tabs, ...previewed]);
       const pulled = new Set<string>();
       for (const uri of tabs) {
-        for (const finding of await session.diagnosticsOf(uri)) pulled.add(keyOf(finding, finding.unitName ?? pathOf(uri) ?? uri));
+        for (const finding of await session.diagnosticsOf(uri)) pulled.add(keyOf(finding, finding.unitName ?? toFilePath(uri) ?? uri));
       }
       return results
         .flatMap(({ parts }) => parts)
@@ -60,7 +60,7 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
             .map((finding): UnitProblem => {
               const { code, severity, message } = finding;
               const page = client.pageOf(code);
-              return { ...toFileLocation(plan, finding), code, severity, message: oneLine(message), ...(page !== undefined && { page }) };
+              return { ...toFileLocation(plan, finding), code, severity, message: toOneLine(message), ...(page !== undefined && { page }) };
             }),
         );
     },
@@ -68,7 +68,7 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
       const planned = (await planObject(target))?.planned;
       if (planned?.states?.before === undefined) return { problem: "The live object is not available" };
       const { snapshot, states, object } = planned;
-      const [path, title] = [pathFromData(data) ?? [], oneLine(`${object.kind} ${object.name}`)];
+      const [path, title] = [pathFromData(data) ?? [], toOneLine(`${object.kind} ${object.name}`)];
       if (snapshot !== undefined && "live" in snapshot.live)
         return presentLiveObject({ ...snapshot, live: snapshot.live }, identifyObject(object), path, manager);
       // An object that the unit deletes has no manifest, and so no snapshot.
@@ -81,9 +81,9 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
       token.onCancellationRequested(() => cancel.abort());
       const onProgress = (done: number, total: number): void =>
         void connection.sendNotification(checkProgressNotification, { done, total } satisfies CheckProgress).catch(() => cancel.abort());
-      const files = uris.flatMap((uri) => pathOf(uri) ?? []);
+      const files = uris.flatMap((uri) => toFilePath(uri) ?? []);
       const plans = await store.check(files, { signal: cancel.signal, onProgress });
-      if (token.isCancellationRequested) return `cancelled after ${counted(plans.length, "unit")}, so the results are incomplete`;
+      if (token.isCancellationRequested) return `cancelled after ${formatCount(plans.length, "unit")}, so the results are incomplete`;
       return describeActions(countActions(plans)) || "no Kubernetes objects found";
     },
   };

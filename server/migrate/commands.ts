@@ -11,17 +11,17 @@ import { valueAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import {
   applyCommand,
-  commandLine,
-  fileTarget,
-  kubectl,
-  liveTarget,
-  operation,
-  resourceArgument,
+  composeCommandLine,
+  composeKubectl,
+  createPatchOperation,
+  formatResourceArgument,
+  toFileTarget,
+  toLiveTarget,
 } from "../../shared/ownership/kubectlCommands.ts";
 import { argo, flux } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { withoutInvisible } from "../common/invisible.ts";
-import { codeOf, readRegularFile } from "../files/regularFile.ts";
+import { escapeInvisible } from "../common/invisible.ts";
+import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import type { AppliedRelease } from "../model/session.ts";
 
 /** What to apply: kubectl arguments, or a chart with its Helm arguments. */
@@ -33,7 +33,7 @@ interface ChartSource {
   readonly isShortened: boolean;
 }
 
-export function chartSource({ chart, values, flags }: AppliedRelease, folder: string): ChartSource {
+export function toChartSource({ chart, values, flags }: AppliedRelease, folder: string): ChartSource {
   const files = values.filter((source) => typeof source === "string").filter((file) => path.isAbsolute(file) && !file.startsWith("/dev/"));
   const relative = (file: string): string => path.relative(folder, file) || ".";
   const isShortened = files.length < values.length || flags.some((flag) => flag.startsWith("--set"));
@@ -43,7 +43,7 @@ export function chartSource({ chart, values, flags }: AppliedRelease, folder: st
 }
 
 /** Returns the shell lines that migrate one manager's objects in an apply, or comments if there is nothing to run. */
-export function migrationCommands(
+export function composeMigrationCommands(
   source: MigrationSource,
   snapshots: readonly Snapshot[],
   { manager, force }: { readonly manager: string; readonly force: boolean },
@@ -52,28 +52,28 @@ export function migrationCommands(
   if (manager === argo) return ["# Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true"];
   if (manager === "helm-controller") return ["# Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled"];
   const chart = "chart" in source ? source : undefined;
-  if (manager === "helm") return [...new Set(snapshots.flatMap((snapshot) => helmUpgrade(snapshot, force, chart)))];
-  const target = fileTarget(snapshots);
+  if (manager === "helm") return [...new Set(snapshots.flatMap((snapshot) => composeHelmUpgrade(snapshot, force, chart)))];
+  const target = toFileTarget(snapshots);
   const command = target && applyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
   if (command === undefined) return [];
   return [...(chart === undefined ? [] : ['# Give it what "helm template" prints, as always']), command.trimEnd()];
 }
 
 /** Where only manifests were given, only the user knows the chart and its values. */
-function helmUpgrade({ live }: Snapshot, force: boolean, source: ChartSource | undefined): readonly string[] {
+function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSource | undefined): readonly string[] {
   if (live.state !== "live" || live.source.from !== "cluster") return [];
   const release = readReleaseAnnotations(live.live.object);
   if (release === undefined) return [];
   const place = [`--namespace=${release.namespace}`, `--kube-context=${live.source.context}`];
   const flags = [...place, "--server-side=true", ...(force ? ["--force-conflicts"] : [])];
-  const command = commandLine(["helm", "upgrade", release.name, ...(source?.chart ?? ["CHART"]), ...flags]);
+  const command = composeCommandLine(["helm", "upgrade", release.name, ...(source?.chart ?? ["CHART"]), ...flags]);
   if (command === undefined) return [];
   if (source === undefined) return ["# Put your chart and its values in the place of CHART, as always", command.trimEnd()];
   return [...(source.isShortened ? ["# Add your other values, as always"] : []), command.trimEnd()];
 }
 
 /** Returns one sentence per tool on the extra steps needed to restore its previous behaviour. */
-export function wayBack(moving: readonly { readonly as?: string }[]): readonly string[] {
+export function describeRollbackSteps(moving: readonly { readonly as?: string }[]): readonly string[] {
   const managers = new Set(moving.map(({ as }) => as));
   const advice = [...managers].flatMap((manager) => {
     if (manager === undefined || manager === kubectlManager) return [];
@@ -87,12 +87,12 @@ export function wayBack(moving: readonly { readonly as?: string }[]): readonly s
 }
 
 /** Returns the command that restores an object's current managedFields; undefined if its cluster is unknown. */
-export function undoCommand(snapshot: Snapshot): string | undefined {
-  const target = liveTarget(snapshot);
+export function composeUndoCommand(snapshot: Snapshot): string | undefined {
+  const target = toLiveTarget(snapshot);
   if (target?.source.from !== "cluster") return undefined;
   const records = valueAt(target.live.object, "metadata", "managedFields") ?? [new Map()];
-  const command = kubectl(target, ["patch", resourceArgument(target), "--type=json", "--patch-file=/dev/stdin"]);
-  const patch = withoutInvisible(printJson([operation("replace", ["metadata", "managedFields"], records)]));
+  const command = composeKubectl(target, ["patch", formatResourceArgument(target), "--type=json", "--patch-file=/dev/stdin"]);
+  const patch = escapeInvisible(printJson([createPatchOperation("replace", ["metadata", "managedFields"], records)]));
   // Use a here-document, since managedFields can exceed the argument size limit.
   return command && `${command.trimEnd()} <<'END'\n${patch}\nEND\n`;
 }
@@ -104,7 +104,7 @@ export async function writeUndo(
 ): Promise<{ readonly name: string } | { readonly problem: string }> {
   if (commands.reduce((sum, { length }) => sum + length, 0) > maxLength)
     return { problem: "the managedFields of so many objects don't fit into one file: migrate fewer at a time" };
-  const text = `${undoHead}${wayBack(objects)
+  const text = `${undoHead}${describeRollbackSteps(objects)
     .map((line) => `# ${line}\n`)
     .join("")}${commands.join("")}`;
   const names = name === undefined ? defaultNames : [name];
@@ -114,7 +114,7 @@ export async function writeUndo(
       await writeFile(file, text, { flag: "wx" });
       return { name: candidate };
     } catch (error) {
-      if (codeOf(error) !== "EEXIST")
+      if (getErrorCode(error) !== "EEXIST")
         return { problem: `cannot write ${candidate}: ${error instanceof Error ? error.message : String(error)}` };
       if (await holds(file, text)) return { name: candidate };
     }

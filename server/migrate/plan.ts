@@ -5,22 +5,22 @@
 
 import path from "node:path";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { commandLine } from "../../shared/ownership/kubectlCommands.ts";
-import { conflictsWithItselfOnly, type Migration, migrationOf, type NoMigration } from "../../shared/ownership/migration.ts";
-import { outcomeOf } from "../../shared/ownership/outcome.ts";
+import { composeCommandLine } from "../../shared/ownership/kubectlCommands.ts";
+import { conflictsWithItselfOnly, type Migration, type NoMigration, predictMigration } from "../../shared/ownership/migration.ts";
+import { getOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted, keyName, oneLine, plural } from "../../shared/ownership/words.ts";
+import { formatCount, formatObjectKey, pluralize, toOneLine } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { groupBy } from "../common/groupBy.ts";
-import { migrationTexts } from "../features/migration.ts";
+import { describeMigrationEffects } from "../features/migration.ts";
 import type { Plan } from "../model/plan.ts";
 import { listSentObjects, type SentObject } from "../plan/summary.ts";
-import { chartSource, type MigrationSource, migrationCommands, undoCommand, wayBack } from "./commands.ts";
+import { composeMigrationCommands, composeUndoCommand, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
 
 /** The plan retains no live objects, since there may be thousands. */
 export interface MigrationPlan {
   /** The objects that were applied client-side. */
-  readonly objects: readonly MovingObject[];
+  readonly objects: readonly MigratedObject[];
   /** The number of objects whose live state could not be read. */
   readonly unread: number;
   /** The numbers of objects absent from and present in the cluster. */
@@ -32,7 +32,7 @@ export interface MigrationPlan {
   readonly undo: readonly string[];
 }
 
-export interface MovingObject {
+export interface MigratedObject {
   readonly file: string;
   readonly object: ObjectKey;
   /** The field manager after the migration. */
@@ -70,26 +70,26 @@ export function planMigration(plan: Plan, { folder, isForced, nameOf }: Migratio
   const applies: MigrationPlan[] = [];
   if (root !== undefined && isRendered) {
     const name = path.relative(folder, root) || ".";
-    applies.push(planApply(name, release ? chartSource(release, folder) : ["-k", name], snapshotsOf(objects), isForced));
+    applies.push(planApply(name, release ? toChartSource(release, folder) : ["-k", name], snapshotsOf(objects), isForced));
   } else {
     for (const [name, ofFile] of groupBy(objects, ({ file }) => nameOf(file)))
       applies.push(planApply(name, ["-f", name === "<stdin>" ? "-" : name], snapshotsOf(ofFile), isForced));
   }
-  const all = combined(applies);
+  const all = mergeMigrationPlans(applies);
   // A unit that could not be rendered must not end in "Nothing to migrate".
   return objects.length === 0 ? { ...all, unread: plan.gaps.length } : all;
 }
 
 function planApply(name: string, source: MigrationSource, snapshots: readonly Snapshot[], isForced: boolean): MigrationPlan {
   const found = snapshots.flatMap((snapshot) => {
-    const move = migrationOf(snapshot);
-    return move === undefined ? [] : [{ snapshot, move: isForced && !("problem" in move) ? forced(move) : move }];
+    const move = predictMigration(snapshot);
+    return move === undefined ? [] : [{ snapshot, move: isForced && !("problem" in move) ? forceMigration(move) : move }];
   });
   const moves = found.flatMap(({ move }) => ("problem" in move ? [] : [move]));
   const managers = [...new Set(moves.map(({ applier }) => applier.manager))];
   // The same command also applies the objects that don't migrate, so forcing must not take any of their fields.
   const isCalm = snapshots.every((snapshot) => found.some((one) => one.snapshot === snapshot) || isWithoutConflict(snapshot));
-  const undo = found.flatMap(({ snapshot }) => undoCommand(snapshot) ?? []);
+  const undo = found.flatMap(({ snapshot }) => composeUndoCommand(snapshot) ?? []);
   // Offer no commands unless every object has an undo command.
   const commands =
     undo.length < found.length
@@ -97,10 +97,10 @@ function planApply(name: string, source: MigrationSource, snapshots: readonly Sn
       : managers.flatMap((manager) => {
           const own = moves.filter(({ applier }) => applier.manager === manager);
           const force = own.some(({ applier }) => applier.force) || (isCalm && isForceHarmless(own));
-          return migrationCommands(source, snapshots, { manager, force });
+          return composeMigrationCommands(source, snapshots, { manager, force });
         });
   return {
-    objects: found.map(({ snapshot, move }) => movingObject(name, snapshot, move)),
+    objects: found.map(({ snapshot, move }) => toMigratedObject(name, snapshot, move)),
     unread: snapshots.filter(({ live }) => live.state !== "live" && live.state !== "absent").length,
     absent: snapshots.filter(({ live }) => live.state === "absent").length,
     live: snapshots.filter(({ live }) => live.state === "live").length,
@@ -116,10 +116,10 @@ function isForceHarmless(moves: readonly Migration[]): boolean {
 }
 
 function isWithoutConflict(snapshot: Snapshot): boolean {
-  return ["creates", "changes", "unchanged"].includes(outcomeOf(snapshot).verdict ?? "");
+  return ["creates", "changes", "unchanged"].includes(getOutcome(snapshot).verdict ?? "");
 }
 
-export function combined(plans: readonly MigrationPlan[]): MigrationPlan {
+export function mergeMigrationPlans(plans: readonly MigrationPlan[]): MigrationPlan {
   const sumOf = (count: "unread" | "absent" | "live"): number => plans.reduce((sum, plan) => sum + plan[count], 0);
   return {
     objects: plans.flatMap(({ objects }) => objects),
@@ -131,15 +131,15 @@ export function combined(plans: readonly MigrationPlan[]): MigrationPlan {
   };
 }
 
-function forced(move: Migration): Migration {
+function forceMigration(move: Migration): Migration {
   return { ...move, applier: { ...move.applier, force: true } };
 }
 
-function movingObject(file: string, snapshot: Snapshot, move: Migration | NoMigration): MovingObject {
+function toMigratedObject(file: string, snapshot: Snapshot, move: Migration | NoMigration): MigratedObject {
   const { apiVersion, kind, namespace, name = "" } = snapshot.object;
   const object = { apiVersion, kind, namespace, name };
   if ("problem" in move) {
-    const why = oneLine(move.problem);
+    const why = toOneLine(move.problem);
     const said = move.isRefused ? { summary: [why], refused: why } : { summary: [`not checked: ${why}`], notPredicted: why };
     return { file, object, ...said, conflicts: [], takenOver: [], removed: [], changed: [] };
   }
@@ -148,7 +148,7 @@ function movingObject(file: string, snapshot: Snapshot, move: Migration | NoMigr
     file,
     object,
     as: applier.manager,
-    summary: migrationTexts(snapshot, move),
+    summary: describeMigrationEffects(snapshot, move),
     conflicts: applier.force === true || conflictsWithItselfOnly(move) ? [] : conflicts.map(({ path }) => printPath(path)),
     takenOver: taken.map(({ manager }) => manager),
     removed: removed.map(({ path }) => printPath(path)),
@@ -157,13 +157,13 @@ function movingObject(file: string, snapshot: Snapshot, move: Migration | NoMigr
 }
 
 /** Whether the migration would conflict, remove fields or be rejected. */
-export function isHarmed({ conflicts, removed, refused }: MovingObject): boolean {
+export function isHarmed({ conflicts, removed, refused }: MigratedObject): boolean {
   return conflicts.length + removed.length > 0 || refused !== undefined;
 }
 
 /** Formats the plan: the verdict first, then the affected objects. */
 export function planText({ objects, unread, absent, live }: MigrationPlan): string {
-  const unknown = `${counted(unread, "object")} could not be read`;
+  const unknown = `${formatCount(unread, "object")} could not be read`;
   if (absent > 0 && live + unread === 0)
     return "Nothing to migrate: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
   if (objects.length === 0)
@@ -171,17 +171,17 @@ export function planText({ objects, unread, absent, live }: MigrationPlan): stri
   const told = objects.filter((object) => isHarmed(object) || object.notPredicted !== undefined);
   const others = objects.length - told.length;
   return [
-    verdictOn(objects),
-    ...told.map(({ file, object, summary }) => [`${file}: ${keyName(object)}`, ...summary.map((text) => `  ${text}`)].join("\n")),
-    ...(told.length > 0 && others > 0 ? [`${counted(others, "other object")} ${plural(others, "keeps", "keep")} all fields`] : []),
+    describeMigrationVerdict(objects),
+    ...told.map(({ file, object, summary }) => [`${file}: ${formatObjectKey(object)}`, ...summary.map((text) => `  ${text}`)].join("\n")),
+    ...(told.length > 0 && others > 0 ? [`${formatCount(others, "other object")} ${pluralize(others, "keeps", "keep")} all fields`] : []),
     ...(unread > 0 ? [unknown] : []),
   ].join("\n\n");
 }
 
 /** Formats the verdict, such as "The migration to server-side apply will remove fields from 3 of 12 objects". */
-export function verdictOn(objects: readonly MovingObject[]): string {
-  const count = (isMeant: (object: MovingObject) => boolean): number => objects.filter(isMeant).length;
-  const all = counted(objects.length, "object");
+export function describeMigrationVerdict(objects: readonly MigratedObject[]): string {
+  const count = (isMeant: (object: MigratedObject) => boolean): number => objects.filter(isMeant).length;
+  const all = formatCount(objects.length, "object");
   const extent = (preposition: string, some: number): string => (objects.length === 1 ? "" : ` ${preposition} ${some} of ${all}`);
   const losing = count(({ removed }) => removed.length > 0);
   const failing = count(({ conflicts }) => conflicts.length > 0);
@@ -197,10 +197,10 @@ export function verdictOn(objects: readonly MovingObject[]): string {
 }
 
 /** Explains how to undo the migration with the written script. */
-export function undoText({ objects }: MigrationPlan, file: string): string {
+export function describeUndo({ objects }: MigrationPlan, file: string): string {
   return [
-    `To undo it afterwards, run: ${commandLine(["sh", file])?.trimEnd() ?? `sh ${file}`}`,
+    `To undo it afterwards, run: ${composeCommandLine(["sh", file])?.trimEnd() ?? `sh ${file}`}`,
     "That restores managedFields, but not removed values.",
-    ...wayBack(objects),
+    ...describeRollbackSteps(objects),
   ].join("\n");
 }

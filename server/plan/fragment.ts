@@ -42,7 +42,7 @@ export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]
 }
 
 /** The name by which a plan refers to a file. */
-export function locationOf({ path, uri }: Pick<OpenFile, "path" | "uri">): string {
+export function getPlanFileName({ path, uri }: Pick<OpenFile, "path" | "uri">): string {
   return path ?? uri;
 }
 

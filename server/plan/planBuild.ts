@@ -1,9 +1,9 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
-import { counted, keyName } from "../../shared/ownership/words.ts";
+import { formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
-import { type Refusal, sourceAt } from "../render/model.ts";
+import { findFieldSource, type Refusal } from "../render/model.ts";
 import type { Build } from "../units/builds.ts";
 import { locateFinding, locateOrigin } from "../units/sourceLocations.ts";
 import { type PlanContext, type PlanFragment, selectFixes } from "./fragment.ts";
@@ -16,7 +16,7 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
     locateObject: (document) => locateOrigin(build, document),
     locateField(document, { kind }, path) {
       const object = objects[document];
-      const source = object && sourceAt(object, path, kind.type);
+      const source = object && findFieldSource(object, path, kind.type);
       return source && { file: source.file, range: source.key ?? source.value };
     },
     locateFinding: (finding) => locateFinding(context.analysis, build, finding),
@@ -42,7 +42,7 @@ export function listOmitted({ unit, omittedObjects = 0 }: RenderedUnit): Plan["g
   if (omittedObjects === 0) return [];
   return [
     {
-      reason: `${unit.name} also applies ${counted(omittedObjects, "object")} from other files`,
+      reason: `${unit.name} also applies ${formatCount(omittedObjects, "object")} from other files`,
       isOutsideOpenFile: true,
       nextStep: openOthers,
       ...unit.declaredAt,
@@ -67,7 +67,7 @@ function reportStoredValues(
   // The defaults agree with another manager, so only a stored value can tell whether Helm conflicts with it.
   const displaced = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
   if (displaced !== undefined) {
-    const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${keyName(displaced.object)}`;
+    const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(displaced.object)}`;
     return { notes: [], gaps: [{ reason, nextStep, ...unit.declaredAt }] };
   }
   const isSettled = ({ action, otherWrites }: PlannedObject): boolean =>
@@ -81,7 +81,7 @@ function listMissingKeys(objects: readonly PlannedObject[]): Plan["gaps"] {
   if (!objects.some(({ readableRelease }) => readableRelease !== undefined)) return [];
   return objects.flatMap(({ missingKey, object, file, range }) => {
     if (missingKey === undefined) return [];
-    const reason = `the upgrade may fail: the chart looks for ${missingKey} in ${keyName(object)}, and it is not there`;
+    const reason = `the upgrade may fail: the chart looks for ${missingKey} in ${formatObjectKey(object)}, and it is not there`;
     return { reason, nextStep: "Try helm upgrade --dry-run=server", file, range };
   });
 }

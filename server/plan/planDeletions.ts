@@ -2,8 +2,8 @@ import { decodeLive } from "../../shared/ownership/snapshot.ts";
 import { locateRemoval } from "../analysis/removalFindings.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
-import { byDataLoss } from "../rules/removesObject.ts";
-import { locationOf, type PlanContext, type PlanFragment } from "./fragment.ts";
+import { sortByDataLoss } from "../rules/removesObject.ts";
+import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 
 /** `applied`: the plain file or the rendering that is analyzed. `texts`: the unit's files. */
 export function planDeletions(
@@ -15,7 +15,7 @@ export function planDeletions(
   const removals = pruning.of(applied);
   if (removals === undefined) return {};
   const files = new Map([...new Set(removals.objects.map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]));
-  const objects = removals.objects.toSorted(byDataLoss).map((removal): PlannedObject => {
+  const objects = removals.objects.toSorted(sortByDataLoss).map((removal): PlannedObject => {
     const { key, live, keptBecause, file, successor } = removal;
     const finding = successor === undefined ? locateRemoval(files.get(file) ?? applied, removal) : undefined;
     const findings = finding === undefined ? [] : [{ ...finding, file, related: [] }];
@@ -36,6 +36,6 @@ export function planDeletions(
   const outcomes = gap === undefined ? [] : analysis.of(applied).flatMap((document) => document.outcomes);
   // Where no object could be checked, the plan says so already.
   if (gap === undefined || (outcomes.length > 0 && outcomes.every((outcome) => outcome?.action === "notChecked"))) return { objects };
-  const location = applied.unit?.declaredAt ?? { file: locationOf(applied), range: { start: 0, end: 0 } };
+  const location = applied.unit?.declaredAt ?? { file: getPlanFileName(applied), range: { start: 0, end: 0 } };
   return { objects, gaps: [{ ...gap, reason: `deletions were not checked: ${gap.reason}`, ...location }] };
 }

@@ -3,14 +3,14 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { findingsIn, moved } from "../analysis/locations.ts";
+import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { LocatedFinding } from "../model/session.ts";
-import { locationOf, type PlanContext, type PlanFragment, selectFixes } from "./fragment.ts";
-import { skippedIn } from "./skipping.ts";
+import { getPlanFileName, type PlanContext, type PlanFragment, selectFixes } from "./fragment.ts";
+import { listSkippedDocuments } from "./skipping.ts";
 import { predictStates } from "./states.ts";
 
 /** From the analyzed text to the user's files. `document` is the index of a YAML document in that text. */
@@ -35,7 +35,7 @@ export function planFile(
     const verified = context.dryRunOf(object);
     const planned: PlannedObject = {
       ...(verified?.accepted === false ? asRefused(outcome) : outcome),
-      ...sourceMap.locateObject(document, moved(object.range, object.part.start)),
+      ...sourceMap.locateObject(document, shiftRange(object.range, object.part.start)),
       object: object.summary.key,
       findings,
       ...(verified && { verified }),
@@ -53,8 +53,8 @@ export function planFile(
   const analyzed = analysis.of(file);
   const objects: PlannedObject[] = [];
   const skipped = file.parts.flatMap((part, document) => {
-    const findings = findingsIn(analyzed[document], part, document);
-    const reasons = skippedIn(sources, file, part, undefined);
+    const findings = locateDocumentFindings(analyzed[document], part, document);
+    const reasons = listSkippedDocuments(sources, file, part, undefined);
     const byRange = new Map(reasons.map((one) => [one.range.start, one]));
     const listed = new Set<unknown>();
     for (const object of analysis.objects(file, part)) {
@@ -94,14 +94,14 @@ function asUnnamed(
 }
 
 function createIdentityMap(context: PlanContext, open: OpenFile): SourceMap {
-  const file = locationOf(open);
+  const file = getPlanFileName(open);
   const starts = open.parts.map(({ start }) => start);
   return {
     texts: new Map([[file, open.text]]),
     locateObject: (_, range) => ({ file, range }),
     locateField(document, { object, kind }, path) {
       const found = locate(object, path, kind.type).at(-1);
-      return found && { file, range: moved(found.key ?? found.value, starts[document] ?? 0) };
+      return found && { file, range: shiftRange(found.key ?? found.value, starts[document] ?? 0) };
     },
     locateFinding: (finding) => ({
       ...finding,

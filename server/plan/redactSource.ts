@@ -3,10 +3,10 @@ import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { maskSecret, saysSecret } from "../../shared/ownership/secrets.ts";
+import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
 import { targetOf, type YamlNode } from "../../shared/yaml/node.ts";
 
-export function withoutSecrets(text: string): string {
+export function redactSecrets(text: string): string {
   const documents = splitDocuments(text).map((document) => document.text);
   return documents.map((document) => (/secret|\\/i.test(document) ? hide(document) : document)).join("");
 }
@@ -14,10 +14,10 @@ export function withoutSecrets(text: string): string {
 function hide(text: string): string {
   const { kind, objects } = parseDocument(text);
   if (kind !== "objects") return mayBeSecret(text) ? dotted(text, { shown: [], hidden: [] }) : text;
-  const found: Found = { shown: [], hidden: [] };
+  const found: RedactionRanges = { shown: [], hidden: [] };
   let holdsSecret = false;
   for (const { source, value } of objects) {
-    const masked = maskSecret(value, String, saysSecret(source.root));
+    const masked = maskSecret(value, String, mentionsSecretKind(source.root));
     if (masked === value) found.shown.push({ start: startOfItem(text, source.root.start), end: source.root.end });
     else {
       holdsSecret = true;
@@ -39,14 +39,14 @@ function mayBeSecret(text: string): boolean {
   return /\bSecret\b|[sS]tring[dD]ata|secretGenerator/.test(text) || /\bkind\b.{0,100}(?:secret|\\)/i.test(text);
 }
 
-interface Found {
+interface RedactionRanges {
   readonly shown: Range[];
   /** What aliases in hidden places stand for; wins. */
   readonly hidden: Range[];
 }
 
 /** Shows keys and what masking leaves as it is. */
-function sort(node: YamlNode, value: Value, masked: Value, found: Found): void {
+function sort(node: YamlNode, value: Value, masked: Value, found: RedactionRanges): void {
   if (node.kind === "map" && isMap(value) && isMap(masked)) {
     // Of a key that is written twice only the last value was compared.
     const last = new Map(node.entries.map((entry) => [entry.name, entry]));
@@ -64,12 +64,12 @@ function sort(node: YamlNode, value: Value, masked: Value, found: Found): void {
   else hideTargets(node, found);
 }
 
-function hideTargets(node: YamlNode, found: Found): void {
+function hideTargets(node: YamlNode, found: RedactionRanges): void {
   if (node.kind === "alias") found.hidden.push(targetOf(node));
   else if (node.kind !== "scalar") for (const { value } of node.entries) hideTargets(value, found);
 }
 
-function dotted(text: string, { shown, hidden }: Found): string {
+function dotted(text: string, { shown, hidden }: RedactionRanges): string {
   const isShown = new Uint8Array(text.length).fill(0);
   if (text.startsWith("---")) isShown.fill(1, 0, 3);
   for (const { start, end } of shown) isShown.fill(1, start, end);

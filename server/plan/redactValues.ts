@@ -7,12 +7,12 @@ import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
 import type { PlannedFinding } from "../model/plan.ts";
-import { withoutSecrets } from "./redactSource.ts";
+import { redactSecrets } from "./redactSource.ts";
 
-type Marked = Pick<PlannedFinding, "range" | "object">;
+type FindingRange = Pick<PlannedFinding, "range" | "object">;
 
 /** The text of a file as code frames may show it, given the findings that stand in it. */
-export function redactForFrames(file: string, text: string, findings: readonly Marked[]): string {
+export function redactForFrames(file: string, text: string, findings: readonly FindingRange[]): string {
   let end = 0;
   const documents = splitDocuments(text).map(({ text: document }) => {
     const start = end;
@@ -23,7 +23,7 @@ export function redactForFrames(file: string, text: string, findings: readonly M
     const isValuesFile = kind === "other" && !kustomizationNames.includes(path.basename(file));
     const feedsOthers = own.some(({ object }) => objects.length > 0 && objects.every(({ kind }) => kind !== object.kind));
     if (isValuesFile) return showMarkedValues(document, start, own);
-    return feedsOthers || inlineValues.test(document) ? showMarkedValues(withoutSecrets(document), start, own) : withoutSecrets(document);
+    return feedsOthers || inlineValues.test(document) ? showMarkedValues(redactSecrets(document), start, own) : redactSecrets(document);
   });
   return documents.join("");
 }
@@ -31,7 +31,7 @@ export function redactForFrames(file: string, text: string, findings: readonly M
 /** Kinds and keys under which deployers and kustomize take values or variables. */
 const inlineValues = /\b(?:HelmRelease|HelmChart|HelmChartConfig|ApplicationSet)\b|\b(?:helm|valuesInline|substitute|values\.ya?ml)["']?:/;
 
-function showMarkedValues(text: string, offset: number, findings: readonly Marked[]): string {
+function showMarkedValues(text: string, offset: number, findings: readonly FindingRange[]): string {
   let next = offset;
   const lines = text.split("\n").map((line) => {
     const start = next;

@@ -2,7 +2,7 @@
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { describeController } from "../deployers/deployer.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
-import { foundInText } from "../rules/check.ts";
+import { createTextFinding } from "../rules/check.ts";
 import { releaseOwnership } from "../rules/releaseOwnership.ts";
 import { describeSharedObject, sharedObject } from "../rules/sharedObject.ts";
 
@@ -20,7 +20,7 @@ export function createSharedCreationCheck(configOf: (file: string) => Pick<Snaps
     // Units of one name are variants for different clusters.
     if (creator === unit) return planned;
     const found = { ...describeSharedObject(object.kind, creator), range: { start: range.start, end: range.start } };
-    const finding = foundInText({ ...configOf(file), text: "" }, sharedObject, found);
+    const finding = createTextFinding({ ...configOf(file), text: "" }, sharedObject, found);
     return finding === undefined ? planned : { ...planned, findings: [...planned.findings, { ...finding, object, file, related: [] }] };
   }
 

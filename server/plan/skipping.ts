@@ -1,10 +1,10 @@
 /** Why a document, or an object in it, is not checked: one sentence each. */
 
-import { type LineIndex, lineIndex } from "../../shared/manifest/lineIndex.ts";
+import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { readPathRules } from "../../shared/manifest/pathRules.ts";
 import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
-import { moved } from "../analysis/locations.ts";
+import { shiftRange } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
@@ -12,10 +12,10 @@ import type { FileRole } from "../files/files.ts";
 import { isReadOnlyView } from "../live/dumps.ts";
 import type { SkippedDocument } from "../model/session.ts";
 
-export const notChecked = (reason: string): string => `Not checked: ${reason}`;
+export const formatNotChecked = (reason: string): string => `Not checked: ${reason}`;
 
 /** `problem`: why nobody knows what is built of the file. */
-export function skippedIn(
+export function listSkippedDocuments(
   { documentCache, live }: Pick<SnapshotSources, "documentCache" | "live">,
   file: OpenFile,
   part: YamlDocument,
@@ -23,29 +23,29 @@ export function skippedIn(
 ): readonly SkippedDocument[] {
   const { kind, objects, ranges } = documentCache.summary(part);
   const whole: Range = { start: part.start, end: part.start + part.text.length };
-  if (file.role.kind === "rules") return rulesSkipped(file);
+  if (file.role.kind === "rules") return listSkippedConfig(file);
   if (kind === "empty") return [];
   const misconfigured = file.role.kind === "misconfigured";
-  const ofFile = problem ?? roleReason(file.role);
+  const ofFile = problem ?? describeSkippedRole(file.role);
   if (ofFile !== undefined && (kind === "objects" || (kind !== "broken" && !misconfigured))) {
     const isApplied = problem !== undefined || ["overlayInput", "template", "unread"].includes(file.role.kind);
     return [{ range: whole, reason: ofFile, broken: misconfigured, isApplied }];
   }
   if (kind !== "objects") {
     const broken = kind === "broken";
-    return [{ range: whole, reason: documentReason(documentCache, file, part), broken, isApplied: !broken && kind !== "other" }];
+    return [{ range: whole, reason: describeSkippedDocument(documentCache, file, part), broken, isApplied: !broken && kind !== "other" }];
   }
   return objects.flatMap((object, item) => {
     const isView = isReadOnlyView(live, file, object) || file.role.kind === "savedLive";
     const reason = isView ? "this is a live object" : object.nameless;
     // A hook, or what gets its name from the server, is new each time.
     const isApplied = !isView && Object.values(object.key).some((name = "") => isPlaceholderName(name));
-    return reason === undefined ? [] : [{ range: moved(ranges[item] ?? whole, part.start), reason, broken: false, isApplied }];
+    return reason === undefined ? [] : [{ range: shiftRange(ranges[item] ?? whole, part.start), reason, broken: false, isApplied }];
   });
 }
 
 /** A `.field-ownership.yaml` is passed over in silence, unless it is wrong. */
-function rulesSkipped(file: OpenFile): readonly SkippedDocument[] {
+function listSkippedConfig(file: OpenFile): readonly SkippedDocument[] {
   const errors = readPathRules(file.text).problems.filter(({ severity }) => severity === "error");
   return errors.map(({ range, message }) => ({
     range,
@@ -55,7 +55,7 @@ function rulesSkipped(file: OpenFile): readonly SkippedDocument[] {
 }
 
 /** Why nothing of a file is checked; undefined for manifests. */
-export function roleReason(role: FileRole): string | undefined {
+export function describeSkippedRole(role: FileRole): string | undefined {
   switch (role.kind) {
     case "overlayInput":
       return `input of the overlay ${role.of}, which changes it before it is applied`;
@@ -80,7 +80,7 @@ export function roleReason(role: FileRole): string | undefined {
   }
 }
 
-function documentReason(documentCache: DocumentCache, file: OpenFile, part: YamlDocument): string {
+function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, part: YamlDocument): string {
   const { kind, problems } = documentCache.written(part);
   switch (kind) {
     case "template":
@@ -102,7 +102,7 @@ function documentReason(documentCache: DocumentCache, file: OpenFile, part: Yaml
 }
 
 function atLine({ parts, text }: OpenFile, offset: number, problem: string): string {
-  const lines = indexes.get(parts) ?? lineIndex(text);
+  const lines = indexes.get(parts) ?? createLineIndex(text);
   indexes.set(parts, lines);
   return `line ${lines.positionAt(offset).line + 1}: ${problem}`;
 }

@@ -1,19 +1,19 @@
 /** A plan's view of its source files. The raw texts stay in here: readers get positions and redacted lines. */
 
-import { type LineIndex, lineIndex } from "../../shared/manifest/lineIndex.ts";
+import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { PlannedObject, SourceTexts } from "../model/plan.ts";
 import { redactForFrames } from "./redactValues.ts";
 
 export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
   const findingsIn = (file: string) => objects.flatMap(({ findings }) => findings.filter((finding) => finding.file === file));
-  const indexOf = cacheByFile((file) => lineIndex(texts.get(file) ?? ""));
+  const indexOf = cacheByFile((file) => createLineIndex(texts.get(file) ?? ""));
   return {
     files: [...texts.keys()],
     positionAt: (file, offset) => indexOf(file).positionAt(offset),
     isCurrent: (file, text) => texts.get(file) === text,
     redactedLines: cacheByFile((file) => {
       const text = texts.get(file) ?? "";
-      return lineIndex(redactForFrames(file, text, findingsIn(file)));
+      return createLineIndex(redactForFrames(file, text, findingsIn(file)));
     }),
   };
 }

@@ -5,8 +5,8 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { withDefaults } from "../../shared/ownership/defaults.ts";
 import { predict } from "../../shared/ownership/predict.ts";
-import { hiddenAsData } from "../../shared/ownership/secrets.ts";
-import { deployedObject } from "../../shared/ownership/sentObject.ts";
+import { convertMaskedStringData } from "../../shared/ownership/secrets.ts";
+import { getDeployedObject } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findUnknownInput } from "../../shared/ownership/unknownInputs.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
@@ -32,9 +32,11 @@ function predictAfter(snapshot: Snapshot, before: ObjectState | undefined): Obje
   const state = byForce?.verdict === "accepted" ? byForce : result;
   if (state === undefined) {
     if (verdict === "unchanged") return before;
-    return snapshot.live.state === "absent" ? { object: hiddenAsData(deployedObject(snapshot)), managedFields: [] } : undefined;
+    return snapshot.live.state === "absent"
+      ? { object: convertMaskedStringData(getDeployedObject(snapshot)), managedFields: [] }
+      : undefined;
   }
-  const merged = hiddenAsData(state.object);
+  const merged = convertMaskedStringData(state.object);
   // The server fills defaults in again: without them a diff would show removals that never happen.
   const object = before === undefined ? merged : withDefaults(snapshot, [], merged, before.object).value;
   return { object, managedFields: state.managedFields };

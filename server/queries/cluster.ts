@@ -1,12 +1,12 @@
 /** Queries about the cluster's side of an object: its live state, its Helm release, dry runs and predicted writes. */
 
-import { bundledKindCalled } from "../../shared/schema/kindNames.ts";
+import { findBundledKindByName } from "../../shared/schema/kindNames.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { findReadableRelease } from "../live/releases.ts";
 import type { Session } from "../model/session.ts";
 import { noObjectHere, type QueryContext } from "./context.ts";
-import { liveDocumentOf, previewMigration } from "./liveDocuments.ts";
-import { failed } from "./verifications.ts";
+import { openLiveDocument, previewMigration } from "./liveDocuments.ts";
+import { createFailedReport } from "./verifications.ts";
 import { explainGivenWrite } from "./writes.ts";
 
 export type ClusterQueries = Pick<
@@ -33,14 +33,14 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
         const whole = builds.of(file)?.file ?? file;
         const object = place?.object ?? listObjects(analysis, whole).find(({ summary }) => summary.id === which);
         if (object === undefined) return { problem: noObjectHere };
-        return liveDocumentOf(analysis, sources, object, place && place.offset - object.part.start, manager);
+        return openLiveDocument(analysis, sources, object, place && place.offset - object.part.start, manager);
       }),
     findKind: (uri, type) =>
       ofFile(
         uri,
         undefined,
         async ({ target }) =>
-          bundledKindCalled(type) ?? (await clusters.loadAllowed())?.kindCalled(target, type, new AbortController().signal),
+          findBundledKindByName(type) ?? (await clusters.loadAllowed())?.kindCalled(target, type, new AbortController().signal),
       ),
     migrationAt: (uri, offset) =>
       ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),
@@ -55,7 +55,8 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
     explainWriteAt: (uri, offset, write) =>
       ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => explainGivenWrite(analysis, sources, object, write)),
     verifyPlanAt: (uri, offset) => ofObjectAt(uri, offset, { problem: noObjectHere }, verifications.plan),
-    verifyAt: (uri, offset, agreed) => ofObjectAt(uri, offset, failed(noObjectHere), (object) => verifications.run(object, agreed)),
+    verifyAt: (uri, offset, agreed) =>
+      ofObjectAt(uri, offset, createFailedReport(noObjectHere), (object) => verifications.run(object, agreed)),
     async targetOf(uri) {
       const file = open.get(uri);
       return file === undefined ? { problem: "The document is not open" } : clusters.targetOf(file.target);

@@ -2,7 +2,7 @@
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Analysis, PartFinding } from "../analysis/analysis.ts";
 import type { ChangeEvents } from "../analysis/changeEvents.ts";
-import { objectAt } from "../analysis/fileObjects.ts";
+import { findObjectAt } from "../analysis/fileObjects.ts";
 import { touches } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
@@ -12,8 +12,8 @@ import type { Files } from "../files/files.ts";
 import type { Clusters } from "../live/clusters.ts";
 import type { Releases } from "../live/releases.ts";
 import type { Build, Builds } from "../units/builds.ts";
-import { type BuiltPlace, builtAt } from "../units/sourceHover.ts";
-import { findingsFrom } from "../units/sourceLocations.ts";
+import { type BuiltPlace, findRenderedFieldAt } from "../units/sourceHover.ts";
+import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import type { Verifications } from "./verifications.ts";
 
 export const noObjectHere = "There is no Kubernetes object here";
@@ -68,7 +68,7 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
     const left = isFinished ? 0 : file.editedAt + calmMs - performance.now();
     if (left <= 0) documentCache.paused(file);
     await analysis.bringUpToDate(file);
-    const early = left <= 0 ? [] : halfTyped(analysis, file);
+    const early = left <= 0 ? [] : listUnfinishedDocuments(analysis, file);
     if (early.length === 0) return;
     documentCache.hold(file, early);
     changeEvents.noteLater(file.uri, left);
@@ -82,14 +82,14 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
 
   function buildAt(file: OpenFile, offset: number): Build | undefined {
     const place = { start: offset, end: offset };
-    const isFound = (build: Build): boolean => findingsFrom(analysis, build, file).some(({ range }) => touches(range, place));
+    const isFound = (build: Build): boolean => listFindingsFromFile(analysis, build, file).some(({ range }) => touches(range, place));
     return builds.setIn(file).find(isFound) ?? builds.of(file);
   }
 
   function placeAt(file: OpenFile, offset: number): ObjectPosition | undefined {
     const build = buildAt(file, offset);
-    if (build !== undefined) return builtAt(analysis, build, file, offset);
-    const object = objectAt(analysis, file, offset);
+    if (build !== undefined) return findRenderedFieldAt(analysis, build, file, offset);
+    const object = findObjectAt(analysis, file, offset);
     return object && { object, offset };
   }
 
@@ -108,7 +108,7 @@ export function isBuilt(place: ObjectPosition): place is BuiltPlace {
 }
 
 /** Returns documents with a format error on the line being typed. A half-typed word should not be reported yet. */
-function halfTyped(analysis: Analysis, file: OpenFile): readonly YamlDocument[] {
+function listUnfinishedDocuments(analysis: Analysis, file: OpenFile): readonly YamlDocument[] {
   const found = analysis.of(file);
   return file.parts.filter(
     ({ typed, lastValidParse }, index) => typed !== undefined && lastValidParse == null && isWrongAt(typed, found[index]?.findings ?? []),

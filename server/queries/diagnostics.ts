@@ -1,10 +1,10 @@
 /** The findings shown in an open file. */
 import { readPathRules } from "../../shared/manifest/pathRules.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { findingsOf } from "../analysis/fileObjects.ts";
+import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Session } from "../model/session.ts";
-import { findingsFrom, partsFrom } from "../units/sourceLocations.ts";
+import { listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
 /** Files with more objects than this are not analyzed ahead of the rest of their overlay. */
@@ -28,7 +28,7 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
     const build = file && builds.of(file);
     if (file === undefined || build === undefined || calmMs === 0 || answered.has(file) || !isVisible(file)) return undefined;
     answered.add(file);
-    const parts = partsFrom(build, file);
+    const parts = listDocumentsFromFile(build, file);
     if (parts.length > maxAhead || parts.length === build.file.parts.length) return undefined;
     const own = parts.flatMap((part) => analysis.objects(build.file, part));
     const unread = own.filter((object) => analysis.snapshot(object)?.live.state === "pending");
@@ -46,12 +46,12 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
       const file = (await aheadOfBuild(uri)) ?? (await upToDate(uri, false));
       if (file === undefined) return [];
       const build = builds.of(file);
-      const own = build === undefined ? findingsOf(analysis, file) : findingsFrom(analysis, build, file);
+      const own = build === undefined ? listObjectFindings(analysis, file) : listFindingsFromFile(analysis, build, file);
       return [
         ...own,
         ...pruning.findingsIn(file, build?.file ?? file),
         ...[...builds.candidatesOf(file), ...builds.setIn(file)].flatMap((one) => [
-          ...findingsFrom(analysis, one, file),
+          ...listFindingsFromFile(analysis, one, file),
           ...pruning.findingsIn(file, one.file),
         ]),
       ];

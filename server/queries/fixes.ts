@@ -1,10 +1,10 @@
 /** The quick fixes offered in an open file. */
 import type { Range } from "../../shared/manifest/model.ts";
-import { asOne, fixesOf, holdsConflict, safeFixesOf } from "../analysis/fileFixes.ts";
+import { holdsConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedFix, Session } from "../model/session.ts";
 import type { Build } from "../units/builds.ts";
-import { fixAllFrom, fixesFrom } from "../units/fixes/sourceFixes.ts";
+import { listSafeSourceFixes, listSourceFixes } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
 
 export type FixQueries = Pick<Session, "fixesAt" | "fixAllOf">;
@@ -16,10 +16,12 @@ export function createFixQueries(context: QueryContext): FixQueries {
     fixesAt: (uri, range) =>
       ofFile(uri, [], async (file) => {
         const build = builds.of(file);
-        const below = [...builds.candidatesOf(file), ...builds.setIn(file)].flatMap((one) => builtFixes(context, one, file, range, false));
-        if (build !== undefined) return [...builtFixes(context, build, file, range, await isUnitSaved(context, file)), ...below];
+        const below = [...builds.candidatesOf(file), ...builds.setIn(file)].flatMap((one) =>
+          listRenderedFixes(context, one, file, range, false),
+        );
+        if (build !== undefined) return [...listRenderedFixes(context, build, file, range, await isUnitSaved(context, file)), ...below];
         const source = (await isUnitSaved(context, file)) && file.path !== undefined ? (["-f", file.path] as const) : undefined;
-        return [...fixesOf(analysis, file, range, source), ...below];
+        return [...listFixesInRange(analysis, file, range, source), ...below];
       }),
     // Saving or fixing a whole file means that the user has finished the last word.
     fixAllOf: (uri, asked) =>
@@ -28,9 +30,9 @@ export function createFixQueries(context: QueryContext): FixQueries {
         undefined,
         (file) => {
           const build = builds.of(file);
-          if (build === undefined) return asOne(safeFixesOf(analysis, file, asked));
+          if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, asked));
           if (builds.isHeld(build.file)) return undefined;
-          return asOne(fixAllFrom(analysis, build, file, asked));
+          return mergeFixes(listSafeSourceFixes(analysis, build, file, asked));
         },
         true,
       ),
@@ -47,7 +49,7 @@ export async function isUnitSaved({ analysis, builds, files }: QueryContext, fil
 }
 
 /** `canName`: a command can name the kustomization, since all of it is saved. */
-export function builtFixes(
+export function listRenderedFixes(
   { analysis, builds }: QueryContext,
   build: Build,
   file: OpenFile,
@@ -57,5 +59,5 @@ export function builtFixes(
   if (builds.isHeld(build.file)) return [];
   const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
   const saved = canName && build.by === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
-  return fixesFrom(analysis, build, file, range, (place) => fixesOf(analysis, build.file, place, saved));
+  return listSourceFixes(analysis, build, file, range, (place) => listFixesInRange(analysis, build.file, place, saved));
 }

@@ -2,22 +2,22 @@
 
 import { decodeLive, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
-import { fixesOf } from "../analysis/fileFixes.ts";
-import { moved, touches } from "../analysis/locations.ts";
+import { listFixesInRange } from "../analysis/fileFixes.ts";
+import { shiftRange, touches } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { isReadWithGaps, offsetRead, rangeInEditor } from "../documents/unfinished.ts";
-import { type Hover, hover, hoverLive } from "../features/hover.ts";
-import { escaped } from "../features/markdown.ts";
+import { isReadWithGaps, mapOffsetToLastParse, mapRangeToCurrentText } from "../documents/unfinished.ts";
+import { buildHover, buildLiveObjectHover, type Hover } from "../features/hover.ts";
+import { escapeMarkdown } from "../features/markdown.ts";
 import { showsOwnManagedFields } from "../live/dumps.ts";
 import type { LocatedFix, LocatedHover, Session, VerifyReport } from "../model/session.ts";
-import { notChecked, roleReason } from "../plan/skipping.ts";
+import { describeSkippedRole, formatNotChecked } from "../plan/skipping.ts";
 import type { Build } from "../units/builds.ts";
-import { builtAt, hoverFrom, replacedAt } from "../units/sourceHover.ts";
-import { findingsFrom } from "../units/sourceLocations.ts";
+import { adaptHoverToSource, describeOverriddenValue, findRenderedFieldAt } from "../units/sourceHover.ts";
+import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import { isBuilt, type QueryContext } from "./context.ts";
-import { builtFixes } from "./fixes.ts";
+import { listRenderedFixes } from "./fixes.ts";
 
 /** The longest that a hover waits for a live object. */
 const hoverWaitMs = 250;
@@ -38,9 +38,9 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
       const build = overlay ?? (file && buildAt(file, offset));
       const pruned = file && pruning.hoverAt(file, build?.file ?? file, offset);
       if (pruned !== undefined) return pruned;
-      const replaced = file && build && replacedAt(analysis, documentCache, build, file, offset);
+      const replaced = file && build && describeOverriddenValue(analysis, documentCache, build, file, offset);
       if (replaced !== undefined) return replaced;
-      const place = file && (overlay ? builtAt(analysis, overlay, file, offset) : placeAt(file, offset));
+      const place = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : placeAt(file, offset));
       if (file === undefined || place === undefined) return undefined;
       // A kustomization line that sets no field belongs to no object.
       if (file.role.kind === "kustomization" && isBuilt(place) && place.range.start === place.range.end) return undefined;
@@ -51,10 +51,10 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
         await Promise.race([live.ask(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
       }
       if (open.get(uri) !== file || file.version !== version) return undefined;
-      const found = hoverOf(analysis, sources, object, place.offset, builds.problemOf(file));
+      const found = buildObjectHover(analysis, sources, object, place.offset, builds.problemOf(file));
       if (build !== undefined && found !== undefined && isBuilt(place))
-        return hoverFrom(found, place, build, linked(builtFixes(context, build, file, place.range, false)));
-      return found && withReport(found, verifications.reportOf(object));
+        return adaptHoverToSource(found, place, build, selectLinkedFixes(listRenderedFixes(context, build, file, place.range, false)));
+      return found && prependDryRunReport(found, verifications.reportOf(object));
     },
   };
 }
@@ -63,14 +63,14 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
 function chooseOverlay({ analysis, builds }: QueryContext, file: OpenFile, offset: number): Build | undefined {
   const overlays = builds.candidatesOf(file);
   const hasError = (build: Build): boolean =>
-    findingsFrom(analysis, build, file).some(
+    listFindingsFromFile(analysis, build, file).some(
       ({ range, severity }) => severity === "error" && touches(range, { start: offset, end: offset }),
     );
   return overlays.find(hasError) ?? overlays[0];
 }
 
 /** `problem`: why the object's rendered form is unknown. */
-function hoverOf(
+function buildObjectHover(
   analysis: Analysis,
   sources: SnapshotSources,
   object: LocatedObject,
@@ -78,13 +78,13 @@ function hoverOf(
   problem?: string,
 ): LocatedHover | undefined {
   const { file, part, item, summary } = object;
-  const within = offsetRead(part.lastValidParse, offset - part.start);
+  const within = mapOffsetToLastParse(part.lastValidParse, offset - part.start);
   const isView = showsOwnManagedFields(sources.live, file, summary);
   if (!isView && isCompared(summary, file.role)) {
     const snapshot = analysis.snapshot(object);
     if (snapshot === undefined) return undefined;
     const told = analysis.of(file)[file.parts.indexOf(part)]?.findings.filter((found) => found.item === item) ?? [];
-    const found = hover(
+    const found = buildHover(
       isReadWithGaps(part) ? withoutPrediction(snapshot) : snapshot,
       within,
       told.map(({ finding }) => finding),
@@ -94,9 +94,9 @@ function hoverOf(
     const [first] = found?.findings ?? [];
     if (placed?.range === undefined || first === undefined) return placed;
     // The finding's range may cover a different word than the hovered one.
-    const { start } = moved(rangeInEditor(part.lastValidParse, first.range), part.start);
-    const fixes = fixesOf(analysis, file, { start, end: start }, undefined);
-    return { ...placed, fixes: linked(fixes), linksAt: start };
+    const { start } = shiftRange(mapRangeToCurrentText(part.lastValidParse, first.range), part.start);
+    const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined);
+    return { ...placed, fixes: selectLinkedFixes(fixes), linksAt: start };
   }
   const document = sources.documentCache.document(part);
   const own = document.objects[item];
@@ -109,27 +109,27 @@ function hoverOf(
       now: sources.clock(),
       names: file.names,
     };
-    return locateHover(part, hoverLive(common, decodeLive(own.value), within));
+    return locateHover(part, buildLiveObjectHover(common, decodeLive(own.value), within));
   }
-  const reason = problem ?? roleReason(file.role) ?? summary.nameless;
+  const reason = problem ?? describeSkippedRole(file.role) ?? summary.nameless;
   return reason === undefined
     ? undefined
-    : { markdown: notChecked(escaped(reason)), range: undefined, actions: [], fixes: [], linksAt: offset };
+    : { markdown: formatNotChecked(escapeMarkdown(reason)), range: undefined, actions: [], fixes: [], linksAt: offset };
 }
 
 /** Selects the fixes that a hover offers as links. */
-function linked(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
+function selectLinkedFixes(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
   return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title, link }]));
 }
 
 /** Prepends the dry-run result, if any, to a hover on the whole object. */
-function withReport(found: LocatedHover, report: VerifyReport | undefined): LocatedHover {
+function prependDryRunReport(found: LocatedHover, report: VerifyReport | undefined): LocatedHover {
   if (report === undefined || !found.actions.includes("verify")) return found;
   const more = report.details.length - maxDetails;
   const details = [...report.details.slice(0, maxDetails), ...(more > 0 ? [`and ${more} more`] : [])];
   // The server lists each manager on one line and its fields on the next: joined, a field would seem to belong to the next manager.
-  const summary = report.summary.split("\n").map((line) => escaped(line).replace(/^- /, "• "));
-  const lines = [summary.join("  \n"), ...details.map((detail) => `- ${escaped(detail)}`)];
+  const summary = report.summary.split("\n").map((line) => escapeMarkdown(line).replace(/^- /, "• "));
+  const lines = [summary.join("  \n"), ...details.map((detail) => `- ${escapeMarkdown(detail)}`)];
   const actions = report.outcome === "failed" ? found.actions : found.actions.filter((action) => action !== "verify");
   return { ...found, markdown: `${lines.join("\n")}\n\n${found.markdown}`, actions };
 }
@@ -141,6 +141,6 @@ function withoutPrediction(snapshot: Snapshot): Snapshot {
 
 function locateHover(part: YamlDocument, found: Hover | undefined): LocatedHover | undefined {
   if (found === undefined) return undefined;
-  const range = moved(rangeInEditor(part.lastValidParse, found.range), part.start);
+  const range = shiftRange(mapRangeToCurrentText(part.lastValidParse, found.range), part.start);
   return { markdown: found.markdown, actions: found.actions, range, fixes: [], linksAt: range.start };
 }

@@ -2,7 +2,7 @@
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedLens } from "../model/session.ts";
 import type { Build } from "../units/builds.ts";
-import { lensesFrom, partsFrom } from "../units/sourceLocations.ts";
+import { listDocumentsFromFile, relocateLenses } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 import type { UnitStatuses } from "./unitStatus.ts";
 
@@ -14,8 +14,8 @@ export function listLenses(
   function listObjectLenses(build: Build): readonly LocatedLens[] {
     // A values file sets fields of many objects, and has one lens for the whole release instead.
     if (build.release !== undefined && file.role.kind !== "template") return [];
-    const lenses = verifications.lensesOf(build.file, partsFrom(build, file), build.name);
-    return lensesFrom(sources.documentCache, build, file, lenses).map((lens) => ({ ...lens, unit: build.unit.id }));
+    const lenses = verifications.lensesOf(build.file, listDocumentsFromFile(build, file), build.name);
+    return relocateLenses(sources.documentCache, build, file, lenses).map((lens) => ({ ...lens, unit: build.unit.id }));
   }
 
   const build = builds.of(file);

@@ -6,24 +6,24 @@
 import { pathAt } from "../../shared/manifest/locate.ts";
 import type { ComparedStates, LiveObjectAnswer, NoLiveObject } from "../../shared/messages.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { sourceName } from "../../shared/ownership/words.ts";
+import { nameLiveSource } from "../../shared/ownership/words.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
-import { orAborted } from "../common/orAborted.ts";
+import { raceAbort } from "../common/orAborted.ts";
 import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
 import type { KnownLiveObject } from "../features/liveObject.ts";
-import { moveDocuments } from "../features/migration.ts";
+import { buildMigrationDocuments } from "../features/migration.ts";
 import { showsOwnManagedFields } from "../live/dumps.ts";
-import { savedAnswer, type WithObject } from "../live/liveAnswers.ts";
-import { notChecked, roleReason } from "../plan/skipping.ts";
+import { type AnswerWithObject, toSavedAnswer } from "../live/liveAnswers.ts";
+import { describeSkippedRole, formatNotChecked } from "../plan/skipping.ts";
 import { presentLiveObject } from "../views/liveObject.ts";
 
 /** A command reports a slow cluster instead of appearing to hang. The read continues. */
 const maxWaitMs = 3_000;
 
 /** `offset`: in the object's document; the field there is shown first. Waits for a live object that was not read yet. */
-export async function liveDocumentOf(
+export async function openLiveDocument(
   analysis: Analysis,
   sources: SnapshotSources,
   placed: LocatedObject,
@@ -39,18 +39,18 @@ export async function liveDocumentOf(
   if (object !== undefined && showsOwnManagedFields(sources.live, file, summary)) {
     const kind = sources.kinds.info(file.target, object.apiVersion, object.kind);
     const name = (file.path ?? file.uri).replace(/^.*[\\/]/s, "");
-    return answer({ object, kind, names: file.names, live: savedAnswer(object.value, name, Number.NaN) });
+    return answer({ object, kind, names: file.names, live: toSavedAnswer(object.value, name, Number.NaN) });
   }
-  const found = await withLive(analysis, sources, placed);
+  const found = await waitForLiveObject(analysis, sources, placed);
   return "problem" in found ? found : answer(found);
 }
 
 /** Returns the live object before and after migration to server-side apply, for a diff view. */
 export async function previewMigration(analysis: Analysis, sources: SnapshotSources, placed: LocatedObject): Promise<ComparedStates> {
-  const found = await withLive(analysis, sources, placed);
+  const found = await waitForLiveObject(analysis, sources, placed);
   if ("problem" in found) return found;
   const title = titleOf(placed);
-  const move = moveDocuments(found);
+  const move = buildMigrationDocuments(found);
   return "problem" in move ? { problem: `${title}: ${move.problem}` } : { title, ...move };
 }
 
@@ -59,19 +59,19 @@ function titleOf({ summary: { key } }: LocatedObject): string {
 }
 
 /** Returns the snapshot of an object that has a live object, waiting for the read if necessary. */
-async function withLive(
+async function waitForLiveObject(
   analysis: Analysis,
   sources: SnapshotSources,
   placed: LocatedObject,
-): Promise<(Snapshot & { readonly live: WithObject }) | NoLiveObject> {
-  const snapshot = await comparedSnapshot(analysis, sources, placed);
+): Promise<(Snapshot & { readonly live: AnswerWithObject }) | NoLiveObject> {
+  const snapshot = await waitForSnapshot(analysis, sources, placed);
   if ("problem" in snapshot) return snapshot;
   const { live } = snapshot;
-  return "live" in live ? { ...snapshot, live } : { problem: whyNone(live, titleOf(placed)), next: "chooseCluster" };
+  return "live" in live ? { ...snapshot, live } : { problem: describeMissingLiveObject(live, titleOf(placed)), next: "chooseCluster" };
 }
 
 /** Returns the snapshot once the live object is read or known to be absent; otherwise the reason why not. */
-export async function comparedSnapshot(
+export async function waitForSnapshot(
   analysis: Analysis,
   sources: SnapshotSources,
   placed: LocatedObject,
@@ -79,27 +79,27 @@ export async function comparedSnapshot(
   const { file, summary } = placed;
   const { key } = summary;
   if (isCompared(summary, file.role) && sources.live.answer(file.target, key).state === "pending") {
-    await orAborted(sources.live.ask(file.target, key, true), AbortSignal.timeout(maxWaitMs));
+    await raceAbort(sources.live.ask(file.target, key, true), AbortSignal.timeout(maxWaitMs));
     await analysis.bringUpToDate(file);
   }
   const snapshot = analysis.snapshot(placed);
-  if (snapshot === undefined) return { problem: notChecked(roleReason(file.role) ?? summary.nameless ?? "it has no name") };
+  if (snapshot === undefined) return { problem: formatNotChecked(describeSkippedRole(file.role) ?? summary.nameless ?? "it has no name") };
   const { live } = snapshot;
   if ("live" in live || live.state === "absent") return snapshot;
   return explainNoLiveObject(live, titleOf(placed));
 }
 
 export function explainNoLiveObject(live: Exclude<LiveAnswer, { readonly live: unknown }>, title: string): NoLiveObject {
-  const problem = whyNone(live, title);
+  const problem = describeMissingLiveObject(live, title);
   if (live.state === "untrusted" || live.state === "pending") return { problem };
   return { problem, next: live.state === "off" && live.connect !== undefined ? "connect" : "chooseCluster" };
 }
 
 /** Explains why there is no live object and what to do next. */
-function whyNone(live: Exclude<LiveAnswer, { readonly live: unknown }>, title: string): string {
+function describeMissingLiveObject(live: Exclude<LiveAnswer, { readonly live: unknown }>, title: string): string {
   switch (live.state) {
     case "absent":
-      return `${title} is not in ${sourceName(live.source)} yet: the first apply creates it`;
+      return `${title} is not in ${nameLiveSource(live.source)} yet: the first apply creates it`;
     case "pending":
       return `${title} is still being read: try again in a moment`;
     case "off":
@@ -109,6 +109,6 @@ function whyNone(live: Exclude<LiveAnswer, { readonly live: unknown }>, title: s
     case "untrusted":
       return `The cluster was not asked for ${title}: ${live.message}`;
     default:
-      return `${title} can't be read in ${sourceName(live.source)}: ${live.message}`;
+      return `${title} can't be read in ${nameLiveSource(live.source)}: ${live.message}`;
   }
 }

@@ -5,11 +5,11 @@ import type { Range } from "../../shared/manifest/model.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { touches } from "../analysis/locations.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { offsetRead } from "../documents/unfinished.ts";
+import { mapOffsetToLastParse } from "../documents/unfinished.ts";
 import { describeOwners } from "../features/ownerNote.ts";
 import type { LocatedOwners, Session } from "../model/session.ts";
 import type { Build } from "../units/builds.ts";
-import { pathOf } from "../units/sourceLocations.ts";
+import { toFieldPath } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
 export type OwnerQueries = Pick<Session, "ownersIn">;
@@ -36,7 +36,7 @@ function findWrittenOwners(analysis: Analysis, file: OpenFile, part: YamlDocumen
   return [...file.text.slice(start, end).matchAll(/.+/g)].flatMap(({ 0: line, index }) => {
     const column = line.search(/[^\s-]/);
     const offset = start + index + column;
-    const within = offsetRead(part.lastValidParse, offset - part.start);
+    const within = mapOffsetToLastParse(part.lastValidParse, offset - part.start);
     const snapshot = snapshots.find((one) => one !== undefined && touches(one.object.range, { start: within, end: within }));
     const at = snapshot && column >= 0 ? pathAt(snapshot.object, within, snapshot.kind.type) : undefined;
     const place = snapshot && at && locate(snapshot.object, at.path, snapshot.kind.type)[at.ordinal];
@@ -55,7 +55,7 @@ function findRenderedOwners(analysis: Analysis, build: Build, file: OpenFile, ra
       const offset = (place.key ?? place.value).start;
       const snapshot = offset >= range.start && offset < range.end ? analysis.snapshots(build.file, part)[0] : undefined;
       if (snapshot === undefined) return [];
-      const path = pathOf(snapshot.object.value, pointer, snapshot.kind.type);
+      const path = toFieldPath(snapshot.object.value, pointer, snapshot.kind.type);
       // A template line's range ends with the line, even where the YAML below it belongs to the same field.
       const lineEnd = endOfLine(file.text, offset);
       const owners = describeOwners(snapshot, path, place.value.end > lineEnd || !/[\]}]/.test(file.text.slice(offset, lineEnd)));

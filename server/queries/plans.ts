@@ -1,20 +1,20 @@
 /** The plans of open files. They are assembled from cached per-document results, so a keystroke still costs one document. */
 
-import { fixesOf } from "../analysis/fileFixes.ts";
+import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { createFilesUnit } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlanOptions, VerifyReport } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
-import { assemblePlan, locationOf, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
+import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { describeUnrendered, listOmitted, listRenderGaps, planBuild } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import type { Build } from "../units/builds.ts";
 import type { QueryContext } from "./context.ts";
-import { builtFixes, isUnitSaved } from "./fixes.ts";
+import { isUnitSaved, listRenderedFixes } from "./fixes.ts";
 import { planRewrites } from "./rewrites.ts";
-import { failed } from "./verifications.ts";
+import { createFailedReport } from "./verifications.ts";
 
 export type PlanQueries = Pick<Session, "plansOf" | "objectKeyAt" | "planUnit">;
 
@@ -51,14 +51,14 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
 export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}, isSaved = false): readonly Plan[] {
   const { builds } = context;
   const planning = createPlanContext(context, isSaved);
-  const texts = new Map([[locationOf(file), file.text]]);
+  const texts = new Map([[getPlanFileName(file), file.text]]);
   const planOf = (build: Build): Plan => ({
     ...assemblePlan(build.unit, planRendered(planning, build, options)),
     isPartial: builds.isPartial(build.file),
   });
 
   function planAsWritten(): Plan {
-    const unit = createFilesUnit([locationOf(file)], locationOf(file).replace(/^.*[\\/]/, ""));
+    const unit = createFilesUnit([getPlanFileName(file)], getPlanFileName(file).replace(/^.*[\\/]/, ""));
     const reason = builds.problemOf(file);
     if (reason !== undefined) return assemblePlan(unit, [{ gaps: [{ reason, ...unit.declaredAt }], texts }]);
     return assemblePlan(unit, [planFile(planning, file, options), planDeletions(planning, file, texts, options)]);
@@ -87,8 +87,8 @@ function createPlanContext(context: QueryContext, isSaved = false): PlanContext 
     pathOf: (uri) => open.get(uri)?.path ?? uri,
     fixesAt: (file, range, build) =>
       build
-        ? builtFixes(context, build, file, range, isSaved && !context.builds.isPartial(build.file))
-        : fixesOf(analysis, file, range, isSaved ? ["-f", locationOf(file)] : undefined),
+        ? listRenderedFixes(context, build, file, range, isSaved && !context.builds.isPartial(build.file))
+        : listFixesInRange(analysis, file, range, isSaved ? ["-f", getPlanFileName(file)] : undefined),
     dryRunOf: verifications.reportOf,
   };
 }
@@ -107,7 +107,7 @@ async function runDryRuns(
     if (!("problem" in request)) onDryRun(request);
     reports.set(
       `${object.part.start}/${object.item}`,
-      "problem" in request ? failed(request.problem) : await verifications.run(object, request),
+      "problem" in request ? createFailedReport(request.problem) : await verifications.run(object, request),
     );
   }
   return reports;

@@ -1,7 +1,7 @@
 /** The status and the lenses that are particular to Helm releases. */
 import path from "node:path";
 import type { Status } from "../../shared/messages.ts";
-import { counted, oneLine } from "../../shared/ownership/words.ts";
+import { formatCount, toOneLine } from "../../shared/ownership/words.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Plan } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
@@ -35,7 +35,7 @@ export function listReleaseLenses(context: QueryContext, file: OpenFile): readon
     const isAmbiguous = releases.filter((other) => other.name === name).length > 1;
     const target = isAmbiguous ? ` in ${[release?.rules?.context, release?.namespace].filter(Boolean).join("/")}` : "";
     const start = unit.declaration !== undefined && unit.declaredAt.file === file.path ? unit.declaredAt.range.start : 0;
-    return { range: { start, end: start }, title: oneLine(describePlan(plan, name + target)), opens: "preview", unit: unit.id };
+    return { range: { start, end: start }, title: toOneLine(describePlan(plan, name + target)), opens: "preview", unit: unit.id };
   });
 }
 
@@ -47,7 +47,7 @@ function describePlan(plan: Plan, name: string): string {
   if (counts.fail > 0) {
     const errors = listFindings([plan]).filter(({ severity }) => severity === "error");
     const noun = errors.every(({ code }) => code === "apply-conflict" || code === "self-conflict") ? "conflict" : "error";
-    return `${subject} will fail${errors.length === 0 ? "" : `: ${counted(errors.length, noun)}`}`;
+    return `${subject} will fail${errors.length === 0 ? "" : `: ${formatCount(errors.length, noun)}`}`;
   }
   const changes = (["create", "update", "replace", "delete"] as const).flatMap((action) =>
     counts[action] > 0 ? `${counts[action]} to ${action}` : [],

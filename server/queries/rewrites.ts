@@ -1,14 +1,14 @@
 /** "Fix all" and "Remove Fields I Don't Own" for every file of a unit. */
 import { applyEdits, editBetween } from "../../shared/manifest/applyEdits.ts";
-import { fixesOf, safeFixesOf } from "../analysis/fileFixes.ts";
+import { listFixesInRange, listSafeFixes } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { FileRewrite, RewriteKind } from "../model/plan.ts";
-import { locationOf, type PlanContext } from "../plan/fragment.ts";
+import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
 import { isSetIn } from "../render/model.ts";
 import type { Build } from "../units/builds.ts";
 import { readRenderedFix } from "../units/fixes/renderedFix.ts";
-import { fixAllFrom, followsCluster, overrideFix } from "../units/fixes/sourceFixes.ts";
-import { pairsFrom } from "../units/sourceLocations.ts";
+import { buildOverrideFix, followsCluster, listSafeSourceFixes } from "../units/fixes/sourceFixes.ts";
+import { pairFindingsWithSources } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 import { planUnownedRemoval } from "./unowned.ts";
 
@@ -23,12 +23,12 @@ export function planRewrites(
   const isSource = (path: string): boolean => build?.rendering.objects.some((object) => isSetIn(object, path)) === true;
   const files = build ? [...build.rendering.files].flatMap(([path, text]) => (isSource(path) ? [fileAt(path, text)] : [])) : [applied];
   const rewrites = files.map((file): FileRewrite => {
-    const source = { file: locationOf(file), text: file.text };
+    const source = { file: getPlanFileName(file), text: file.text };
     if (kind === "unowned") {
       const { edits, fields } = planUnownedRemoval(context, file, build, {});
       return { ...source, edits, fields, resolved: [] };
     }
-    const fixes = build === undefined ? safeFixesOf(analysis, file, true) : fixAllFrom(analysis, build, file, true);
+    const fixes = build === undefined ? listSafeFixes(analysis, file, true) : listSafeSourceFixes(analysis, build, file, true);
     return {
       ...source,
       edits: fixes.flatMap(({ edits }) => edits),
@@ -50,11 +50,11 @@ function addOverrides(
   const rewrites = new Map(inPlace.map((rewrite) => [rewrite.file, rewrite]));
   const texts = new Map([...build.rendering.files, ...inPlace.map(({ file, text, edits }) => [file, applyEdits(text, edits)] as const)]);
   const fixedInPlace = new Set(inPlace.flatMap(({ resolved }) => resolved.map(({ path }) => path)));
-  for (const { built } of files.flatMap((file) => pairsFrom(analysis, build, file))) {
+  for (const { built } of files.flatMap((file) => pairFindingsWithSources(analysis, build, file))) {
     if (fixedInPlace.has(built.path)) continue;
-    const fix = fixesOf(analysis, build.file, built.range, undefined).find((one) => one.preferred && followsCluster(one));
+    const fix = listFixesInRange(analysis, build.file, built.range, undefined).find((one) => one.preferred && followsCluster(one));
     const rendered = fix && readRenderedFix(analysis, build, built.document, fix.edits);
-    const override = rendered && overrideFix(rendered, texts);
+    const override = rendered && buildOverrideFix(rendered, texts);
     if (override === undefined) continue;
     const { file } = override;
     const text = build.rendering.files.get(file) ?? "";

@@ -1,7 +1,7 @@
 /** The status item of an open file, its menu and the lenses above its objects. */
 
 import { composeShortHeadline } from "../../shared/ownership/finding.ts";
-import { oneLine } from "../../shared/ownership/words.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Plan } from "../model/plan.ts";
 import type { LocatedMenu, Session } from "../model/session.ts";
@@ -65,7 +65,7 @@ function listErrors(plans: readonly Plan[]): Pick<LocatedMenu, "errors" | "error
   const errors = all.slice(0, maxErrors).map(({ plan, finding }) => {
     const { uri, range } = toFileLocation(plan, finding);
     const unit = plans.length > 1 ? `${plan.unit.name}: ` : "";
-    return { message: oneLine(unit + composeShortHeadline(finding)), uri, position: range.start };
+    return { message: toOneLine(unit + composeShortHeadline(finding)), uri, position: range.start };
   });
   return { errors, errorCount: all.length };
 }

@@ -1,16 +1,24 @@
 /** Computes a file's status bar item, which summarizes all its objects, and the item's menu. */
 
 import type { AppliedBy, ApplierChoice, ComparedWith, Status, StatusIcon } from "../../shared/messages.ts";
-import { mayApply, wayOf } from "../../shared/ownership/managers.ts";
+import { getApplyMethod, mayApply } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { commonest, counted, listed, namespaceOrigin, oneLine, plural, sourceName } from "../../shared/ownership/words.ts";
+import {
+  describeNamespaceOrigin,
+  findMostCommon,
+  formatCount,
+  formatList,
+  nameLiveSource,
+  pluralize,
+  toOneLine,
+} from "../../shared/ownership/words.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { Pruning } from "../analysis/pruning.ts";
 import type { ClusterTarget } from "../cluster/ports.ts";
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import { applyText, type ObjectState, type ObjectStatus, objectStates } from "../features/objectStatus.ts";
+import { describeApplier, type ObjectState, type ObjectStatus, objectStates } from "../features/objectStatus.ts";
 import type { Files } from "../files/files.ts";
 import type { FileRules } from "../files/projectConfig.ts";
 import type { Clusters } from "../live/clusters.ts";
@@ -18,7 +26,7 @@ import { isReadOnlyView } from "../live/dumps.ts";
 import type { LiveStore } from "../live/liveStore.ts";
 import { findReadableRelease } from "../live/releases.ts";
 import type { LocatedMenu } from "../model/session.ts";
-import { notChecked, skippedIn } from "../plan/skipping.ts";
+import { formatNotChecked, listSkippedDocuments } from "../plan/skipping.ts";
 import type { Builds } from "../units/builds.ts";
 
 export interface FileStatus extends Status {
@@ -53,7 +61,7 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
     const deleted = pruning.deletedOf(file);
     const whole = { state: "deletes", sentence: undefined, place: own[0]?.place, appliedBy: undefined, canMove: false } as const;
     const all = deleted === undefined ? own : [...own, { ...whole, ...deleted }];
-    return all.length > 0 ? combined(all, file.ruleWarnings) : passedOver(options, file);
+    return all.length > 0 ? combineStatuses(all, file.ruleWarnings) : explainSkippedFile(options, file);
   }
 
   /** Picks the object whose applier the user must choose, else the one at the cursor, else the first. */
@@ -80,14 +88,14 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
         ...(status?.icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
         ...((status?.icon === "unreachable" || status?.icon === "notConnected") && { opensAt: "comparedWith" }),
         ...(rules && { ruleFile: rules.file }),
-        ...(snapshot && { appliedBy: appliedBy(snapshot, file.text, rules) }),
+        ...(snapshot && { appliedBy: buildAppliedByRow(snapshot, file.text, rules) }),
         comparedWith: {
-          text: oneLine(comparedWith(snapshot)),
+          text: toOneLine(describeComparisonTarget(snapshot)),
           ...findContext(live),
           contexts: await clusters.contextsFor(target),
           insteadOf: target.insteadOf ?? target.context ?? "",
           isChosen: target.insteadOf !== undefined,
-          ...(snapshot && namesNoNamespace(snapshot) && { namespace: namespaceOf(snapshot, target, rules) }),
+          ...(snapshot && omitsNamespace(snapshot) && { namespace: buildNamespaceRow(snapshot, target, rules) }),
         },
         ...(release && live?.state === "live" && live.source.from === "cluster" && { release }),
         canCheck:
@@ -101,43 +109,43 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
 }
 
 /** Returns the text that follows "Applied by". */
-function appliedByText(applier: Parameters<typeof applyText>[0]): string {
-  return applyText(applier).replace(/^by /, "");
+function describeAppliedBy(applier: Parameters<typeof describeApplier>[0]): string {
+  return describeApplier(applier).replace(/^by /, "");
 }
 
-function appliedBy({ applier, live }: Snapshot, text: string, rules: FileRules | undefined): NonNullable<LocatedMenu["appliedBy"]> {
+function buildAppliedByRow({ applier, live }: Snapshot, text: string, rules: FileRules | undefined): NonNullable<LocatedMenu["appliedBy"]> {
   const comment = text.search(/^#[ \t]*field-manager:/m);
   return {
-    text: oneLine(applier.decided ? appliedByText(applier) : applier.isExempt ? "nobody" : "not known"),
-    evidence: oneLine(applier.evidence),
-    choices: choicesOf(live),
-    isRuled: rules?.manager !== undefined,
+    text: toOneLine(applier.decided ? describeAppliedBy(applier) : applier.isExempt ? "nobody" : "not known"),
+    evidence: toOneLine(applier.evidence),
+    choices: listApplierChoices(live),
+    isSetByProjectConfig: rules?.manager !== undefined,
     comment: comment < 0 ? undefined : comment,
   };
 }
 
 /** Whether a namespaced object omits its namespace, so that the user can choose one. */
-function namesNoNamespace({ object, kind }: Snapshot): boolean {
+function omitsNamespace({ object, kind }: Snapshot): boolean {
   return kind.namespaced && object.namespace === undefined;
 }
 
-function namespaceOf(
+function buildNamespaceRow(
   { live }: Snapshot,
   { namespace }: ClusterTarget,
   rules: FileRules | undefined,
 ): NonNullable<ComparedWith["namespace"]> {
   const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
-  const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${namespaceOrigin(source)})`;
-  return { name: source?.namespace ?? namespace ?? "", text: oneLine(text), isRuled: rules?.namespace !== undefined };
+  const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${describeNamespaceOrigin(source)})`;
+  return { name: source?.namespace ?? namespace ?? "", text: toOneLine(text), isSetByProjectConfig: rules?.namespace !== undefined };
 }
 
 /** Lists candidate appliers: the object's field managers, most fields first, then kubectl. */
-function choicesOf(live: Snapshot["live"]): AppliedBy["choices"] {
+function listApplierChoices(live: Snapshot["live"]): AppliedBy["choices"] {
   const records =
     live.state === "live" ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApply(manager)) : [];
   const seen = records.map(({ manager, operation }): ApplierChoice => {
-    const applyWith = operation === "Apply" ? "server-side" : wayOf(manager);
-    return { manager, applyWith, text: oneLine(appliedByText({ manager, with: applyWith })), detail: "seen on the object" };
+    const applyWith = operation === "Apply" ? "server-side" : getApplyMethod(manager);
+    return { manager, applyWith, text: toOneLine(describeAppliedBy({ manager, with: applyWith })), detail: "seen on the object" };
   });
   const kubectl: readonly ApplierChoice[] = [
     { manager: "kubectl", applyWith: "server-side", text: "server-side as kubectl", detail: "kubectl apply --server-side" },
@@ -152,18 +160,18 @@ function findContext(live: Snapshot["live"] | undefined): Pick<ComparedWith, "co
   return live !== undefined && "source" in live && live.source.from === "cluster" ? { context: live.source.context } : {};
 }
 
-function comparedWith(snapshot: Snapshot | undefined): string {
+function describeComparisonTarget(snapshot: Snapshot | undefined): string {
   const live = snapshot?.live;
   if (live === undefined) return "nothing";
   if (!("source" in live)) return "connect" in live && live.connect !== undefined ? `${live.connect.context} (not connected)` : "nothing";
-  if (live.source.from === "file") return sourceName(live.source);
+  if (live.source.from === "file") return nameLiveSource(live.source);
   const { context, namespace, namespaceAssumed } = live.source;
   if (namespace === undefined) return context;
-  return `${context} / ${namespace}${namespaceAssumed ? ` (${namespaceOrigin(live.source)})` : ""}`;
+  return `${context} / ${namespace}${namespaceAssumed ? ` (${describeNamespaceOrigin(live.source)})` : ""}`;
 }
 
 /** Combines object statuses into the most important one, with a count of the objects in that state. */
-function combined(all: readonly ObjectStatus[], warnings: readonly string[]): FileStatus {
+function combineStatuses(all: readonly ObjectStatus[], warnings: readonly string[]): FileStatus {
   const state = objectStates.find((one) => all.some((status) => status.state === one)) ?? "unchanged";
   const alike = all.filter((status) => status.state === state);
   const count = alike.reduce((sum, status) => sum + status.count, 0);
@@ -171,14 +179,14 @@ function combined(all: readonly ObjectStatus[], warnings: readonly string[]): Fi
   const [first] = alike;
   const errors = count === 0 ? 0 : alike.reduce((sum, status) => sum + (status.errors ?? 0), 0);
   const isUnfinished = state === "unchanged" && alike.length < all.length;
-  const verdict = `${errors > 0 ? `${counted(errors, "error")} and ` : ""}${stateText(state, count, alike.length)}${isUnfinished ? " so far" : ""}`;
+  const verdict = `${errors > 0 ? `${formatCount(errors, "error")} and ` : ""}${describeState(state, count, alike.length)}${isUnfinished ? " so far" : ""}`;
   const isKnown = state === "deletes" || first?.effect !== undefined;
   const text = first?.text ?? [verdict, ...(state === "asks" || places.length !== 1 ? [] : places)].join(" · ");
   const ways = [...new Set(all.flatMap(({ appliedBy }) => appliedBy ?? []))];
   const lines = [
     "Read-only: never applies anything",
-    ...(ways.length === 0 ? [] : [`Applied ${listed(ways, 2)}`]),
-    ...[all.find((status) => status.state === "deletes")?.reason, mostFrequent(all), ...warnings, soFar(all)]
+    ...(ways.length === 0 ? [] : [`Applied ${formatList(ways, 2)}`]),
+    ...[all.find((status) => status.state === "deletes")?.reason, describeMostCommonReason(all), ...warnings, describeProgress(all)]
       .flatMap((line) => line ?? [])
       .slice(0, 1),
   ];
@@ -186,24 +194,24 @@ function combined(all: readonly ObjectStatus[], warnings: readonly string[]): Fi
   return {
     icon: isUnfinished ? "information" : icons[state],
     ...(isKnown && { verdict }),
-    text: oneLine(text),
-    tooltip: lines.map(oneLine).join("\n"),
+    text: toOneLine(text),
+    tooltip: lines.map(toOneLine).join("\n"),
     ...(canMove && { canMove }),
   };
 }
 
-function stateText(state: ObjectState, count: number, objects: number): string {
+function describeState(state: ObjectState, count: number, objects: number): string {
   switch (state) {
     case "fails":
-      return count === 0 ? "apply will fail" : counted(count, "apply conflict");
+      return count === 0 ? "apply will fail" : formatCount(count, "apply conflict");
     case "asks":
       return "choose which tool applies this file";
     case "deletes":
-      return `${counted(count, "object")} would be deleted`;
+      return `${formatCount(count, "object")} would be deleted`;
     case "changes":
-      return `${count === 0 ? counted(objects, "object") : counted(count, "field")} would change`;
+      return `${count === 0 ? formatCount(objects, "object") : formatCount(count, "field")} would change`;
     case "creates":
-      return counted(objects, "new object");
+      return formatCount(objects, "new object");
     case "unchanged":
       return "no change";
     case "reading":
@@ -227,19 +235,19 @@ const icons: Readonly<Record<ObjectState, StatusIcon>> = {
 };
 
 /** Describes progress in a long file, whose objects are not all read at once. */
-function soFar(all: readonly ObjectStatus[]): string | undefined {
+function describeProgress(all: readonly ObjectStatus[]): string | undefined {
   const compared = all.filter(({ state }) => state !== "reading").length;
   return compared === 0 || compared === all.length ? undefined : `${compared} of ${all.length} objects checked so far`;
 }
 
 /** Describes the most common reason, such as "35 objects: connection refused". */
-function mostFrequent(all: readonly ObjectStatus[]): string | undefined {
-  const { text: reason, count } = commonest(all.map((status) => status.reason).filter((one) => one !== undefined));
-  return count === 0 ? undefined : plural(all.length, reason, `${counted(count, "object")}: ${reason}`);
+function describeMostCommonReason(all: readonly ObjectStatus[]): string | undefined {
+  const { text: reason, count } = findMostCommon(all.map((status) => status.reason).filter((one) => one !== undefined));
+  return count === 0 ? undefined : pluralize(all.length, reason, `${formatCount(count, "object")}: ${reason}`);
 }
 
 /** Explains why a file that looks like Kubernetes manifests is not checked. */
-function passedOver({ documentCache, live, builds }: StatusItemsOptions, file: OpenFile): Status | undefined {
+function explainSkippedFile({ documentCache, live, builds }: StatusItemsOptions, file: OpenFile): Status | undefined {
   const problem = builds.problemOf(file);
   const isOpen = problem !== undefined && builds.foldersOf(file).length > 1;
   for (const part of file.parts) {
@@ -247,18 +255,18 @@ function passedOver({ documentCache, live, builds }: StatusItemsOptions, file: O
     if (kind === "other" || kind === "empty") continue;
     if (kind === "objects" && objects.some((object) => isReadOnlyView(live, file, object)))
       return { icon: "information", text: "live object", tooltip: "A live object: hovers show who set its fields" };
-    const [skipped] = skippedIn({ documentCache, live }, file, part, problem);
+    const [skipped] = listSkippedDocuments({ documentCache, live }, file, part, problem);
     if (isOpen && skipped !== undefined)
-      return { icon: "question", text: "choose an overlay", tooltip: oneLine(notChecked(skipped.reason)) };
+      return { icon: "question", text: "choose an overlay", tooltip: toOneLine(formatNotChecked(skipped.reason)) };
     if (skipped === undefined || !part.text.includes("apiVersion")) continue;
     const isBroken = file.role.kind === "misconfigured";
     const isOfChart = file.role.kind === "template";
     const text = isBroken ? ".field-ownership.yaml is broken" : kind === "objects" || isOfChart ? "not checked" : shortWords[kind];
-    return { icon: isBroken ? "fails" : "information", text, tooltip: oneLine(notChecked(skipped.reason)) };
+    return { icon: isBroken ? "fails" : "information", text, tooltip: toOneLine(formatNotChecked(skipped.reason)) };
   }
   // A values file has no object that could carry the reason.
   const isUnexplained = problem !== undefined && file.role.kind !== "kustomization";
-  return isUnexplained ? { icon: "information", text: "not checked", tooltip: oneLine(notChecked(problem)) } : undefined;
+  return isUnexplained ? { icon: "information", text: "not checked", tooltip: toOneLine(formatNotChecked(problem)) } : undefined;
 }
 
 /** Short labels for the status bar. */

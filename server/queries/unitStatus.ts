@@ -1,6 +1,6 @@
 /** The status of everything that is applied with an open file: its unit, or each overlay that may apply it. */
 import type { Status, StatusIcon } from "../../shared/messages.ts";
-import { oneLine } from "../../shared/ownership/words.ts";
+import { toOneLine } from "../../shared/ownership/words.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { countActions, listReasonsNotChecked } from "../plan/summary.ts";
 import type { Build } from "../units/builds.ts";
@@ -49,7 +49,7 @@ export function createUnitStatuses(context: QueryContext, items: StatusItems): U
     const status = combineOverlays(listOverlays(file), builds.foldersOf(file).length) ?? items.of(build?.file ?? file);
     if (status?.icon === "unchanged") return status;
     // The counts are those of the unit, which may be more than this file.
-    return build && status?.verdict !== undefined ? { ...status, text: oneLine(`${build.name}: ${status.text}`) } : status;
+    return build && status?.verdict !== undefined ? { ...status, text: toOneLine(`${build.name}: ${status.text}`) } : status;
   }
 
   /** A tick is an all-clear, so it needs everything to be checked. */
@@ -59,7 +59,7 @@ export function createUnitStatuses(context: QueryContext, items: StatusItems): U
     if (fail > 0 && status.icon === "unchanged") return { ...status, icon: "fails", text: "apply will fail", verdict: "apply will fail" };
     if (notChecked === 0) return status;
     const [reason = "a document does not parse"] = listReasonsNotChecked(plans);
-    const tooltip = `${status.tooltip}\nNot checked: ${oneLine(reason)}`;
+    const tooltip = `${status.tooltip}\nNot checked: ${toOneLine(reason)}`;
     if (status.icon === "changes") return { ...status, text: `${status.text} · ${notChecked} not checked`, tooltip };
     const verdict = `${notChecked} not checked, no other change`;
     return { ...status, icon: "information", verdict, text: verdict, tooltip };
@@ -74,7 +74,7 @@ export function createUnitStatuses(context: QueryContext, items: StatusItems): U
       if (described === undefined) return undefined;
       const { verdict: _, ...status } = described;
       const [note] = builds.of(file)?.release === undefined ? [] : planOpenFile(context, file).flatMap(({ notes = [] }) => notes);
-      return note === undefined ? status : { ...status, tooltip: `${status.tooltip}\nNote: ${oneLine(note)}` };
+      return note === undefined ? status : { ...status, tooltip: `${status.tooltip}\nNote: ${toOneLine(note)}` };
     },
   };
 }
@@ -84,7 +84,7 @@ function withConfiguredUnits(own: FileStatus | undefined, units: readonly Overla
   const affected = units.filter(({ icon }) => icon === "fails" || icon === "changes");
   const [first, ...others] = affected;
   if (first === undefined || own?.icon === "fails" || (own?.icon === "question" && first.icon !== "fails")) return own;
-  const label = ({ build, text }: OverlayStatus): string => oneLine(`${build.name}: ${text}`);
+  const label = ({ build, text }: OverlayStatus): string => toOneLine(`${build.name}: ${text}`);
   return {
     ...own,
     icon: first.icon,
@@ -102,9 +102,9 @@ function combineOverlays(overlays: readonly OverlayStatus[], total: number): Fil
   const missing = total - overlays.length;
   return {
     icon: first.icon === "unchanged" && missing > 0 ? "information" : first.icon,
-    text: oneLine([...named, ...(total > named.length ? [`${total - named.length} more`] : [])].join(" · ")),
+    text: toOneLine([...named, ...(total > named.length ? [`${total - named.length} more`] : [])].join(" · ")),
     tooltip: [
-      ...overlays.map(({ build, text }) => oneLine(`${build.name}: ${text}`)),
+      ...overlays.map(({ build, text }) => toOneLine(`${build.name}: ${text}`)),
       ...(missing > 0 ? [`${missing} more: not checked`] : []),
     ].join("\n"),
   };

@@ -6,18 +6,18 @@ import { type DroppedFields, dropFields } from "../../shared/manifest/dropFields
 import { locate } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { keyName, listed, shortPath } from "../../shared/ownership/words.ts";
-import { moved } from "../analysis/locations.ts";
-import { type LocatedObject, type OpenFile, partAt } from "../documents/openFile.ts";
+import { formatList, formatObjectKey, shortenPath } from "../../shared/ownership/words.ts";
+import { shiftRange } from "../analysis/locations.ts";
+import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import { isExport } from "../fixes/unowned/candidates.ts";
 import { findUnownedFields } from "../fixes/unowned/unownedFields.ts";
 import type { Session } from "../model/session.ts";
 import type { LocatedUnownedField, UnownedOptions, UnownedRemoval } from "../model/unowned.ts";
-import { sourceAt } from "../render/model.ts";
+import { findFieldSource } from "../render/model.ts";
 import type { Build } from "../units/builds.ts";
 import { removeFromSource } from "../units/fixes/removals.ts";
 import { listOtherUsers } from "../units/fixes/sourceFixes.ts";
-import { partsFrom } from "../units/sourceLocations.ts";
+import { listDocumentsFromFile } from "../units/sourceLocations.ts";
 import { noObjectHere, type QueryContext } from "./context.ts";
 
 export type UnownedQueries = Pick<Session, "unownedFieldsOf">;
@@ -39,7 +39,9 @@ export function createUnownedQueries(context: QueryContext): UnownedQueries {
 async function readRemainingObjects({ analysis, builds, sources: { live } }: QueryContext, file: OpenFile): Promise<void> {
   const build = builds.of(file);
   const applied = build?.file ?? file;
-  const objects = (build === undefined ? file.parts : partsFrom(build, file)).flatMap((part) => analysis.objects(applied, part));
+  const objects = (build === undefined ? file.parts : listDocumentsFromFile(build, file)).flatMap((part) =>
+    analysis.objects(applied, part),
+  );
   const unread = objects.filter((object) => analysis.snapshot(object)?.live.state === "pending");
   await Promise.all(unread.map(({ summary }) => live.ask(applied.target, summary.key, true)));
 }
@@ -52,13 +54,13 @@ export function planUnownedRemoval(
 ): UnownedRemoval {
   const { analysis, builds, sources } = context;
   const refuse = (problem: string): UnownedRemoval => ({ ...nothing, problems: [problem], version: file.version });
-  const parts = offset === undefined ? file.parts : [partAt(file, offset) ?? []].flat();
+  const parts = offset === undefined ? file.parts : [findDocumentAt(file, offset) ?? []].flat();
   const isBroken =
     build === undefined && parts.some((part) => part.lastValidParse != null || sources.documentCache.summary(part).kind === "broken");
   if (isBroken || (build !== undefined && builds.isHeld(build.file))) return refuse("The file does not parse. Correct its syntax first");
   const objects =
     offset === undefined
-      ? (build === undefined ? parts : partsFrom(build, file)).flatMap((part) => analysis.objects(build?.file ?? file, part))
+      ? (build === undefined ? parts : listDocumentsFromFile(build, file)).flatMap((part) => analysis.objects(build?.file ?? file, part))
       : [context.placeAt(file, offset)?.object ?? []].flat();
   if (objects.length === 0) return refuse(builds.problemOf(file) ?? noObjectHere);
   if (file.role.kind === "savedLive") return refuse("This file is a saved live object. Copy it to another folder first");
@@ -94,10 +96,10 @@ interface ObjectSource {
 
 function createPlainSource({ part }: LocatedObject, { object, kind }: Snapshot): ObjectSource {
   return {
-    locate: (path) => locate(object, path, kind.type).map(({ entry }) => moved(entry, part.start))[0],
+    locate: (path) => locate(object, path, kind.type).map(({ entry }) => shiftRange(entry, part.start))[0],
     remove(paths) {
       const { edits, refused } = dropFields(object, paths, kind.type);
-      return { refused, edits: edits.map(({ range, newText }) => ({ range: moved(range, part.start), newText })) };
+      return { refused, edits: edits.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText })) };
     },
     sharedWith: [],
   };
@@ -113,7 +115,7 @@ function createRenderedSource(build: Build, file: OpenFile, { part }: LocatedObj
   );
   return {
     locate(path) {
-      const source = sourceAt(object, path, kind.type);
+      const source = findFieldSource(object, path, kind.type);
       if (source === undefined || source.file !== file.path) return undefined;
       return { start: (source.key ?? source.value).start, end: source.value.end };
     },
@@ -131,7 +133,7 @@ function planObject(
   source: ObjectSource,
   chosen: ReadonlySet<string> | undefined,
 ): ObjectRemoval {
-  const name = keyName(object.summary.key);
+  const name = formatObjectKey(object.summary.key);
   const problem = explainUnknownOwners(snapshot);
   const problems = problem === undefined ? [] : [`The owners of ${name} are not known: ${problem}`];
   const found = findUnownedFields(snapshot).filter(({ cause }) => problem === undefined || cause === "serverSet");
@@ -142,9 +144,10 @@ function planObject(
     const range = source.locate(path);
     if (range === undefined) return [];
     const id = `${object.part.start} ${object.item} ${printPath(path)}`;
-    const row = { ...field, id, range, object: name, name: shortPath(path) };
+    const row = { ...field, id, range, object: name, name: shortenPath(path) };
     if (field.state === "locked") return [row];
-    const sharing = source.sharedWith.length > 0 && cause !== "serverSet" ? `the file also serves ${listed(source.sharedWith)}` : undefined;
+    const sharing =
+      source.sharedWith.length > 0 && cause !== "serverSet" ? `the file also serves ${formatList(source.sharedWith)}` : undefined;
     const reason = [field.reason, refusals.get(path) ?? sharing].filter(Boolean).join("; ");
     const isTicked = chosen?.has(id) ?? (field.state === "ticked" && sharing === undefined);
     return [{ ...row, reason, state: refusals.has(path) ? "locked" : isTicked ? "ticked" : "unticked" }];

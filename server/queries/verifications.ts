@@ -7,18 +7,18 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
-import { sentObject } from "../../shared/ownership/sentObject.ts";
+import { getSentObject } from "../../shared/ownership/sentObject.ts";
 import type { Applier, DryRunOutcome, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { type Verification, verify } from "../../shared/ownership/verification.ts";
-import { nameInNamespace, sourceName, whoIsNotKnown } from "../../shared/ownership/words.ts";
+import { describeUnknownApplier, nameInNamespace, nameLiveSource } from "../../shared/ownership/words.ts";
 import type { Analysis } from "../analysis/analysis.ts";
-import { moved } from "../analysis/locations.ts";
+import { shiftRange } from "../analysis/locations.ts";
 import type { Cluster, ClusterTarget, ObjectKey, TargetDescription } from "../cluster/ports.ts";
 import { areSame, isSameText } from "../common/graph.ts";
 import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { describeVerdict, type ObjectStatus } from "../features/objectStatus.ts";
-import { verificationText } from "../features/verificationText.ts";
+import { describeVerification } from "../features/verificationText.ts";
 import { processDigest } from "../files/processDigest.ts";
 import type { LiveStore } from "../live/liveStore.ts";
 import type { LocatedLens, VerifyPlan, VerifyReport } from "../model/session.ts";
@@ -48,7 +48,7 @@ export interface VerificationsOptions {
   readonly onChange: (uri: string) => void;
 }
 
-interface Known {
+interface CachedVerification {
   /** The inputs, besides the text, that the result depends on. */
   readonly about: readonly unknown[];
   /** Undefined while the dry run is in flight. */
@@ -57,11 +57,11 @@ interface Known {
 }
 
 export function createVerifications({ analysis, live, cluster, isHeld, maxObjects, onChange }: VerificationsOptions): Verifications {
-  const known = new WeakMap<YamlDocument, Map<number, Known>>();
+  const known = new WeakMap<YamlDocument, Map<number, CachedVerification>>();
   const shown = new WeakMap<OpenFile, readonly (readonly LocatedLens[])[]>();
   const stop = new AbortController();
 
-  function aboutOf(object: LocatedObject): Known["about"] {
+  function aboutOf(object: LocatedObject): CachedVerification["about"] {
     const found = analysis.snapshot(object);
     return [live.known(object.file.target, object.summary.key), found?.applier, found?.namespaceTrouble];
   }
@@ -74,7 +74,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
 
   function canCheck(object: LocatedObject): boolean {
     const snapshot = isOnServer(object) ? analysis.snapshot(object) : undefined;
-    return snapshot !== undefined && obstacle(snapshot) === undefined;
+    return snapshot !== undefined && findDryRunObstacle(snapshot) === undefined;
   }
 
   function isOnServer({ file, summary }: LocatedObject): boolean {
@@ -83,7 +83,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     return isKnown && answer.source.from === "cluster";
   }
 
-  function knownOf(object: LocatedObject): Known | undefined {
+  function knownOf(object: LocatedObject): CachedVerification | undefined {
     const found = known.get(object.part)?.get(object.item);
     return found !== undefined && areSame(found.about, aboutOf(object)) ? found : undefined;
   }
@@ -102,15 +102,15 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
   async function send(object: LocatedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
     const subject = subjectOf(object);
     const room = await cluster();
-    if (subject === undefined || room === undefined) return failed(notOfCluster);
+    if (subject === undefined || room === undefined) return createFailedReport(notOfCluster);
     const plan = verifyPlan(subject, room.describe(subject.target));
-    if ("problem" in plan) return failed(plan.problem);
-    if (!isWanted(plan)) return failed("the object or its cluster changed after you confirmed");
+    if ("problem" in plan) return createFailedReport(plan.problem);
+    if (!isWanted(plan)) return createFailedReport("the object or its cluster changed after you confirmed");
     const result = await verifyOnServer(subject, room, stop.signal);
-    if ("problem" in result) return { ...failed(result.problem), ...(result.isUnreachable && { unreachable: true }) };
+    if ("problem" in result) return { ...createFailedReport(result.problem), ...(result.isUnreachable && { unreachable: true }) };
     const { outcome, answer } = result.verification;
     const accepted = answer.kind === "accepted";
-    return { outcome, accepted, ...verificationText(result.verification), ...(accepted && { object: answer.object }) };
+    return { outcome, accepted, ...describeVerification(result.verification), ...(accepted && { object: answer.object }) };
   }
 
   function start(object: LocatedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
@@ -118,7 +118,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     const about = aboutOf(object);
     const running = knownOf(object);
     if (running !== undefined && running.report === undefined) return running.done;
-    const ofPart = known.get(part) ?? new Map<number, Known>();
+    const ofPart = known.get(part) ?? new Map<number, CachedVerification>();
     known.set(part, ofPart);
     const done = send(object, isWanted).then((report) => {
       ofPart.set(item, { about, report, done });
@@ -144,7 +144,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
         .flatMap((object) => lensesAbove(object, found[index]?.statuses[object.item], unitName));
     });
     shown.set(file, now);
-    return file.parts.flatMap(({ start }, index) => (now[index] ?? []).map((lens) => ({ ...lens, range: moved(lens.range, start) })));
+    return file.parts.flatMap(({ start }, index) => (now[index] ?? []).map((lens) => ({ ...lens, range: shiftRange(lens.range, start) })));
   }
 
   function lensesAbove(object: LocatedObject, status: ObjectStatus | undefined, unitName?: string): readonly LocatedLens[] {
@@ -181,11 +181,11 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
 }
 
 /** Builds the report for a dry run that gave no result to compare. */
-export function failed(problem: string): VerifyReport {
+export function createFailedReport(problem: string): VerifyReport {
   return { outcome: "failed", accepted: undefined, summary: `Not checked with the cluster: ${problem}`, details: [] };
 }
 
-function checkLens(found: Known | undefined): Pick<LocatedLens, "title" | "opens"> {
+function checkLens(found: CachedVerification | undefined): Pick<LocatedLens, "title" | "opens"> {
   if (found === undefined) return { title: "Try a dry run", opens: "check" };
   const { report } = found;
   if (report === undefined) return { title: "Dry run: waiting for the cluster …", opens: "check" };
@@ -210,7 +210,7 @@ type VerifyResult = { readonly verification: Verification } | { readonly problem
 
 /** Describes the dry run and its destination without sending anything. */
 function verifyPlan({ snapshot }: VerifySubject, description: TargetDescription): VerifyPlan {
-  const problem = obstacle(snapshot);
+  const problem = findDryRunObstacle(snapshot);
   if (problem !== undefined) return { problem };
   if ("problem" in description) return description;
   const { manager, force } = snapshot.applier as DecidedApplier;
@@ -224,35 +224,35 @@ async function verifyOnServer(
   cluster: Pick<Cluster, "dryRun">,
   signal: AbortSignal,
 ): Promise<VerifyResult> {
-  const problem = obstacle(snapshot);
+  const problem = findDryRunObstacle(snapshot);
   if (problem !== undefined) return { problem };
   const { manager, force } = snapshot.applier as DecidedApplier;
   // Parse again, because Secret values are masked in the snapshot.
   const readable = parseDocument(snapshot.document.text).objects[item];
   if (readable === undefined) return { problem: "The text changed" };
-  const object = sentObject({ ...snapshot, object: readable });
+  const object = getSentObject({ ...snapshot, object: readable });
   const request = { object, manager, force: force === true, creates: snapshot.live.state === "absent" };
   const answer = await cluster.dryRun(target, key, request, signal);
   if (answer.state !== "answered") return { problem: answer.message, isUnreachable: answer.state !== "denied" && answer.state !== "off" };
-  return { verification: verify(snapshot, hidden(answer.outcome, object)) };
+  return { verification: verify(snapshot, maskEchoedSecrets(answer.outcome, object)) };
 }
 
 type DecidedApplier = Applier & { readonly decided: true };
 
 /** Why a dry run could not be compared with anything. */
-function obstacle({ applier, live, object, document }: Snapshot): string | undefined {
+function findDryRunObstacle({ applier, live, object, document }: Snapshot): string | undefined {
   if (document.kind !== "objects") return "The text does not parse";
   if (live.state === "live" || live.state === "ownersUnknown") {
-    if (live.source.from === "file") return `It is compared with ${sourceName(live.source)}, not with a cluster`;
+    if (live.source.from === "file") return `It is compared with ${nameLiveSource(live.source)}, not with a cluster`;
   } else if (live.state !== "absent") return "message" in live ? live.message : "The live object was not read yet";
-  if (!applier.decided) return whoIsNotKnown(applier);
+  if (!applier.decided) return describeUnknownApplier(applier);
   if (applier.with !== "server-side")
     return `${applier.manager} applies it client-side: a dry run of a server-side apply would not predict its result`;
   return holdsPlaceholder(object) ? "It has placeholders that are filled in before it is applied" : undefined;
 }
 
 /** Masks Secret values that the server echoes in its response. */
-function hidden(outcome: DryRunOutcome, sent: Value): DryRunOutcome {
+function maskEchoedSecrets(outcome: DryRunOutcome, sent: Value): DryRunOutcome {
   if (outcome.kind === "accepted") return { kind: "accepted", object: maskSecret(outcome.object, processDigest) };
   if (maskSecret(sent, processDigest) === sent || outcome.code === 409) return outcome;
   const fields = [...new Set(outcome.causes.map(({ field }) => field))].join(", ");

@@ -10,10 +10,10 @@ import type { LocatedObject } from "../documents/openFile.ts";
 import { explainWrite } from "../features/explainWrite.ts";
 import { processDigest } from "../files/processDigest.ts";
 import type { ExplainedWrite, GivenWrite } from "../model/session.ts";
-import { comparedSnapshot } from "./liveDocuments.ts";
+import { waitForSnapshot } from "./liveDocuments.ts";
 
 /** Parses a request body or returns the error. Secret values are not yet masked in the result. */
-export function bodyIn(text: string): { readonly body: Value } | { readonly problem: string } {
+export function parseRequestBody(text: string): { readonly body: Value } | { readonly problem: string } {
   const { roots, error } = readTrees(text);
   if (error !== undefined) return { problem: error.message };
   const [root, ...more] = roots;
@@ -33,10 +33,10 @@ export async function explainGivenWrite(
   object: LocatedObject,
   { text, ...write }: GivenWrite,
 ): Promise<ExplainedWrite> {
-  const snapshot = await comparedSnapshot(analysis, sources, object);
+  const snapshot = await waitForSnapshot(analysis, sources, object);
   if ("problem" in snapshot) return snapshot;
   const { value, kind } = snapshot.object;
-  const read = text === undefined ? { body: value } : bodyIn(text);
+  const read = text === undefined ? { body: value } : parseRequestBody(text);
   if ("problem" in read) return { problem: `The request body can't be read: ${read.problem}` };
   const body = text === undefined ? value : withoutSecrets(read.body, kind);
   return { snapshot, explanation: explainWrite(snapshot, { ...write, body }) };

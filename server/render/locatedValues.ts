@@ -1,8 +1,8 @@
 /** Parses YAML into documents, fields and items that carry their source locations. */
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { readTrees, splitDocuments } from "../../shared/manifest/documents.ts";
-import { type LineIndex, lineIndex } from "../../shared/manifest/lineIndex.ts";
-import { writesOfKey } from "../../shared/manifest/locate.ts";
+import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
+import { findKeyEntries } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { evaluate } from "../../shared/yaml/evaluate.ts";
 import { targetOf, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
@@ -14,13 +14,13 @@ export interface LocatedValue {
   readonly node: YamlNode;
   /** The value's key node, if it is a map entry. */
   readonly key: YamlNode | undefined;
-  readonly text: TextPlace;
+  readonly text: TextLocation;
   /** The children of a map or list assembled from several locations. */
   readonly gathered?: ReadonlyMap<string, LocatedValue> | readonly LocatedValue[];
 }
 
 /** The location of a text: a whole file, or a string inside one. */
-export interface TextPlace {
+export interface TextLocation {
   readonly file: string;
   /** True if the whole text maps to one range, because its parts can't be located. */
   readonly isOnePlace?: boolean;
@@ -32,14 +32,14 @@ export interface TextPlace {
   rangeOf(range: Range): Range;
 }
 
-export function wholeFile(file: string, text: string): TextPlace {
+export function locateWholeFile(file: string, text: string): TextLocation {
   let lines: LineIndex | undefined;
-  return { file, rangeOf: ({ start, end }) => ({ start, end }), lines: () => (lines ??= lineIndex(text)) };
+  return { file, rangeOf: ({ start, end }) => ({ start, end }), lines: () => (lines ??= createLineIndex(text)) };
 }
 
 /** Returns a location for generated text that maps all of it to `part`. */
-export function inPlaceOf(part: LocatedValue): TextPlace {
-  const whole = placeOf(part).value;
+export function locateGeneratedText(part: LocatedValue): TextLocation {
+  const whole = locateValue(part).value;
   return { file: part.text.file, isOnePlace: true, lines: part.text.lines, rangeOf: () => whole };
 }
 
@@ -49,28 +49,28 @@ export function listOf(parts: readonly LocatedValue[], at: LocatedValue): Locate
 }
 
 /** Assembles a map from values in several locations, itself located at `at`. */
-export function mapOf(parts: ReadonlyMap<string, LocatedValue>, at: LocatedValue): LocatedValue {
+export function assembleMap(parts: ReadonlyMap<string, LocatedValue>, at: LocatedValue): LocatedValue {
   return { ...at, value: new Map([...parts].map(([name, { value }]) => [name, value])), gathered: parts };
 }
 
 /** Combines a template's locations with its expanded values. */
-export function withValues(part: LocatedValue, value: Value): LocatedValue {
+export function attachExpandedValues(part: LocatedValue, value: Value): LocatedValue {
   if (isMap(value)) {
     const fields = fieldsOf(part);
-    return mapOf(new Map([...value].map(([name, below]) => [name, withValues(fields.get(name) ?? part, below)])), part);
+    return assembleMap(new Map([...value].map(([name, below]) => [name, attachExpandedValues(fields.get(name) ?? part, below)])), part);
   }
   if (isList(value)) {
-    const items = itemsOf(part);
+    const items = listItems(part);
     return listOf(
-      [...value.entries()].map(([index, below]) => withValues(items[index] ?? part, below)),
+      [...value.entries()].map(([index, below]) => attachExpandedValues(items[index] ?? part, below)),
       part,
     );
   }
-  return value === part.value ? part : { ...part, value, text: inPlaceOf(part) };
+  return value === part.value ? part : { ...part, value, text: locateGeneratedText(part) };
 }
 
 /** Parses a text's documents. Throws if kustomize would reject them or parse them differently. */
-export function documentsIn(text: string, place: TextPlace): readonly LocatedValue[] {
+export function parseLocatedDocuments(text: string, place: TextLocation): readonly LocatedValue[] {
   return splitDocuments(text).flatMap((document) => {
     const shifted = shift(place, document.start);
     const fail = ({ message, start, end }: YamlError): never => {
@@ -94,7 +94,7 @@ export function documentsIn(text: string, place: TextPlace): readonly LocatedVal
   });
 }
 
-function shift({ rangeOf, ...place }: TextPlace, by: number): TextPlace {
+function shift({ rangeOf, ...place }: TextLocation, by: number): TextLocation {
   return { ...place, rangeOf: ({ start, end }) => rangeOf({ start: start + by, end: end + by }) };
 }
 
@@ -105,55 +105,56 @@ export function fieldsOf({ value, node, text, gathered }: LocatedValue): Readonl
   const map = targetOf(node);
   if (!isMap(value) || map.kind !== "map") return fields;
   for (const [name, below] of value) {
-    const entry = writesOfKey(map, name).find(({ effective }) => effective)?.entry;
+    const entry = findKeyEntries(map, name).find(({ effective }) => effective)?.entry;
     if (entry !== undefined) fields.set(name, { value: below, node: entry.value, key: entry.key, text });
   }
   return fields;
 }
 
 /** Returns the fields of the map at a key path; empty if there is no such map. */
-export function fieldsAt(part: LocatedValue, ...names: readonly string[]): ReadonlyMap<string, LocatedValue> {
+export function listFieldsAt(part: LocatedValue, ...names: readonly string[]): ReadonlyMap<string, LocatedValue> {
   let at: LocatedValue | undefined = part;
   for (const name of names) at = at && fieldsOf(at).get(name);
   return at === undefined ? new Map() : fieldsOf(at);
 }
 
 /** Returns a list's items; empty for other values. */
-export function itemsOf({ value, node, text, gathered }: LocatedValue): readonly LocatedValue[] {
+export function listItems({ value, node, text, gathered }: LocatedValue): readonly LocatedValue[] {
   if (gathered !== undefined) return gathered instanceof Map ? [] : [...gathered.values()];
   const list = targetOf(node);
   if (!isList(value) || list.kind !== "list") return [];
   return list.entries.map((entry, index) => ({ value: value[index] ?? null, node: entry.value, key: undefined, text }));
 }
 
-export interface Place {
+export interface ValueLocation {
   readonly file: string;
   readonly value: Range;
   readonly key: Range | undefined;
 }
 
-export function placeOf({ node, key, text }: LocatedValue): Place {
+export function locateValue({ node, key, text }: LocatedValue): ValueLocation {
   return { file: text.file, value: text.rangeOf(node), key: key && text.rangeOf(key) };
 }
 
 /** Locates a string's suffix, such as the value in `key=value`; undefined if escapes or line breaks prevent it. */
-export function placeOfEnd(part: LocatedValue, start: number): Place | undefined {
+export function locateSuffix(part: LocatedValue, start: number): ValueLocation | undefined {
   const node = targetOf(part.node);
   if (node.kind !== "scalar" || part.text.isOnePlace === true) return undefined;
   const quotes = node.style === "single" || node.style === "double" ? 1 : 0;
   if (node.end - node.start !== node.text.length + 2 * quotes) return undefined;
-  return { ...placeOf(part), value: part.text.rangeOf({ start: node.start + quotes + start, end: node.end - quotes }) };
+  return { ...locateValue(part), value: part.text.rangeOf({ start: node.start + quotes + start, end: node.end - quotes }) };
 }
 
 /** Extracts text embedded in a string, such as an inline patch. Only a literal block's lines map back to the file. */
-export function textInside(part: LocatedValue): { readonly text: string; readonly place: TextPlace } {
+export function extractEmbeddedText(part: LocatedValue): { readonly text: string; readonly place: TextLocation } {
   const node = targetOf(part.node);
   const text = typeof part.value === "string" ? part.value : "";
   const whole = part.text.rangeOf(node);
   const { file, lines } = part.text;
-  if (node.kind !== "scalar" || node.style !== "literal" || part.text.isOnePlace === true) return { text, place: inPlaceOf(part) };
+  if (node.kind !== "scalar" || node.style !== "literal" || part.text.isOnePlace === true)
+    return { text, place: locateGeneratedText(part) };
   const written = lines();
-  const inner = lineIndex(text);
+  const inner = createLineIndex(text);
   const first = written.positionAt(whole.start).line + 1;
   const filled = text.split("\n").findIndex((line) => line.trim() !== "");
   const indent = written.lineText(first + filled).length - inner.lineText(filled).length;
@@ -165,9 +166,9 @@ export function textInside(part: LocatedValue): { readonly text: string; readonl
 }
 
 /** Returns a substring with its own location. */
-export function textIn(part: LocatedValue, start: number, end: number): LocatedValue {
-  const place = placeOfEnd(part, start)?.value;
+export function sliceLocatedText(part: LocatedValue, start: number, end: number): LocatedValue {
+  const place = locateSuffix(part, start)?.value;
   const range = place && { start: place.start, end: place.start + end - start };
   const value = String(part.value).slice(start, end);
-  return { ...part, value, text: range === undefined ? inPlaceOf(part) : { ...part.text, isText: true, rangeOf: () => range } };
+  return { ...part, value, text: range === undefined ? locateGeneratedText(part) : { ...part.text, isText: true, rangeOf: () => range } };
 }

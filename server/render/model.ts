@@ -75,14 +75,14 @@ export interface Source {
 }
 
 /** Returns the source of an object's field. */
-export function sourceAt({ value, sources }: RenderedObject, path: FieldPath, objectType: SchemaType): Source | undefined {
+export function findFieldSource({ value, sources }: RenderedObject, path: FieldPath, objectType: SchemaType): Source | undefined {
   let [at, found, type]: [string, Value, SchemaType | undefined] = ["", value, objectType];
   for (const element of path) {
     const parts = partsOf(found, type);
     const index = parts.findIndex((part) => comparePathElements(part.element, element) === 0);
     const part = parts[index];
     if (part === undefined) return undefined;
-    at = pointer(at, element.kind === "field" ? element.name : String(index));
+    at = appendToPointer(at, element.kind === "field" ? element.name : String(index));
     [found, type] = [part.value, part.type];
   }
   return sources.get(at);
@@ -96,7 +96,7 @@ export function isSetIn(object: RenderedObject | undefined, file: string): boole
 const filesOf = memoize(({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)));
 
 /** Appends a field name to a JSON pointer. */
-export function pointer(above: string, name: string): string {
+export function appendToPointer(above: string, name: string): string {
   return `${above}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
 

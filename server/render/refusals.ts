@@ -1,14 +1,14 @@
 /** Says why something is not rendered, at the value that causes it. */
-import { type LocatedValue, placeOf } from "./locatedValues.ts";
+import { type LocatedValue, locateValue } from "./locatedValues.ts";
 import { type Refusal, Refused, type Rendering } from "./model.ts";
 
-export function refusalAt(at: LocatedValue, reason: string, nextStep: string, code: Refusal["code"] = "broken"): Refusal {
-  const { file, key, value } = placeOf(at);
+export function createRefusalAt(at: LocatedValue, reason: string, nextStep: string, code: Refusal["code"] = "broken"): Refusal {
+  const { file, key, value } = locateValue(at);
   return { code, message: reason, nextStep, file, range: key ?? value };
 }
 
 export function refuseAt(at: LocatedValue, reason: string, nextStep: string, code?: Refusal["code"]): never {
-  return throwRefusal(refusalAt(at, reason, nextStep, code));
+  return throwRefusal(createRefusalAt(at, reason, nextStep, code));
 }
 
 export function throwRefusal({ code, message, file, range, nextStep }: Refusal): never {
@@ -33,6 +33,6 @@ export function describeCrash(error: unknown, { file, range }: Pick<Refusal, "fi
   };
 }
 
-export function withGaps(rendering: Rendering, gaps: readonly Refusal[]): Rendering {
+export function addGaps(rendering: Rendering, gaps: readonly Refusal[]): Rendering {
   return gaps.length === 0 ? rendering : { ...rendering, leftOut: [...(rendering.leftOut ?? []), ...gaps] };
 }

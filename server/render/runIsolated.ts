@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { createSemaphore } from "../common/semaphore.ts";
 import type { Tool, ToolSearch } from "../files/findTool.ts";
-import { codeOf } from "../files/regularFile.ts";
+import { getErrorCode } from "../files/regularFile.ts";
 import { hasSucceeded, notStarted, type ProgramEnd, type ProgramRun, runProgram } from "../files/runProgram.ts";
 import { withTemporaryFolder, writeFiles } from "../files/temporaryFolder.ts";
 import { createIsolatedEnvironment, createWrapperEnvironment } from "./isolatedEnvironment.ts";
@@ -32,14 +32,14 @@ const folderSlots = createSemaphore(4 * os.availableParallelism());
 const wrappers = new WeakMap<Tool, Promise<boolean>>();
 
 /** Runs `work` in a temporary folder with these files. Calls must not nest. */
-export async function inPrivateFolder<T>(
+export async function withPrivateFolder<T>(
   files: ReadonlyMap<string, string | Buffer>,
   work: (folder: string) => Promise<T>,
 ): Promise<T | { readonly unusable: string }> {
   try {
     return await folderSlots.run(() => withTemporaryFolder((folder) => writeFiles(files, folder).then(() => work(folder))));
   } catch (error) {
-    return { unusable: `the folder for temporary files cannot be used (${codeOf(error)})` };
+    return { unusable: `the folder for temporary files cannot be used (${getErrorCode(error)})` };
   }
 }
 
@@ -74,25 +74,25 @@ function probeWrapper(tool: Tool): Promise<boolean> {
 
 function runLimited(tool: Tool, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv, options: RunOptions): Promise<ProgramEnd> {
   const { maxMs = defaultMaxMs, signal, input } = options;
-  return runProgram(...limited(tool.path, args), { cwd, env, maxMs, maxBytes, signal, input });
+  return runProgram(...addResourceLimits(tool.path, args), { cwd, env, maxMs, maxBytes, signal, input });
 }
 
 /** Limits CPU time and memory through the shell, since a few template lines can use any amount. macOS has no memory limit. */
-function limited(program: string, args: readonly string[]): [string, readonly string[]] {
+function addResourceLimits(program: string, args: readonly string[]): [string, readonly string[]] {
   if (process.platform === "win32") return [program, args];
   const memory = process.platform === "linux" ? `ulimit -v ${maxMemory} && ` : "";
   return ["/bin/sh", ["-c", `${memory}ulimit -t ${maxSeconds} && exec "$0" "$@"`, program, ...args]];
 }
 
 /** Describes why a program did not finish; undefined if it did. */
-export function whatHappened(failure: string | undefined, maxMs: number = defaultMaxMs): string | undefined {
+export function describeProgramFailure(failure: string | undefined, maxMs: number = defaultMaxMs): string | undefined {
   if (failure === undefined) return undefined;
   if (failure === "ETIMEDOUT") return `did not end within ${maxMs / 1000} s`;
   return failure === "EFBIG" ? "printed more than 64 MiB" : `did not run to its end (${failure})`;
 }
 
 /** The innermost reason, which such programs print last. Paths of the private folder are removed. */
-export function lastError(stderr: string): string {
+export function describeLastError(stderr: string): string {
   const line =
     stderr
       .trim()

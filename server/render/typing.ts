@@ -4,15 +4,15 @@
  */
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { documentsIn, wholeFile } from "./locatedValues.ts";
-import { pointer, Refused, type RenderedObject, type Rendering, type Source } from "./model.ts";
+import { locateWholeFile, parseLocatedDocuments } from "./locatedValues.ts";
+import { appendToPointer, Refused, type RenderedObject, type Rendering, type Source } from "./model.ts";
 
 /** Updates a rendering for the new text of one input file. */
-export function withText(rendering: Rendering, file: string, text: string): Rendering {
+export function updateRendering(rendering: Rendering, file: string, text: string): Rendering {
   const before = rendering.files.get(file);
   if (before === undefined || before === text) return rendering;
-  const change = changeOf(before, text);
-  const objects = rendering.objects.map((object) => typedOver(object, file, text, change));
+  const change = diffTexts(before, text);
+  const objects = rendering.objects.map((object) => applyEditToObject(object, file, text, change));
   return { ...rendering, objects, files: new Map([...rendering.files, [file, text]]), isTyped: true };
 }
 
@@ -23,7 +23,7 @@ interface Change extends Range {
   readonly hasLines: boolean;
 }
 
-function changeOf(before: string, after: string): Change {
+function diffTexts(before: string, after: string): Change {
   const shorter = Math.min(before.length, after.length);
   let start = 0;
   while (start < shorter && before[start] === after[start]) start++;
@@ -33,31 +33,34 @@ function changeOf(before: string, after: string): Change {
   return { start, end: before.length - same, by: after.length - before.length, hasLines };
 }
 
-function typedOver(object: RenderedObject, file: string, text: string, change: Change): RenderedObject {
+function applyEditToObject(object: RenderedObject, file: string, text: string, change: Change): RenderedObject {
   const moved = new Map<string, Source>();
   const values = new Map<string, Value>();
   for (const [at, source] of object.sources) {
     const { writtenBy, ...setter } = source;
     if (writtenBy?.file === file && writtenBy.value.end >= change.start)
-      moved.set(at, isCut(writtenBy.value, change) ? setter : { ...setter, writtenBy: { ...writtenBy, ...placeAfter(writtenBy, change) } });
+      moved.set(
+        at,
+        isCut(writtenBy.value, change) ? setter : { ...setter, writtenBy: { ...writtenBy, ...locateAfterEdit(writtenBy, change) } },
+      );
     if (source.file !== file || source.value.end < change.start) continue;
     if (isCut(source.key, change) || isCut(source.value, change)) {
       moved.set(at, { ...source, file: "" });
       continue;
     }
-    const next = { ...(moved.get(at) ?? source), ...placeAfter(source, change) };
+    const next = { ...(moved.get(at) ?? source), ...locateAfterEdit(source, change) };
     moved.set(at, next);
     if (source.value.start > change.start || change.end > source.value.end) continue;
-    const value = valueIn(text, next);
+    const value = computeEditedValue(text, next);
     if (value !== undefined) values.set(at, value);
   }
   if (moved.size === 0) return object;
-  const value = values.size === 0 ? object.value : replaced(object.value, "", values);
+  const value = values.size === 0 ? object.value : replaceAtPointers(object.value, "", values);
   return { ...object, value, sources: new Map([...object.sources, ...moved]) };
 }
 
-function placeAfter({ key, value }: Pick<Source, "key" | "value">, change: Change): Pick<Source, "key" | "value"> {
-  return { value: movedBy(value, change), key: key && movedBy(key, change) };
+function locateAfterEdit({ key, value }: Pick<Source, "key" | "value">, change: Change): Pick<Source, "key" | "value"> {
+  return { value: shiftRange(value, change), key: key && shiftRange(key, change) };
 }
 
 /** Whether the change removes part of the range together with text outside it. */
@@ -66,25 +69,25 @@ function isCut(range: Range | undefined, { start, end }: Change): boolean {
   return start < range.start || end > range.end;
 }
 
-function movedBy({ start, end }: Range, { by, hasLines, ...change }: Change): Range {
+function shiftRange({ start, end }: Range, { by, hasLines, ...change }: Change): Range {
   const isBehind = start >= change.end && (start > change.start || hasLines);
   return { start: isBehind ? start + by : start, end: end >= change.end ? end + by : end };
 }
 
 /** Computes the rendered value for an edited source; undefined if it is unknown or not a scalar. */
-function valueIn(text: string, { value: { start, end }, around, isText }: Source): Value | undefined {
+function computeEditedValue(text: string, { value: { start, end }, around, isText }: Source): Value | undefined {
   if (around === undefined) return undefined;
   const written = text.slice(start, end);
-  const value = isText ? written : scalarIn(written);
+  const value = isText ? written : parseScalar(written);
   if (around.before === "" && around.after === "") return value;
   return typeof value === "string" ? around.before + value + around.after : undefined;
 }
 
-function scalarIn(written: string): Value | undefined {
+function parseScalar(written: string): Value | undefined {
   // A block scalar can't be parsed without its indentation context.
   if (/^[|>]/.test(written)) return undefined;
   try {
-    const [document] = documentsIn(written, wholeFile("", written));
+    const [document] = parseLocatedDocuments(written, locateWholeFile("", written));
     return document === undefined || isMap(document.value) || isList(document.value) ? undefined : document.value;
   } catch (error) {
     if (error instanceof Refused) return undefined;
@@ -93,10 +96,10 @@ function scalarIn(written: string): Value | undefined {
 }
 
 /** Replaces the values at the given JSON pointers and shares the unchanged subtrees. */
-function replaced(value: Value, at: string, values: ReadonlyMap<string, Value>): Value {
+function replaceAtPointers(value: Value, at: string, values: ReadonlyMap<string, Value>): Value {
   const own = values.get(at);
   if (own !== undefined && !isMap(value) && !isList(value)) return own;
-  if (isList(value)) return value.map((item, index) => replaced(item, `${at}/${index}`, values));
-  if (isMap(value)) return new Map([...value].map(([name, below]) => [name, replaced(below, pointer(at, name), values)]));
+  if (isList(value)) return value.map((item, index) => replaceAtPointers(item, `${at}/${index}`, values));
+  if (isMap(value)) return new Map([...value].map(([name, below]) => [name, replaceAtPointers(below, appendToPointer(at, name), values)]));
   return value;
 }

@@ -3,20 +3,20 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { field, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, pathsOf } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { partChanges, partsText, sameMeaning, valuesText } from "../../shared/ownership/changeText.ts";
+import { compareParts, describeParts, explainEquivalence, formatLiveAndFile } from "../../shared/ownership/changeText.ts";
 import { staysWithout } from "../../shared/ownership/droppedFields.ts";
-import { exclusionsOf } from "../../shared/ownership/excludedFields.ts";
+import { findExclusions } from "../../shared/ownership/excludedFields.ts";
 import { type Advice, adviseRemoval } from "../../shared/ownership/finding.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
-import { invalidFields } from "../../shared/ownership/invalidFields.ts";
-import { knownManager } from "../../shared/ownership/managers.ts";
-import { isApplyOf, isOwnButNotApply, isSelfConflict, recordedLeaves } from "../../shared/ownership/owners.ts";
+import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
+import { findKnownManager } from "../../shared/ownership/managers.ts";
+import { isApplyOf, isOwnButNotApply, isSelfConflict, listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { listed, serverSideFailure, shortPath, shortValue, whoSet } from "../../shared/ownership/words.ts";
+import { formatList, getServerSideVerdict, nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import { adviseOptOut } from "./advice/platforms.ts";
 import { getForceOption } from "./advice/tool.ts";
-import type { Found, Rule } from "./rule.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * Another field manager owns this field with a different value. Without force, the API server rejects the whole object with a 409.
@@ -34,40 +34,42 @@ export const applyConflict: Rule = {
   },
 };
 
-function describe(snapshot: Snapshot, conflict: FieldConflict): Found {
+function describe(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
   const { path, managers, certainty } = conflict;
   return {
     path,
-    verdict: serverSideFailure(snapshot),
-    detail: reasonText(snapshot, conflict),
-    ...(adviceOn(snapshot, conflict) ?? { advice: adviseChoice(snapshot, conflict) }),
+    verdict: getServerSideVerdict(snapshot),
+    detail: describeConflict(snapshot, conflict),
+    ...(adviseSafeResolution(snapshot, conflict) ?? { advice: adviseChoice(snapshot, conflict) }),
     managers,
     certainty,
-    related: differingPlaces(conflict),
+    related: locateDifferences(conflict),
   };
 }
 
 /** "the autoscaler sets replicas (live 5, file 3)" */
-function reasonText(snapshot: Snapshot, conflict: FieldConflict): string {
+function describeConflict(snapshot: Snapshot, conflict: FieldConflict): string {
   const { path, managers, live, sent } = conflict;
-  const [name, who] = [shortPath(path), whoSet(snapshot, managers)];
+  const [name, who] = [shortenPath(path), nameOwners(snapshot, managers)];
   if (isFilledAnyway(snapshot, path, managers)) return `${who} fills in ${name}`;
-  if (live === undefined && isZero(sent)) return `${who} set ${name} too, but ${shortValue(sent)} is stored as nothing and looks changed`;
-  const parts = partChanges(live, sent);
-  const same = sameMeaning(snapshot, conflict)?.detail;
+  if (live === undefined && isZero(sent)) return `${who} set ${name} too, but ${shortenValue(sent)} is stored as nothing and looks changed`;
+  const parts = compareParts(live, sent);
+  const same = explainEquivalence(snapshot, conflict)?.detail;
   if (same !== undefined) return parts === undefined ? same : `${same}, and ${who} set it`;
   if (parts === undefined) {
-    const values = valuesText(live, sent);
+    const values = formatLiveAndFile(live, sent);
     if (managers.every(({ manager }) => manager === beforeFirstApply)) return `no field manager is recorded for ${name} (${values})`;
-    return isEdit(managers) ? `${name} was changed in the cluster with ${who} (${values})` : `${who} ${sets(managers)} ${name} (${values})`;
+    return isEdit(managers)
+      ? `${name} was changed in the cluster with ${who} (${values})`
+      : `${who} ${chooseSetVerb(managers)} ${name} (${values})`;
   }
   const { lacks, adds, differs } = parts;
   const changed = [
-    ...(adds.length > 0 ? [`adds ${partsText(parts, adds)}`] : []),
-    ...(differs.length > 0 ? [`changes ${partsText(parts, differs)}`] : []),
+    ...(adds.length > 0 ? [`adds ${describeParts(parts, adds)}`] : []),
+    ...(differs.length > 0 ? [`changes ${describeParts(parts, differs)}`] : []),
   ];
-  const set = lacks.length === 0 ? `${who} set ${name} as a whole` : `${name} is missing ${partsText(parts, lacks)}, which ${who} set`;
-  if (changed.length > 0) return `${set}, and the file ${listed(changed)}`;
+  const set = lacks.length === 0 ? `${who} set ${name} as a whole` : `${name} is missing ${describeParts(parts, lacks)}, which ${who} set`;
+  if (changed.length > 0) return `${set}, and the file ${formatList(changed)}`;
   return lacks.length > 0 ? set : `${set}, and the file has its items in another order`;
 }
 
@@ -81,18 +83,18 @@ function isZero(value: Value | undefined): value is Value {
 
 /** Whether all managers are manual clients: kubectl edit, a dashboard, a script. */
 export function isEdit(managers: readonly ManagedFieldsEntry[]): boolean {
-  return managers.length > 0 && managers.every((owner) => ["hand", "library"].includes(knownManager(owner)?.kind ?? ""));
+  return managers.length > 0 && managers.every((owner) => ["hand", "library"].includes(findKnownManager(owner)?.kind ?? ""));
 }
 
 /** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */
-export function sets(managers: readonly ManagedFieldsEntry[]): string {
-  return managers.length === 1 && managers.every((owner) => !["hand", "library", "nobody"].includes(knownManager(owner)?.kind ?? ""))
+export function chooseSetVerb(managers: readonly ManagedFieldsEntry[]): string {
+  return managers.length === 1 && managers.every((owner) => !["hand", "library", "nobody"].includes(findKnownManager(owner)?.kind ?? ""))
     ? "sets"
     : "set";
 }
 
 /** Up to five related locations for the file's changes inside an atomic list or map. */
-export function differingPlaces({ path, live, sent }: FieldConflict): NonNullable<Found["related"]> {
+export function locateDifferences({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
   if (isList(sent) && isList(live)) {
     const added = [...sent.entries()].filter(([, item]) => !live.some((other) => equalValues(other, item)));
     return added.slice(0, 5).map(([index]) => ({ path: [...path, { kind: "index", index }], message: "not like this in the cluster" }));
@@ -107,13 +109,13 @@ export function differingPlaces({ path, live, sent }: FieldConflict): NonNullabl
 }
 
 /** The advice for a conflict, if there is a single safe resolution. */
-function adviceOn(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
+function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
   const { path, managers, live } = conflict;
   const { applier } = snapshot;
   if (!applier.decided) return undefined;
-  if (invalidFields(snapshot).some((invalid) => isAtOrBelow(invalid.path, path)))
+  if (findInvalidFields(snapshot).some((invalid) => isAtOrBelow(invalid.path, path)))
     return { advice: "Use the live value: the server rejects the file's value even with force" };
-  if (exclusionsOf(snapshot).some((exclusion) => isAtOrBelow(exclusion.path, path)))
+  if (findExclusions(snapshot).some((exclusion) => isAtOrBelow(exclusion.path, path)))
     return { advice: "Make this change with kubectl edit first: force would leave a field that it excludes" };
   if (isAtOrBelow(path, [field("status")])) return adviseRemoval(": controllers write it", "status from the file");
   const optOut = adviseOptOut(snapshot, managers);
@@ -121,29 +123,29 @@ function adviceOn(snapshot: Snapshot, conflict: FieldConflict): Advice | undefin
   if (managers.some((owner) => isOwnButNotApply(snapshot, owner)))
     return { advice: `An older managedFields entry of this file owns it too. ${adviseChoice(snapshot, conflict)}` };
   if (isFilledAnyway(snapshot, path, managers)) return adviseRemoval();
-  const spelling = sameMeaning(snapshot, conflict)?.advice;
+  const spelling = explainEquivalence(snapshot, conflict)?.advice;
   if (spelling !== undefined) return { advice: spelling };
   const forcing = getForceOption(snapshot);
   const isOnRecord = snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry));
-  const isNobodys = managers.every((owner) => knownManager(owner)?.kind === "nobody");
-  if (isNobodys && isOnRecord) return { advice: "Merge the old managedFields entry: force would take only what changes now" };
-  if (isNobodys && forcing !== undefined) return { advice: `Force this apply once (${forcing})` };
+  const isAnonymous = managers.every((owner) => findKnownManager(owner)?.kind === "nobody");
+  if (isAnonymous && isOnRecord) return { advice: "Merge the old managedFields entry: force would take only what changes now" };
+  if (isAnonymous && forcing !== undefined) return { advice: `Force this apply once (${forcing})` };
   const [owner] = managers;
-  if (managers.length === 1 && owner !== undefined && appliedAllOfIt(snapshot, owner))
+  if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
     return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
   if (!isStandingWriter(managers) || !staysWithout(snapshot, conflict)) return undefined;
-  if (!isList(live) && !isMap(live)) return adviseRemoval(`: ${shortValue(live ?? null, 40)} stays`);
+  if (!isList(live) && !isMap(live)) return adviseRemoval(`: ${shortenValue(live ?? null, 40)} stays`);
   const what = isList(live) ? "list" : "map";
   return adviseRemoval(
-    `: the cluster keeps it. Forcing drops that until ${whoSet(snapshot, managers)} adds it back`,
+    `: the cluster keeps it. Forcing drops that until ${nameOwners(snapshot, managers)} adds it back`,
     `the ${what} from the file`,
   );
 }
 
 /** Only the user knows which value is right. Force is no answer to an autoscaler, which writes the field again. */
 function adviseChoice(snapshot: Snapshot, { managers, live, sent }: FieldConflict): string {
-  const force = managers.some((owner) => knownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
-  const parts = partChanges(live, sent);
+  const force = managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
+  const parts = compareParts(live, sent);
   // Copying the missing items does not end the conflict while the file has items of its own.
   if (force !== undefined && parts !== undefined && parts.lacks.length > 0 && parts.adds.length > 0)
     return `Use the live value, or add its ${parts.noun}s to yours and apply once with ${force}`;
@@ -153,13 +155,13 @@ function adviseChoice(snapshot: Snapshot, { managers, live, sent }: FieldConflic
 
 /** Whether all managers set the field automatically on every cluster that they run in. */
 export function isStandingWriter(managers: readonly ManagedFieldsEntry[]): boolean {
-  return managers.every((owner) => ["autoscaler", "controller", "injector"].includes(knownManager(owner)?.kind ?? ""));
+  return managers.every((owner) => ["autoscaler", "controller", "injector"].includes(findKnownManager(owner)?.kind ?? ""));
 }
 
 /** Whether a deployer with a different manager name applied this same file, and the current applier never has. */
-function appliedAllOfIt({ applier, live, object, kind }: Snapshot, owner: ManagedFieldsEntry): boolean {
-  const isDeployer = ["release", "deployer"].includes(knownManager(owner)?.kind ?? "");
+function wasAppliedByOtherDeployer({ applier, live, object, kind }: Snapshot, owner: ManagedFieldsEntry): boolean {
+  const isDeployer = ["release", "deployer"].includes(findKnownManager(owner)?.kind ?? "");
   if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;
   if (!applier.decided || live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry))) return false;
-  return [...pathsOf(recordedLeaves([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
+  return [...pathsOf(listAppliedLeaves([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
 }

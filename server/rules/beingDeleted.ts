@@ -2,7 +2,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, textsAt } from "../../shared/fieldpath/value.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
 import { findLateFinalizers } from "../../shared/ownership/stateRefusals.ts";
-import { age, listed } from "../../shared/ownership/words.ts";
+import { formatAge, formatList } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -19,11 +19,11 @@ export const beingDeleted: Rule = {
     const since = stringAt(current, "metadata", "deletionTimestamp");
     if (since === undefined) return;
     const present = textsAt(current, "metadata", "finalizers");
-    const waits = present.length === 0 ? "" : `, waits for ${listed(present)}`;
+    const waits = present.length === 0 ? "" : `, waits for ${formatList(present)}`;
     report({
       path: fieldPath("kind"),
       verdict: "reverted",
-      detail: `this object is being deleted (asked for ${age(since, now)}${waits})`,
+      detail: `this object is being deleted (asked for ${formatAge(since, now)}${waits})`,
       advice: "Wait until it is gone, then apply",
     });
     for (const { name, path } of findLateFinalizers(snapshot)) {

@@ -10,11 +10,11 @@ import { locate } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { composeMessage, type Finding, type Statement } from "../../shared/ownership/finding.ts";
 import { findVersionCaveat } from "../../shared/ownership/outcome.ts";
-import { snapshotsByPossibleApplier } from "../../shared/ownership/possibleAppliers.ts";
+import { listSnapshotsPerApplier } from "../../shared/ownership/possibleAppliers.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { qualifyFinding } from "../../shared/ownership/unknownInputs.ts";
-import type { Found, Rule } from "./rule.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 import { rules } from "./rules.ts";
 
 /** Runs all rules on one object and returns their findings. */
@@ -26,18 +26,18 @@ export function check(snapshot: Snapshot): readonly Finding[] {
 
 /** Whether a rule reports an error or a warning that the apply fails, before the user's levels and ignores are applied. */
 export function reportsFailure(snapshot: Snapshot): boolean {
-  const reports: Found[] = [];
+  const reports: RuleFinding[] = [];
   for (const rule of rules)
     rule.check(snapshot, predict(snapshot), (found) => reports.push({ ...(rule.severity === "error" && { severity: "error" }), ...found }));
   return (
     reports.some(({ severity, verdict }) => severity === "error" || verdict === "fails" || verdict === "failsServerSide") ||
-    snapshotsByPossibleApplier(snapshot).some(reportsFailure)
+    listSnapshotsPerApplier(snapshot).some(reportsFailure)
   );
 }
 
 /** Where the applier is undecided, the findings that hold for every possible one. */
 function findCommonFindings(snapshot: Snapshot): readonly (readonly [string, Finding])[] {
-  const [first = [], ...others] = snapshotsByPossibleApplier(snapshot).map(runRules);
+  const [first = [], ...others] = listSnapshotsPerApplier(snapshot).map(runRules);
   return [...first].filter(([key, { code, verdict }]) =>
     others.every((other) => other.get(key)?.code === code && other.get(key)?.verdict === verdict),
   );
@@ -52,14 +52,14 @@ function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
     const { code } = rule;
     if ((snapshot.levels[code] ?? rule.severity) === "off") continue;
     rule.check(snapshot, prediction, (found) => {
-      const place = placeInText(snapshot, found);
+      const place = findDiagnosticRange(snapshot, found);
       const field = printPath(found.path);
       // Findings about the whole object are keyed by rule, so they do not displace each other.
       const key = field === ".kind" ? code : `${place.ordinal} ${field}`;
       const earlier = findings.get(key);
       if (earlier?.severity === "error") return;
       const qualified = qualifyFinding(snapshot, { ...found, ...place, ...qualifyByVersion(snapshot, rule, found) }, rule.severity);
-      const finding = qualified && foundInText(wishes, rule, qualified);
+      const finding = qualified && createTextFinding(wishes, rule, qualified);
       if (finding !== undefined && (earlier === undefined || finding.severity === "error")) findings.set(key, finding);
     });
   }
@@ -67,19 +67,19 @@ function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
 }
 
 /** A failure that depends on the deployer's version is a warning. */
-function qualifyByVersion(snapshot: Snapshot, rule: Rule, { severity, detail }: Found): Partial<Finding> {
+function qualifyByVersion(snapshot: Snapshot, rule: Rule, { severity, detail }: RuleFinding): Partial<Finding> {
   const caveat = (severity ?? rule.severity) === "error" ? findVersionCaveat(snapshot) : undefined;
   return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
 }
 
 /** The user's severities and suppressions, with the text that may contain ignore comments. */
-interface Wishes extends Pick<Snapshot, "levels" | "ignores"> {
+interface RuleConfig extends Pick<Snapshot, "levels" | "ignores"> {
   readonly text: string;
 }
 
 /** Builds a finding at a text range with the configured severity; undefined if it is suppressed. */
-export function foundInText(
-  wishes: Wishes,
+export function createTextFinding(
+  wishes: RuleConfig,
   { code, severity: usual }: Rule,
   found: Partial<Finding> & Statement & Pick<Finding, "path" | "range">,
 ): Finding | undefined {
@@ -95,31 +95,31 @@ const defaults = { ordinal: 0, related: [], managers: [], certainty: { kind: "ce
  * The diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest ancestor. A value that comes
  * from a YAML anchor is marked where it is used, and the anchor is named as related.
  */
-function placeInText(snapshot: Snapshot, found: Found): Pick<Finding, "range" | "ordinal" | "related"> {
+function findDiagnosticRange(snapshot: Snapshot, found: RuleFinding): Pick<Finding, "range" | "ordinal" | "related"> {
   const { document, object } = snapshot;
   if (found.range !== undefined) return { range: found.range, ordinal: found.ordinal ?? 0, related: [] };
   const related = (found.related ?? []).flatMap(({ path, ordinal, message }) => {
-    const location = locationOf(snapshot, path, ordinal);
-    return location === undefined ? [] : [{ message, range: keyOrFirstLine(document.text, location) }];
+    const location = locateField(snapshot, path, ordinal);
+    return location === undefined ? [] : [{ message, range: selectKeyRange(document.text, location) }];
   });
-  const location = locationOf(snapshot, found.path, found.ordinal) ?? nearestAncestor(snapshot, found.path);
-  if (location === undefined) return { range: firstLine(document.text, object.range), ordinal: 0, related };
+  const location = locateField(snapshot, found.path, found.ordinal) ?? locateNearestAncestor(snapshot, found.path);
+  if (location === undefined) return { range: clipToFirstLine(document.text, object.range), ordinal: 0, related };
   if (location.anchor !== undefined) {
-    related.unshift({ message: "the value stands here, at its anchor", range: firstLine(document.text, location.anchor) });
+    related.unshift({ message: "the value stands here, at its anchor", range: clipToFirstLine(document.text, location.anchor) });
   }
-  return { range: keyOrFirstLine(document.text, location), ordinal: location.ordinal, related };
+  return { range: selectKeyRange(document.text, location), ordinal: location.ordinal, related };
 }
 
-function nearestAncestor(snapshot: Snapshot, path: FieldPath): FieldLocation | undefined {
+function locateNearestAncestor(snapshot: Snapshot, path: FieldPath): FieldLocation | undefined {
   for (let length = path.length - 1; length > 0; length--) {
-    const location = locationOf(snapshot, path.slice(0, length));
+    const location = locateField(snapshot, path.slice(0, length));
     if (location !== undefined) return location;
   }
   return undefined;
 }
 
 /** Locates a field. With several occurrences, picks the one with this ordinal, or else the effective one. */
-function locationOf({ object, kind }: Snapshot, path: FieldPath, ordinal?: number): FieldLocation | undefined {
+function locateField({ object, kind }: Snapshot, path: FieldPath, ordinal?: number): FieldLocation | undefined {
   const locations = locate(object, path, kind.type);
   const found = locations.find((location) => location.ordinal === ordinal) ?? locations.find((location) => location.effective);
   const [data, ...rest] = path;
@@ -128,23 +128,23 @@ function locationOf({ object, kind }: Snapshot, path: FieldPath, ordinal?: numbe
   return locate(object, [...fieldPath("stringData"), ...rest], kind.type).find((location) => location.effective);
 }
 
-function keyOrFirstLine(text: string, { key, value }: FieldLocation): Range {
-  return key ?? firstLine(text, value);
+function selectKeyRange(text: string, { key, value }: FieldLocation): Range {
+  return key ?? clipToFirstLine(text, value);
 }
 
-function firstLine(text: string, { start, end }: Range): Range {
+function clipToFirstLine(text: string, { start, end }: Range): Range {
   const lineEnd = text.slice(start, end).search(/[\r\n]/);
   return { start, end: lineEnd < 0 ? end : start + lineEnd };
 }
 
 /** Whether the user ignores this rule here: in `.field-ownership.yaml`, or by a comment at the end of the line or above it. */
-function isIgnored({ text, ignores }: Wishes, code: string, field: string, range: Range): boolean {
+function isIgnored({ text, ignores }: RuleConfig, code: string, field: string, range: Range): boolean {
   if (ignores.some((ignore) => ignore.code === code && (ignore.field === undefined || ignore.field === field))) return true;
-  return text.includes("field-ownership-ignore:") && ignoredCodes(text, range.start).includes(code);
+  return text.includes("field-ownership-ignore:") && readIgnoreComments(text, range.start).includes(code);
 }
 
 /** The codes that comments `# field-ownership-ignore: CODE reason` name at this place. Without a reason a comment does not count. */
-function ignoredCodes(text: string, offset: number): readonly string[] {
+function readIgnoreComments(text: string, offset: number): readonly string[] {
   let start = lineStart(text, offset);
   const end = text.indexOf("\n", offset);
   const lines = [text.slice(start, end < 0 ? undefined : end)];

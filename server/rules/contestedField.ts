@@ -1,5 +1,5 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { shortPath, whoSet } from "../../shared/ownership/words.ts";
+import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { adviseOptOut } from "./advice/platforms.ts";
 import type { Rule } from "./rule.ts";
@@ -20,8 +20,8 @@ export const contestedField: Rule = {
     if (live.state !== "live" || live.stale !== undefined || !applier.decided) return;
     for (const { path, times, between } of live.ownershipChanges ?? []) {
       if (times < 2 || valueAtPath(object.value, path, kind.type) === undefined || touchesPlaceholder(object, path, kind.type)) continue;
-      const others = whoSet(snapshot, between, 4);
-      const detail = `${others} overwrite each other's ${shortPath(path)} (${times} times since the file was opened)`;
+      const others = nameOwners(snapshot, between, 4);
+      const detail = `${others} overwrite each other's ${shortenPath(path)} (${times} times since the file was opened)`;
       report({
         path,
         verdict: "reverted",

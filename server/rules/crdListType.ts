@@ -1,6 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { definedVersions, isDefinition, unmergedLists } from "../../shared/ownership/crdMerging.ts";
-import { listed } from "../../shared/ownership/words.ts";
+import { findUnmergedLists, isDefinition, listCrdVersions } from "../../shared/ownership/crdMerging.ts";
+import { formatList } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -19,16 +19,16 @@ export const crdListType: Rule = {
   check(snapshot, _prediction, report) {
     const { object, live } = snapshot;
     if (!isDefinition(object) || live.state === "pending") return;
-    const current = live.state === "live" || live.state === "ownersUnknown" ? definedVersions(live.live.object) : [];
-    for (const version of definedVersions(object.value)) {
+    const current = live.state === "live" || live.state === "ownersUnknown" ? listCrdVersions(live.live.object) : [];
+    for (const version of listCrdVersions(object.value)) {
       const before = current.find(({ name }) => name === version.name);
-      const lists = unmergedLists(version, before);
+      const lists = findUnmergedLists(version, before);
       if (lists.length > maxFindings) {
         const names = lists.map(({ name }) => name.slice(1));
         report({
           path: [...version.path, ...fieldPath("schema", "openAPIV3Schema")],
           verdict: "note",
-          detail: `Each apply of these objects will replace whole lists: ${lists.length} of them have no x-kubernetes-list-type (${listed(names, 5)})`,
+          detail: `Each apply of these objects will replace whole lists: ${lists.length} of them have no x-kubernetes-list-type (${formatList(names, 5)})`,
         });
         continue;
       }

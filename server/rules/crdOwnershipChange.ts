@@ -1,13 +1,13 @@
 import { type FieldPath, field, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { type DefinedVersion, definedVersions, isDefinition, type MergeChange, mergeChanges } from "../../shared/ownership/crdMerging.ts";
+import { type DefinedVersion, isDefinition, listCrdVersions, type MergeChange, mergeChanges } from "../../shared/ownership/crdMerging.ts";
 import type { Statement } from "../../shared/ownership/finding.ts";
 import { currentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findRemovedStoredVersions } from "../../shared/ownership/stateRefusals.ts";
-import { listed, plural } from "../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../shared/ownership/words.ts";
 import { quoteCommand } from "./advice/tool.ts";
-import type { Found, Rule } from "./rule.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * This change to a CustomResourceDefinition affects the `managedFields` of existing objects: a list or map gets a different merge strategy,
@@ -29,9 +29,9 @@ export const crdOwnershipChange: Rule = {
   check(snapshot, _prediction, report) {
     const { object, live, applier, kind } = snapshot;
     if (!isDefinition(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask)) return;
-    const say = (path: FieldPath, statement: Omit<Found, "path">): void => report({ path, ...statement });
+    const say = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
-    const [sent, current] = [definedVersions(object.value), definedVersions(live.live.object)];
+    const [sent, current] = [listCrdVersions(object.value), listCrdVersions(live.live.object)];
     if (sent.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return;
     const names = new Set(sent.map(({ name }) => name));
     const gone = current.filter(({ name }) => !names.has(name));
@@ -73,21 +73,21 @@ function describeMany(version: DefinedVersion, changes: readonly MergeChange[]):
   const places = changes.map(({ name }) => name.slice(1));
   return {
     verdict: "changes",
-    detail: `change how ${changes.length} lists and maps of version ${version.name} merge in existing objects (${listed(places, 5)})`,
+    detail: `change how ${changes.length} lists and maps of version ${version.name} merge in existing objects (${formatList(places, 5)})`,
     advice: keepMerging,
   };
 }
 
-function describeRemoved(snapshot: Snapshot, group: string, gone: readonly DefinedVersion[]): Omit<Found, "path"> {
+function describeRemoved(snapshot: Snapshot, group: string, gone: readonly DefinedVersion[]): Omit<RuleFinding, "path"> {
   const stored = findRemovedStoredVersions(snapshot);
   if (stored.length > 0) {
-    const detail = `${listed(stored)} can't be removed while status.storedVersions lists ${plural(stored.length, "it", "them")}`;
+    const detail = `${formatList(stored)} can't be removed while status.storedVersions lists ${pluralize(stored.length, "it", "them")}`;
     return { severity: "error", verdict: "fails", detail, advice: adviseStorageMigration(snapshot, stored) };
   }
-  const them = plural(gone.length, "it", "them");
+  const them = pluralize(gone.length, "it", "them");
   return {
     verdict: "changes",
-    detail: `remove ${listed(gone.map(({ name }) => `${group}/${name}`))}: server-side apply then fails for objects last written at ${them}`,
+    detail: `remove ${formatList(gone.map(({ name }) => `${group}/${name}`))}: server-side apply then fails for objects last written at ${them}`,
     advice: `Keep ${them} with served: false`,
   };
 }
@@ -98,7 +98,7 @@ function adviseStorageMigration(snapshot: Snapshot, removed: readonly string[]):
   const versions = valueAt(live, "spec", "versions");
   const storage = stringAt(isList(versions) ? versions.find((version) => valueAt(version, "storage") === true) : undefined, "name");
   if (storage === undefined || removed.includes(storage))
-    return `Keep ${listed(removed)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`;
+    return `Keep ${formatList(removed)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`;
   const rewrite = quoteCommand(snapshot, () => [
     ["get", snapshot.object.name ?? "", "-A", "-ojson"],
     ["replace", "-f-"],

@@ -1,15 +1,15 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { firstDifference } from "../../shared/ownership/compareValues.ts";
+import { findFirstDifference } from "../../shared/ownership/compareValues.ts";
 import {
+  describeSchemaSource,
   findValidationErrors,
+  getSchemaCertainty,
+  getValidationErrorPath,
   isServerSide,
-  judgedBy,
-  schemaCertainty,
-  validationErrorPath,
 } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { serverSideFailure, shortPath } from "../../shared/ownership/words.ts";
+import { getServerSideVerdict, shortenPath } from "../../shared/ownership/words.ts";
 import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -30,18 +30,18 @@ export const duplicateItem: Rule = {
     const isRefused = isServerSide(snapshot) || serverMessage?.includes("$setElementOrder") === true;
     for (const validationError of findValidationErrors(snapshot)) {
       if (validationError.kind !== "duplicate" || validationError.item === undefined) continue;
-      const path = validationErrorPath(validationError);
-      const harm = isRefused || result === undefined ? undefined : harmDone(snapshot, path, result.object);
+      const path = getValidationErrorPath(validationError);
+      const harm = isRefused || result === undefined ? undefined : describePatchDamage(snapshot, path, result.object);
       if (!isRefused && harm === undefined) continue;
       const list = path.at(-2);
       const isVariable = list?.kind === "field" && list.name === "env";
       report({
         path,
         ordinal: validationError.item.equalBefore,
-        verdict: harm === undefined ? serverSideFailure(snapshot) : "changes",
-        detail: `${harm === undefined ? "" : `${harm}: `}${shortPath(path)} is there twice${judgedBy(snapshot, validationError.kind)}`,
+        verdict: harm === undefined ? getServerSideVerdict(snapshot) : "changes",
+        detail: `${harm === undefined ? "" : `${harm}: `}${shortenPath(path)} is there twice${describeSchemaSource(snapshot, validationError.kind)}`,
         advice: isVariable ? "Containers see the last one: remove the first" : "Remove one of them",
-        ...schemaCertainty(snapshot, validationError.kind),
+        ...getSchemaCertainty(snapshot, validationError.kind),
         ...(!isRefused && { severity: "warning" }),
         related: [{ path, ordinal: 0, message: "the first one" }],
       });
@@ -50,13 +50,13 @@ export const duplicateItem: Rule = {
 };
 
 /** Describes how a patch damages items with a duplicate key; undefined if the result matches the file. */
-function harmDone({ object, kind }: Snapshot, path: FieldPath, after: Value): string | undefined {
+function describePatchDamage({ object, kind }: Snapshot, path: FieldPath, after: Value): string | undefined {
   const list = path.slice(0, -1);
   const type = typeAtPath(kind.type, list);
   const [sent = [], stored = []] = [object.value, after].map((value) =>
     partsOf(valueAtPath(value, list, kind.type), type).filter(({ element }) => equalPaths([...list, element], path)),
   );
   if (stored.length < sent.length) return "lose one of two equal items";
-  const isOther = sent.some(({ value, type: item }, at) => item && firstDifference(path, value, stored[at]?.value ?? null, item));
+  const isOther = sent.some(({ value, type: item }, at) => item && findFirstDifference(path, value, stored[at]?.value ?? null, item));
   return isOther ? "mix up two equal items" : undefined;
 }

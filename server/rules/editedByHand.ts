@@ -1,16 +1,16 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { changeText } from "../../shared/ownership/changeText.ts";
-import { droppedFields } from "../../shared/ownership/droppedFields.ts";
-import { exclusionsOf } from "../../shared/ownership/excludedFields.ts";
-import { byAncestor, fieldsText, type Group } from "../../shared/ownership/groupByAncestor.ts";
-import { type HandEdit, handEditsOf } from "../../shared/ownership/handEdits.ts";
-import { ignoredAt } from "../../shared/ownership/ignoredFields.ts";
+import { describeChange } from "../../shared/ownership/changeText.ts";
+import { findDroppedFields } from "../../shared/ownership/droppedFields.ts";
+import { findExclusions } from "../../shared/ownership/excludedFields.ts";
+import { describeFieldGroup, type Group, groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
+import { findManualEdits, type HandEdit } from "../../shared/ownership/manualEdits.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { plural, shortPath, whoSet } from "../../shared/ownership/words.ts";
+import { nameOwners, pluralize, shortenPath } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import type { Found, Rule } from "./rule.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * This field was changed in the cluster with `kubectl edit`, `patch`, `set` or `label`, a dashboard, a script or the like, and the file has
@@ -27,7 +27,7 @@ export const editedByHand: Rule = {
   severity: "information",
   check(snapshot, { result }, report) {
     if (!snapshot.applier.decided) return;
-    const edits = handEditsOf(snapshot);
+    const edits = findManualEdits(snapshot);
     // An unforced server-side apply fails instead of reverting the edit. Without a reportable conflict, the outcome is unknown.
     const undoes = snapshot.applier.with !== "server-side" || snapshot.applier.force === true;
     // For a custom resource Helm 3 sends only what changed in the chart.
@@ -35,9 +35,9 @@ export const editedByHand: Rule = {
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
     for (const edit of edits) if (edit.sent !== undefined && undoes && !stays(edit)) report(describeChanged(snapshot, edit));
     // A field that the file excludes has its own finding, and keeping it would not help.
-    const excluded = exclusionsOf(snapshot).map(({ stays }) => printPath(stays));
+    const excluded = findExclusions(snapshot).map(({ stays }) => printPath(stays));
     // An edit below a removed field is reported with that removal.
-    const { removed } = droppedFields(snapshot);
+    const { removed } = findDroppedFields(snapshot);
     // The server may also drop a field that no longer applies, such as `externalTrafficPolicy` after a Service's type changes.
     const isUseless = (path: FieldPath): boolean =>
       result !== undefined && valueAtPath(result.object, path, snapshot.kind.type) === undefined;
@@ -50,23 +50,23 @@ export const editedByHand: Rule = {
     );
     for (const goes of [false, true]) {
       const alike = missing.filter((edit) => edit.goes === goes);
-      for (const group of byAncestor(snapshot, alike)) report(describeAdded(snapshot, group));
+      for (const group of groupByAncestor(snapshot, alike)) report(describeAdded(snapshot, group));
     }
   },
 };
 
-function describeChanged(snapshot: Snapshot, { path, by, live, sent }: HandEdit): Found {
-  const detail = `undo a change made in the cluster with ${whoSet(snapshot, [by])}: ${shortPath(path)} (${changeText(snapshot, { path, live, sent })})`;
-  const ignored = ignoredAt(snapshot, path);
+function describeChanged(snapshot: Snapshot, { path, by, live, sent }: HandEdit): RuleFinding {
+  const detail = `undo a change made in the cluster with ${nameOwners(snapshot, [by])}: ${shortenPath(path)} (${describeChange(snapshot, { path, live, sent })})`;
+  const ignored = findIgnoredField(snapshot, path);
   return { path, verdict: "changes", detail, managers: [by], advice: ignored?.isApplied ? ignored.because : undefined };
 }
 
-function describeAdded(snapshot: Snapshot, group: Group<HandEdit>): Found {
+function describeAdded(snapshot: Snapshot, group: Group<HandEdit>): RuleFinding {
   const [{ path, live, goes }] = group;
   const managers = [...new Set(group.map(({ by }) => by))];
-  const added = `${fieldsText(group, live)}, added in the cluster with ${whoSet(snapshot, managers)}`;
+  const added = `${describeFieldGroup(group, live)}, added in the cluster with ${nameOwners(snapshot, managers)}`;
   const detail = goes
     ? `delete ${added}: ${snapshot.policy?.adoption?.because}`
-    : `delete ${added}: ${plural(group.length, "it is", "they are")} not in the file`;
+    : `delete ${added}: ${pluralize(group.length, "it is", "they are")} not in the file`;
   return { path, verdict: goes ? "changes" : "keeps", detail, managers };
 }

@@ -1,6 +1,6 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { exclusionsOf } from "../../shared/ownership/excludedFields.ts";
-import { shortPath, whoSet } from "../../shared/ownership/words.ts";
+import { findExclusions } from "../../shared/ownership/excludedFields.ts";
+import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -19,13 +19,13 @@ export const excludedField: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const { object, kind, applier } = snapshot;
-    for (const { path, stays, keepers } of exclusionsOf(snapshot)) {
+    for (const { path, stays, keepers } of findExclusions(snapshot)) {
       if (!applier.decided || touchesPlaceholder(object, path, kind.type)) continue;
-      const because = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${whoSet(snapshot, keepers)} set it`;
+      const because = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${nameOwners(snapshot, keepers)} set it`;
       report({
         path,
         verdict: "fails",
-        detail: `${shortPath(path)} can't be combined with ${shortPath(stays)}, which stays in the cluster (${because})`,
+        detail: `${shortenPath(path)} can't be combined with ${shortenPath(stays)}, which stays in the cluster (${because})`,
         advice: "Change both fields in the cluster first, in one kubectl edit",
         managers: keepers,
       });

@@ -1,8 +1,8 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isEmpty } from "../../shared/fieldpath/set.ts";
-import { pathsText } from "../../shared/ownership/groupByAncestor.ts";
-import { recordedLeaves } from "../../shared/ownership/owners.ts";
-import { asUnrecorded, predict } from "../../shared/ownership/predict.ts";
+import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
+import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { assumeNoManagedFields, predict } from "../../shared/ownership/predict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -22,13 +22,13 @@ export const firstApply: Rule = {
     if (!applier.decided || applier.with !== "server-side" || applier.force) return;
     const path = fieldPath("kind");
     if (live.state === "ownersUnknown") {
-      const changed = predict(asUnrecorded(snapshot)).conflicts;
+      const changed = predict(assumeNoManagedFields(snapshot)).conflicts;
       if (changed.length === 0) return;
       report({
         path,
         severity: "information",
         verdict: "notChecked",
-        detail: `the saved object has no managedFields. If the live object has none either, the apply will fail on ${pathsText(changed)} (before-first-apply)`,
+        detail: `the saved object has no managedFields. If the live object has none either, the apply will fail on ${formatPaths(changed)} (before-first-apply)`,
         advice: "Force it once",
         certainty: { kind: "serverDecides", reason: "the saved object has no managedFields" },
       });
@@ -36,7 +36,7 @@ export const firstApply: Rule = {
     }
     if (live.state !== "live" || live.stale !== undefined) return;
     if (live.live.managedFields.length > 0 || live.live.problems.length > 0) return;
-    if (isEmpty(recordedLeaves([snapshot.object.value], snapshot.kind))) return;
+    if (isEmpty(listAppliedLeaves([snapshot.object.value], snapshot.kind))) return;
     report({
       path,
       verdict: "failsIf",

@@ -1,6 +1,6 @@
 import { findBlockedLists } from "../../shared/ownership/ignoredFields.ts";
-import { failsForUnkept, unkeptFields } from "../../shared/ownership/unkeptFields.ts";
-import { shortPath, shortValue } from "../../shared/ownership/words.ts";
+import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../../shared/ownership/missingIgnoredFields.ts";
+import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -19,14 +19,14 @@ export const ignoredField: Rule = {
   code: "ignored-field",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const fails = failsForUnkept(snapshot);
+    const fails = failsOnMissingIgnoredFields(snapshot);
     const verdict = fails ? "fails" : "failsLater";
-    for (const { path, live, whole } of unkeptFields(snapshot)) {
-      const advice = whole === undefined ? `Add it (live ${shortValue(live, 40)})` : `Have it ignore all of ${shortPath(whole)}`;
+    for (const { path, live, whole } of findMissingIgnoredFields(snapshot)) {
+      const advice = whole === undefined ? `Add it (live ${shortenValue(live, 40)})` : `Have it ignore all of ${shortenPath(whole)}`;
       report({
         path,
         verdict,
-        detail: `${snapshot.policy?.tool} can't ignore ${shortPath(path)} where the file lacks it`,
+        detail: `${snapshot.policy?.tool} can't ignore ${shortenPath(path)} where the file lacks it`,
         advice,
         ...(!fails && { severity: "warning" as const }),
       });
@@ -37,7 +37,7 @@ export const ignoredField: Rule = {
         path,
         severity: "warning",
         verdict: "keeps",
-        detail: `change ${shortPath(path)}: ${snapshot.policy?.tool} keeps the whole live list when it ignores a field in it${versions}`,
+        detail: `change ${shortenPath(path)}: ${snapshot.policy?.tool} keeps the whole live list when it ignores a field in it${versions}`,
         advice: "Sync once without the ignore rule, which also resets the ignored field",
       });
     }

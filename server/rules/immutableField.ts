@@ -2,14 +2,14 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
 import { mayBecomeLive } from "../../shared/manifest/placeholders.ts";
-import { changeText, partChanges, valuesText } from "../../shared/ownership/changeText.ts";
+import { compareParts, describeChange, formatLiveAndFile } from "../../shared/ownership/changeText.ts";
 import { findImmutableChanges, type ImmutableChange } from "../../shared/ownership/immutable.ts";
 import { isPartlyModelled } from "../../shared/ownership/outcome.ts";
-import { schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import { getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted, shortPath, shortValue } from "../../shared/ownership/words.ts";
+import { formatCount, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import { adviseOnImmutable, findNewSelectorLabel } from "./advice/immutable.ts";
-import type { Found, Rule } from "./rule.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * The manifest changes or removes a field that cannot change once the object exists. The API server refuses the whole apply, with and
@@ -38,16 +38,16 @@ export const immutableField: Rule = {
       report({
         path: change.path,
         ...(label !== undefined && { causePath: fieldPath("spec", "selector", "matchLabels", label) }),
-        ...(change.byDefinition && schemaCertainty(snapshot)),
+        ...(change.isFromCrd && getSchemaCertainty(snapshot)),
         ...describe(snapshot, change),
       });
     }
   },
 };
 
-function describe(snapshot: Snapshot, change: ImmutableChange): Omit<Found, "path"> {
+function describe(snapshot: Snapshot, change: ImmutableChange): Omit<RuleFinding, "path"> {
   const { recreation } = snapshot.policy ?? {};
-  const reason = reasonText(snapshot, change);
+  const reason = describeImmutableChange(snapshot, change);
   if (recreation === undefined) {
     const failure = { detail: reason, advice: adviseOnImmutable(snapshot, change) };
     return isPartlyModelled(snapshot) ? { ...failure, verdict: "mayFail", severity: "warning" } : { ...failure, verdict: "fails" };
@@ -58,25 +58,25 @@ function describe(snapshot: Snapshot, change: ImmutableChange): Omit<Found, "pat
 }
 
 /** "image can't change once the object exists (live a, file b)"; a CRD rule may supply its own message. */
-function reasonText(snapshot: Snapshot, change: ImmutableChange): string {
-  const { path, reason, frozen, byDefinition } = change;
-  const whole = isWhole(change) ? "" : ` is part of ${frozen.replace(/^\.(?:spec\.)?/, "")}, which`;
-  const because = byDefinition ? `: ${reason}` : "";
-  return `${shortPath(path)}${whole} can't change once the object exists (${differenceText(snapshot, change)})${because}`;
+function describeImmutableChange(snapshot: Snapshot, change: ImmutableChange): string {
+  const { path, reason, immutablePath, isFromCrd } = change;
+  const whole = isWhole(change) ? "" : ` is part of ${immutablePath.replace(/^\.(?:spec\.)?/, "")}, which`;
+  const because = isFromCrd ? `: ${reason}` : "";
+  return `${shortenPath(path)}${whole} can't change once the object exists (${describeDifference(snapshot, change)})${because}`;
 }
 
-function differenceText(snapshot: Snapshot, { path, live, sent }: ImmutableChange): string {
-  if (sent === undefined) return `live ${shortValue(live, 40)}, no longer in the file`;
-  if (live === null) return `new in the file: ${shortValue(sent, 40)}`;
+function describeDifference(snapshot: Snapshot, { path, live, sent }: ImmutableChange): string {
+  if (sent === undefined) return `live ${shortenValue(live, 40)}, no longer in the file`;
+  if (live === null) return `new in the file: ${shortenValue(sent, 40)}`;
   // If items were added or removed, report just the counts, because the items also differ by server defaults.
   if (isList(live) && isList(sent) && live.length !== sent.length)
-    return `live ${counted(live.length, "item")}, file ${counted(sent.length, "item")}`;
+    return `live ${formatCount(live.length, "item")}, file ${formatCount(sent.length, "item")}`;
   // Equivalent values are rejected too, because the server compares them literally.
-  return partChanges(live, sent) === undefined ? valuesText(live, sent) : changeText(snapshot, { path, live, sent });
+  return compareParts(live, sent) === undefined ? formatLiveAndFile(live, sent) : describeChange(snapshot, { path, live, sent });
 }
 
 /** Whether the immutable field itself changes, not a part of it; list items in the paths are not compared. */
-function isWhole({ path, frozen }: ImmutableChange): boolean {
-  const [own, whole] = [printPath(path), frozen].map((text) => text.replaceAll(/\[[^[\]]*\]/g, "[]"));
+function isWhole({ path, immutablePath }: ImmutableChange): boolean {
+  const [own, whole] = [printPath(path), immutablePath].map((text) => text.replaceAll(/\[[^[\]]*\]/g, "[]"));
   return own === whole;
 }

@@ -1,7 +1,7 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { adviseRemoval } from "../../shared/ownership/finding.ts";
-import { placeholdersOf } from "../../shared/ownership/injectedFields.ts";
-import { shortPath } from "../../shared/ownership/words.ts";
+import { findInjectedPlaceholders } from "../../shared/ownership/injectedFields.ts";
+import { shortenPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -17,12 +17,12 @@ export const injectedPlaceholder: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind, applier } = snapshot;
     if (applier.decided && applier.with !== "server-side") return;
-    for (const { path, filledBy } of placeholdersOf(snapshot)) {
+    for (const { path, filledBy } of findInjectedPlaceholders(snapshot)) {
       if (touchesPlaceholder(object, path, kind.type)) continue;
       report({
         path,
         verdict: "failsLater",
-        detail: `${filledBy} fills in ${shortPath(path)}`,
+        detail: `${filledBy} fills in ${shortenPath(path)}`,
         ...adviseRemoval(),
       });
     }

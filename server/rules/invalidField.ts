@@ -1,14 +1,14 @@
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
-import { movedItems } from "../../shared/ownership/droppedFields.ts";
-import { invalidFields } from "../../shared/ownership/invalidFields.ts";
-import { isApplyOf, ownersAt } from "../../shared/ownership/owners.ts";
-import { schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import { findMovedItems } from "../../shared/ownership/droppedFields.ts";
+import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
+import { findOwners, isApplyOf } from "../../shared/ownership/owners.ts";
+import { getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { InvalidField } from "../../shared/ownership/validation/model.ts";
-import { shortPath, shortValue, whoSet } from "../../shared/ownership/words.ts";
+import { nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { BrokenBound } from "../../shared/schema/bounds.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -27,20 +27,20 @@ export const invalidField: Rule = {
   severity: "error",
   check(snapshot, { forbiddenNull }, report) {
     const { apiVersion, kind } = snapshot.object;
-    const isCustom = bundledKind(apiVersion, kind) === undefined;
+    const isCustom = findBundledKind(apiVersion, kind) === undefined;
     if (forbiddenNull !== undefined) {
-      const detail = `${shortPath(forbiddenNull)} would be null, which its CRD does not allow`;
-      const { certainty } = schemaCertainty(snapshot);
+      const detail = `${shortenPath(forbiddenNull)} would be null, which its CRD does not allow`;
+      const { certainty } = getSchemaCertainty(snapshot);
       report({ path: forbiddenNull, verdict: "fails", detail, advice: "Leave the field out, or give it a value", certainty });
     }
-    for (const found of invalidFields(snapshot)) {
+    for (const found of findInvalidFields(snapshot)) {
       // moved-item reports what follows from a changed key.
-      if (!isTypo(found) && movedItems(snapshot).some(({ to }) => isAtOrBelow(found.path, to))) continue;
-      const certainty = isCustom && { certainty: schemaCertainty(snapshot).certainty };
+      if (!isTypo(found) && findMovedItems(snapshot).some(({ to }) => isAtOrBelow(found.path, to))) continue;
+      const certainty = isCustom && { certainty: getSchemaCertainty(snapshot).certainty };
       report({
         path: found.path,
         verdict: "fails",
-        detail: invalidText(snapshot, found),
+        detail: describeInvalidField(snapshot, found),
         advice: adviseOnInvalid(snapshot, found),
         ...certainty,
       });
@@ -54,9 +54,9 @@ export function isTypo({ problem }: InvalidField): boolean {
 }
 
 /** Why the apply fails, in one sentence. */
-export function invalidText(snapshot: Snapshot, { path, problem }: InvalidField): string {
+export function describeInvalidField(snapshot: Snapshot, { path, problem }: InvalidField): string {
   const { live, kind, object } = snapshot;
-  const name = shortPath(path);
+  const name = shortenPath(path);
   switch (problem.kind) {
     case "missing": {
       const own = valueAtPath(object.value, path, kind.type);
@@ -66,28 +66,28 @@ export function invalidText(snapshot: Snapshot, { path, problem }: InvalidField)
       return was ? `${name} is required and no longer in the file` : `${name} is required`;
     }
     case "notAllowed": {
-      const bound = bounds[problem.keyword]?.(shortValue(problem.bound, 200)) ?? ", which is not allowed";
-      return `${name} is ${shortValue(problem.value)}${bound}`;
+      const bound = bounds[problem.keyword]?.(shortenValue(problem.bound, 200)) ?? ", which is not allowed";
+      return `${name} is ${shortenValue(problem.value)}${bound}`;
     }
     case "sameName":
       return (
-        stayingText(snapshot, problem.other, shortValue(problem.value)) ??
-        `${name} and ${shortPath(problem.other)} are both ${shortValue(problem.value)}`
+        describeRemainingItem(snapshot, problem.other, shortenValue(problem.value)) ??
+        `${name} and ${shortenPath(problem.other)} are both ${shortenValue(problem.value)}`
       );
     case "unnamedPort":
-      return `${name} is required beside ${shortPath(problem.other.slice(0, -1))}${isHere(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
+      return `${name} is required beside ${shortenPath(problem.other.slice(0, -1))}${isHere(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
     case "noSuchVolume":
-      return `${name} is ${shortValue(problem.value)}, and there is no such volume`;
+      return `${name} is ${shortenValue(problem.value)}, and there is no such volume`;
     case "noneOf":
       return `${name} needs one of ${problem.fields.join(", ")}`;
     case "excluded":
       return `${name} can't be combined with ${problem.label}`;
     case "invalidName":
-      return `${shortValue(problem.value)} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${name}`)}`;
+      return `${shortenValue(problem.value)} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${name}`)}`;
     case "noBase64":
       return `${name} is not base64`;
     case "selectsOthers":
-      return `the selector requires the label ${problem.label}: ${shortValue(problem.value)}, which the pod template doesn't have`;
+      return `the selector requires the label ${problem.label}: ${shortenValue(problem.value)}, which the pod template doesn't have`;
   }
 }
 
@@ -121,7 +121,7 @@ export function adviseOnInvalid(snapshot: Snapshot, { problem }: InvalidField): 
 function adviseOnValue({ keyword, value, bound }: BrokenBound): string {
   if (keyword === "enum") {
     const meant = isList(bound) ? bound.find((allowed) => String(allowed).toLowerCase() === String(value).toLowerCase()) : undefined;
-    return meant === undefined ? "Use one of the allowed values" : `Write ${shortValue(meant)}`;
+    return meant === undefined ? "Use one of the allowed values" : `Write ${shortenValue(meant)}`;
   }
   return adviceByKeyword[keyword] ?? "Correct the value";
 }
@@ -131,7 +131,7 @@ const adviceByKeyword: Readonly<Record<string, string>> = {
   maximum: "Lower it",
   maxLength: "Shorten it",
   label: 'Use letters, digits, "-", "_" and ".", or make it an annotation',
-  frozen: "Keep the live value, or give the Job a new name",
+  immutable: "Keep the live value, or give the Job a new name",
   unbound: "Keep the live value until the claim is bound",
   once: "Change or remove one of them",
   operator: "Remove the values, or use In or NotIn",
@@ -149,7 +149,7 @@ const bounds: Readonly<Record<string, (bound: string) => string>> = {
   minItems: (min) => `, and needs ${min} or more items`,
   maxItems: (max) => `, and takes no more than ${max} items`,
   label: () => ", which is not a valid label value",
-  frozen: (before) => `, and never changes from ${before}`,
+  immutable: (before) => `, and never changes from ${before}`,
   unbound: (before) => `, and stays ${before} until the claim has a volume`,
   schedule: () => ", which is not a cron schedule (minute hour day month weekday)",
   once: () => ", which may be there only once",
@@ -167,16 +167,16 @@ function isHere({ object, kind }: Snapshot, at: FieldPath): boolean {
 }
 
 /** Explains that a live-only item with the same name remains, and names its managers. */
-function stayingText(snapshot: Snapshot, at: FieldPath, name: string): string | undefined {
+function describeRemainingItem(snapshot: Snapshot, at: FieldPath, name: string): string | undefined {
   const { live, kind, applier } = snapshot;
   if (isHere(snapshot, at) || live.state !== "live") return undefined;
   const item = at.slice(0, -1);
-  const { owners, below } = ownersAt(live.live, item, kind.type);
+  const { owners, below } = findOwners(live.live, item, kind.type);
   const others = [...owners, ...below.map(({ owner }) => owner)].map(({ entry }) => entry);
-  const who = whoSet(
+  const who = nameOwners(
     snapshot,
     others.filter((entry) => !applier.decided || !isApplyOf(applier.manager, entry)),
   );
   const because = who === "" ? "" : who === "this file" ? " (an older apply set it)" : ` (${who} set it)`;
-  return `${shortPath(item)} stays beside your new one${because}, and both are named ${name}`;
+  return `${shortenPath(item)} stays beside your new one${because}, and both are named ${name}`;
 }

@@ -4,18 +4,18 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { difference, hasAtOrBelow, leaves, pathsOf } from "../../shared/fieldpath/set.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { droppedForGood, isPartial, type KeptField } from "../../shared/ownership/droppedFields.ts";
-import { byAncestor, fieldsText, type Group, pathsText } from "../../shared/ownership/groupByAncestor.ts";
-import { leftoversOf } from "../../shared/ownership/leftovers.ts";
+import { findDroppedExceptMoved, isPartial, type KeptField } from "../../shared/ownership/droppedFields.ts";
+import { describeFieldGroup, formatPaths, type Group, groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { findLeftovers } from "../../shared/ownership/leftovers.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { plural, shortPath, shortValue, whoSet } from "../../shared/ownership/words.ts";
+import { nameOwners, pluralize, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import { elementType, resolve } from "../../shared/schema/resolve.ts";
 import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { fieldSetOf } from "../../shared/typed/toFieldSet.ts";
-import { sets } from "./applyConflict.ts";
-import type { Found, Rule } from "./rule.ts";
+import { chooseSetVerb } from "./applyConflict.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * You removed this field from the file, but it stays in the live object because another field manager also owns it. After the next apply,
@@ -33,28 +33,28 @@ export const keepsField: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    const leftovers = new Set(leftoversOf(snapshot).map(({ path }) => printPath(path)));
-    const dropped = droppedForGood(snapshot);
+    const leftovers = new Set(findLeftovers(snapshot).map(({ path }) => printPath(path)));
+    const dropped = findDroppedExceptMoved(snapshot);
     const kept = dropped.kept.filter(({ path }) => !leftovers.has(printPath(path)));
-    for (const group of byAncestor(snapshot, kept)) report(describeFields(snapshot, group));
+    for (const group of groupByAncestor(snapshot, kept)) report(describeFields(snapshot, group));
     for (const { path, live, from } of dropped.copied) {
-      const detail = `delete ${shortPath(path)} (live ${shortValue(live)}): the server copies it back from its old name, ${from}`;
+      const detail = `delete ${shortenPath(path)} (live ${shortenValue(live)}): the server copies it back from its old name, ${from}`;
       report({ path, verdict: "keeps", detail, advice: 'Write "default" to reset it', severity: "warning" });
     }
-    for (const uncovered of uncoveredItems(snapshot)) report(describeItems(uncovered));
+    for (const uncovered of findUncoveredItems(snapshot)) report(describeItems(uncovered));
   },
 };
 
-function describeFields(snapshot: Snapshot, group: Group<KeptField>): Found {
+function describeFields(snapshot: Snapshot, group: Group<KeptField>): RuleFinding {
   const [{ path, live }] = group;
   const managers = [...new Set(group.flatMap((field) => field.keepers))];
-  const who = whoSet(snapshot, managers);
-  const detail = `delete ${fieldsText(group, live)}: ${who} ${sets(managers)} ${plural(group.length, "it", "them")} too`;
+  const who = nameOwners(snapshot, managers);
+  const detail = `delete ${describeFieldGroup(group, live)}: ${who} ${chooseSetVerb(managers)} ${pluralize(group.length, "it", "them")} too`;
   return { path, verdict: "keeps", detail, managers };
 }
 
-function describeItems({ list, items, record }: UncoveredItems): Found {
-  const detail = `delete ${pathsText(items)}: the last apply set ${shortPath(list)} as a whole, and no apply removes its items now`;
+function describeItems({ list, items, record }: UncoveredItems): RuleFinding {
+  const detail = `delete ${formatPaths(items)}: the last apply set ${shortenPath(list)} as a whole, and no apply removes its items now`;
   return { path: items[0]?.path ?? list, verdict: "keeps", detail, managers: [record] };
 }
 
@@ -67,7 +67,7 @@ interface UncoveredItems {
 }
 
 /** Finds uncovered items that no other manager owns, in lists that still have other items in the manifest. */
-function uncoveredItems(snapshot: Snapshot): readonly UncoveredItems[] {
+function findUncoveredItems(snapshot: Snapshot): readonly UncoveredItems[] {
   const { applier, kind, live, object, duplicates } = snapshot;
   if (duplicates !== undefined || kind.schemaSource === "deduced" || !applier.decided || live.state !== "live") return [];
   const record = live.live.managedFields.find((entry) => isApplyOf(applier.manager, entry) && entry.apiVersion === object.apiVersion);

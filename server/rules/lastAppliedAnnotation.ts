@@ -1,9 +1,9 @@
 import { kubectlManager, lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
-import { lastAppliedOf } from "../../shared/clientside/lastApplied.ts";
+import { parseLastApplied } from "../../shared/clientside/lastApplied.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { clientName, longAnnotation, serverSideWay } from "../../shared/ownership/clientSideApply.ts";
-import { lastAppliedObject } from "../../shared/ownership/owners.ts";
+import { checkAnnotationSize, nameClient, nameServerSideOption } from "../../shared/ownership/clientSideApply.ts";
+import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import { quoteCommand } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
@@ -25,11 +25,11 @@ export const annotationTooLarge: Rule = {
     const isClientSide = applier.with === "client-side";
     // For a new object, kubectl and server-side apply are only assumptions.
     const isAssumed = live.state === "absent" && applier.inferred && applier.manager === kubectlManager;
-    if (!(isClientSide || isAssumed) || longAnnotation(snapshot) === undefined) return;
+    if (!(isClientSide || isAssumed) || checkAnnotationSize(snapshot) === undefined) return;
     report({
       path: fieldPath("kind"),
       verdict: "failsIf",
-      detail: `without ${serverSideWay(snapshot)}: the file is too large for kubectl's last-applied annotation`,
+      detail: `without ${nameServerSideOption(snapshot)}: the file is too large for kubectl's last-applied annotation`,
       advice: "Apply it server-side, which needs no annotation",
       severity: isClientSide ? "error" : "warning",
     });
@@ -49,14 +49,14 @@ export const secretInAnnotation: Rule = {
   severity: "information",
   check({ applier, live, object, names, policy }, _prediction, report) {
     if (!applier.decided || applier.with !== "client-side" || object.kind !== "Secret") return;
-    const isNew = live.state === "absent" || (live.state === "live" && lastAppliedObject(live.live) === undefined);
+    const isNew = live.state === "absent" || (live.state === "live" && readLastAppliedObject(live.live) === undefined);
     if (!isNew) return;
     if (![valueAt(object.value, "data"), valueAt(object.value, "stringData")].some((values) => isMap(values) && values.size > 0)) return;
     report({
       path: fieldPath("kind"),
       verdict: "note",
-      detail: `${clientName(applier, names)} also stores this Secret's values in an annotation`,
-      advice: `With ${serverSideWay({ applier, policy })} it doesn't`,
+      detail: `${nameClient(applier, names)} also stores this Secret's values in an annotation`,
+      advice: `With ${nameServerSideOption({ applier, policy })} it doesn't`,
     });
   },
 };
@@ -73,7 +73,7 @@ export const unreadableLastApplied: Rule = {
   check(snapshot, _prediction, report) {
     const { applier, live } = snapshot;
     if (!applier.decided || applier.with !== "client-side" || live.state !== "live" || live.stale !== undefined) return;
-    if (lastAppliedOf(live.live.object).problem === undefined) return;
+    if (parseLastApplied(live.live.object).problem === undefined) return;
     const command = quoteCommand(snapshot, (resource) => [["annotate", resource, `${lastAppliedAnnotation}-`]]);
     report({
       path: fieldPath("kind"),

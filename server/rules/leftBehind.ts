@@ -1,10 +1,10 @@
 import { isAdopted } from "../../shared/ownership/deployers.ts";
-import { byAncestor, fieldsText, type Group } from "../../shared/ownership/groupByAncestor.ts";
-import { type Leftover, leftoversOf } from "../../shared/ownership/leftovers.ts";
-import { plainName, writesWholeObjects } from "../../shared/ownership/managers.ts";
+import { describeFieldGroup, type Group, groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { findLeftovers, type Leftover } from "../../shared/ownership/leftovers.ts";
+import { nameManager, writesWholeObjects } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { plural } from "../../shared/ownership/words.ts";
-import type { Found, Rule } from "./rule.ts";
+import { pluralize } from "../../shared/ownership/words.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * This field was applied before under another manager name or operation, and the file lacks it now, but it stays in the live object
@@ -21,19 +21,19 @@ export const leftBehind: Rule = {
   code: "left-behind",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    const leftovers = leftoversOf(snapshot);
+    const leftovers = findLeftovers(snapshot);
     for (const clientSide of [false, true]) {
       const alike = leftovers.filter((leftover) => leftover.clientSide === clientSide);
-      for (const group of byAncestor(snapshot, alike)) report(describe(snapshot, group));
+      for (const group of groupByAncestor(snapshot, alike)) report(describe(snapshot, group));
     }
   },
 };
 
-function describe(snapshot: Snapshot, group: Group<Leftover>): Found {
+function describe(snapshot: Snapshot, group: Group<Leftover>): RuleFinding {
   const [first] = group;
   const managers = [...new Set(group.map(({ by }) => by))];
-  const leftover = `${fieldsText(group, first.live)}, left over from ${formerApplies(snapshot, first)}`;
-  const them = plural(group.length, "it", "them");
+  const leftover = `${describeFieldGroup(group, first.live)}, left over from ${nameFormerAppliers(snapshot, first)}`;
+  const them = pluralize(group.length, "it", "them");
   const found = { path: first.path, managers, advice: `To keep ${them}, add ${them} to the file` };
   if (isAdopted(snapshot, first.by))
     return { ...found, verdict: "changes", detail: `delete ${leftover}: ${snapshot.policy?.adoption?.because}` };
@@ -47,9 +47,9 @@ function describe(snapshot: Snapshot, group: Group<Leftover>): Found {
 }
 
 /** "an older release", "kubectl apply", "older applies as old-cd" */
-function formerApplies({ names }: Snapshot, { by, clientSide }: Leftover): string {
+function nameFormerAppliers({ names }: Snapshot, { by, clientSide }: Leftover): string {
   if (clientSide) return "a client-side apply";
-  const name = plainName(by, names);
+  const name = nameManager(by, names);
   if (writesWholeObjects(by.manager)) return name;
   return name === "Helm" ? "an older release" : name.startsWith('"') ? `older writes as ${by.manager}` : `an older ${name}`;
 }

@@ -1,11 +1,11 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { difference, pathsOf } from "../../shared/fieldpath/set.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { clientName, serverSideWay } from "../../shared/ownership/clientSideApply.ts";
-import { recordedLeaves } from "../../shared/ownership/owners.ts";
-import { findValidationErrors, validationErrorPath } from "../../shared/ownership/schemaProblems.ts";
+import { nameClient, nameServerSideOption } from "../../shared/ownership/clientSideApply.ts";
+import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { findValidationErrors, getValidationErrorPath } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortPath } from "../../shared/ownership/words.ts";
+import { shortenPath } from "../../shared/ownership/words.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import { existingPart, typeAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
@@ -27,9 +27,9 @@ export const lostItem: Rule = {
     if (kind.schemaSource === "deduced") return;
     // The duplicate-item rule reports duplicates.
     const told = findValidationErrors(snapshot).flatMap((validationError) =>
-      validationError.kind === "duplicate" ? [validationErrorPath(validationError)] : [],
+      validationError.kind === "duplicate" ? [getValidationErrorPath(validationError)] : [],
     );
-    for (const path of pathsOf(difference(recordedLeaves([object.value], kind), recordedLeaves([result.object], kind)))) {
+    for (const path of pathsOf(difference(listAppliedLeaves([object.value], kind), listAppliedLeaves([result.object], kind)))) {
       const existing = existingPart(result.object, path, kind.type).length;
       // If the whole list is lost, report its items.
       const item = path.slice(0, path[existing]?.kind === "field" && path[existing + 1]?.kind === "key" ? existing + 2 : existing + 1);
@@ -39,18 +39,18 @@ export const lostItem: Rule = {
       report({
         path: item,
         verdict: "changes",
-        detail: `lose ${shortPath(item)}: ${reasonOf(snapshot, item)}`,
-        advice: `Use ${serverSideWay(snapshot)}`,
+        detail: `lose ${shortenPath(item)}: ${describeMergeKey(snapshot, item)}`,
+        advice: `Use ${nameServerSideOption(snapshot)}`,
       });
     }
   },
 };
 
 /** "kubectl apply tells ports apart by number alone" */
-function reasonOf({ kind, applier, names }: Snapshot, item: FieldPath): string {
+function describeMergeKey({ kind, applier, names }: Snapshot, item: FieldPath): string {
   const list = item.at(-2);
   const around = typeAtPath(kind.type, item.slice(0, -2));
   const name = list?.kind === "field" ? list.name : "";
   const key = (around && resolve(around)?.map?.fields.get(name)?.patch?.mergeKey) ?? "";
-  return `${clientName(applier, names)} tells ${name} apart by ${/port$/i.test(key) ? "number" : key} alone`;
+  return `${nameClient(applier, names)} tells ${name} apart by ${/port$/i.test(key) ? "number" : key} alone`;
 }

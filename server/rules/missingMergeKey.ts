@@ -1,13 +1,13 @@
 import { isMap } from "../../shared/fieldpath/value.ts";
 import {
+  describeSchemaSource,
   findValidationErrors,
+  getSchemaCertainty,
+  getValidationErrorPath,
   isServerSide,
-  judgedBy,
-  schemaCertainty,
-  validationErrorPath,
 } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { listed, serverSideFailure, shortPath } from "../../shared/ownership/words.ts";
+import { formatList, getServerSideVerdict, shortenPath } from "../../shared/ownership/words.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { ValidationError } from "../../shared/typed/validate.ts";
@@ -26,11 +26,11 @@ export const missingMergeKey: Rule = {
     for (const validationError of findValidationErrors(snapshot)) {
       if (validationError.kind !== "noElement") continue;
       report({
-        path: validationErrorPath(validationError),
-        verdict: serverSideFailure(snapshot),
+        path: getValidationErrorPath(validationError),
+        verdict: getServerSideVerdict(snapshot),
         detail: describe(snapshot, validationError),
         advice: "Complete the item, or check its dash and indentation",
-        ...schemaCertainty(snapshot, validationError.kind),
+        ...getSchemaCertainty(snapshot, validationError.kind),
       });
     }
   },
@@ -40,13 +40,13 @@ function describe(snapshot: Snapshot, validationError: ValidationError): string 
   const { kind, object } = snapshot;
   const type = typeAtPath(kind.type, validationError.path);
   const keys = (type === undefined ? undefined : resolve(type)?.list?.keys) ?? [];
-  const item = valueAtPath(object.value, validationErrorPath(validationError), kind.type);
-  const list = shortPath(validationError.path);
+  const item = valueAtPath(object.value, getValidationErrorPath(validationError), kind.type);
+  const list = shortenPath(validationError.path);
   const reason =
     keys.length === 0
       ? `an item of ${list} must be a single value`
       : isMap(item)
-        ? `this item of ${list} has no ${listed(keys)}, which the list uses as its merge key`
-        : `this item of ${list} must be a map with ${listed(keys)}`;
-  return `${reason}${judgedBy(snapshot, validationError.kind)}`;
+        ? `this item of ${list} has no ${formatList(keys)}, which the list uses as its merge key`
+        : `this item of ${list} must be a map with ${formatList(keys)}`;
+  return `${reason}${describeSchemaSource(snapshot, validationError.kind)}`;
 }

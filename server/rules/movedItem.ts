@@ -1,9 +1,9 @@
 import { isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
-import { movedItems } from "../../shared/ownership/droppedFields.ts";
-import { invalidFields } from "../../shared/ownership/invalidFields.ts";
-import { shortPath, whoSet } from "../../shared/ownership/words.ts";
-import { sets } from "./applyConflict.ts";
-import { adviseOnInvalid, invalidText, isTypo } from "./invalidField.ts";
+import { findMovedItems } from "../../shared/ownership/droppedFields.ts";
+import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
+import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
+import { chooseSetVerb } from "./applyConflict.ts";
+import { adviseOnInvalid, describeInvalidField, isTypo } from "./invalidField.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -20,24 +20,24 @@ export const movedItem: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    for (const { from, to, keepers, losers } of movedItems(snapshot)) {
+    for (const { from, to, keepers, losers } of findMovedItems(snapshot)) {
       const managers = [...keepers, ...losers];
-      const [old, own] = [shortPath(from), shortPath(to)];
-      const who = whoSet(snapshot, managers);
+      const [old, own] = [shortenPath(from), shortenPath(to)];
+      const who = nameOwners(snapshot, managers);
       const consequence =
         keepers.length > 0
-          ? `add ${own} and leave ${old}, which ${who} ${sets(managers)} too`
+          ? `add ${own} and leave ${old}, which ${who} ${chooseSetVerb(managers)} too`
           : `delete ${old} and add ${own}${losers.length > 0 ? `, without what ${who} set in it` : ": its key has changed"}`;
       const rescue = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
       const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : rescue;
-      const errors = invalidFields(snapshot).filter(({ path }) => isAtOrBelow(path, to));
+      const errors = findInvalidFields(snapshot).filter(({ path }) => isAtOrBelow(path, to));
       const invalid = errors.find((error) => !isTypo(error));
       // A mistyped value is reported at its own line, by invalid-field.
       if (invalid === undefined && errors.length > 0) continue;
       report({
         path: to,
         verdict: invalid === undefined ? "changes" : "fails",
-        detail: invalid === undefined ? consequence : invalidText(snapshot, invalid),
+        detail: invalid === undefined ? consequence : describeInvalidField(snapshot, invalid),
         advice: invalid === undefined ? advice : adviseOnInvalid(snapshot, invalid),
         managers,
         severity: invalid !== undefined ? "error" : managers.length > 0 ? "warning" : "hint",

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isOfOtherNamespace } from "../../shared/ownership/outcome.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
-import { namespaceOrigin } from "../../shared/ownership/words.ts";
+import { describeNamespaceOrigin } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -41,7 +41,7 @@ export const namespaceMissing: Rule = {
     report({
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",
-      detail: `context ${live.source.context} has no namespace ${namespaceText(live.source)}`,
+      detail: `context ${live.source.context} has no namespace ${describeNamespace(live.source)}`,
       advice: snapshot.policy?.advice?.createNamespace ?? "Create the namespace first, or correct its name",
     });
   },
@@ -62,13 +62,13 @@ export const namespaceTerminating: Rule = {
     report({
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",
-      detail: `namespace ${namespaceText(live.source)} is being deleted in context ${live.source.context}`,
+      detail: `namespace ${describeNamespace(live.source)} is being deleted in context ${live.source.context}`,
       advice: "Wait until it is gone, then create it again",
     });
   },
 };
 
 /** "shop", or "shop (from context prod)" if the file has no namespace. */
-function namespaceText(source: Extract<LiveSource, { readonly from: "cluster" }>): string {
-  return source.namespaceAssumed ? `${source.namespace ?? "default"} (${namespaceOrigin(source)})` : (source.namespace ?? "");
+function describeNamespace(source: Extract<LiveSource, { readonly from: "cluster" }>): string {
+  return source.namespaceAssumed ? `${source.namespace ?? "default"} (${describeNamespaceOrigin(source)})` : (source.namespace ?? "");
 }

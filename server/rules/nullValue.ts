@@ -4,12 +4,12 @@ import { type FieldPath, fieldPath, isAtOrBelow } from "../../shared/fieldpath/p
 import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { defaultAt } from "../../shared/ownership/defaults.ts";
+import { findDefault } from "../../shared/ownership/defaults.ts";
 import type { FindingVerdict } from "../../shared/ownership/finding.ts";
-import { isApplyOf, ownersAt, ownRecord } from "../../shared/ownership/owners.ts";
+import { findOwnEntry, findOwners, isApplyOf } from "../../shared/ownership/owners.ts";
 import { isRewritten } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortPath, shortValue, whoSet } from "../../shared/ownership/words.ts";
+import { nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
@@ -29,8 +29,8 @@ export const nullValue: Rule = {
     const isStale = live.state === "live" && live.stale !== undefined;
     // A deployer that rewrites the manifest before it sends it leaves empty fields out.
     if (after === undefined || isStale || kind.schemaSource === "deduced" || isRewritten(snapshot)) return;
-    for (const { path, written } of emptyFields(object.value, kind.type, [])) {
-      const name = shortPath(path);
+    for (const { path, written } of findEmptyFields(object.value, kind.type, [])) {
+      const name = shortenPath(path);
       const say = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {
         if (touchesPlaceholder(object, path, kind.type)) return;
         const advice =
@@ -39,29 +39,29 @@ export const nullValue: Rule = {
             : "Remove those entries where they are set, or with kubectl edit";
         report({ path, verdict, detail, advice, managers });
       };
-      const filledIn = written === null ? defaultOf(snapshot, after, path) : undefined;
+      const filledIn = written === null ? findFieldDefault(snapshot, after, path) : undefined;
       if (filledIn !== undefined) {
         if (!isApplied(snapshot, path, filledIn))
-          say("changes", `set ${name} to ${shortValue(filledIn, 40)}, the default: null does not empty it`, []);
+          say("changes", `set ${name} to ${shortenValue(filledIn, 40)}, the default: null does not empty it`, []);
         continue;
       }
-      const keepers = othersBelow(snapshot, path);
+      const keepers = listOtherOwnersBelow(snapshot, path);
       const stays = valueAtPath(after, path, kind.type);
       const isFull = isMap(stays) ? stays.size > 0 : isList(stays) && stays.length > 0;
       if (keepers.length > 0 && written === null && stays === undefined) {
-        const detail = `delete ${name}, including fields owned by ${whoSet(snapshot, keepers)}: in a patch, null deletes the whole field`;
+        const detail = `delete ${name}, including fields owned by ${nameOwners(snapshot, keepers)}: in a patch, null deletes the whole field`;
         report({ path, verdict: "changes", detail, advice: "Leave the key out where it has no value", managers: keepers });
       }
       if (keepers.length === 0 || !isFull) continue;
-      say("keeps", `empty ${name}: what ${whoSet(snapshot, keepers)} set in it stays`, keepers);
+      say("keeps", `empty ${name}: what ${nameOwners(snapshot, keepers)} set in it stays`, keepers);
     }
   },
 };
 
-function defaultOf(snapshot: Snapshot, after: Value, path: FieldPath): Value | undefined {
+function findFieldDefault(snapshot: Snapshot, after: Value, path: FieldPath): Value | undefined {
   const beside = valueAtPath(after, path.slice(0, -1), snapshot.kind.type);
   if (!isMap(beside)) return undefined;
-  const filled = defaultAt(snapshot, path, beside);
+  const filled = findDefault(snapshot, path, beside);
   return typeof filled === "string" || filled.value === null ? undefined : filled.value;
 }
 
@@ -69,7 +69,7 @@ function defaultOf(snapshot: Snapshot, after: Value, path: FieldPath): Value | u
 function isApplied({ live, applier, kind, object }: Snapshot, path: FieldPath, value: Value): boolean {
   if (live.state !== "live" || !applier.decided) return false;
   const current = valueAtPath(live.live.object, path, kind.type);
-  const own = ownRecord({ live, applier, object });
+  const own = findOwnEntry({ live, applier, object });
   return (
     current !== undefined &&
     equalValues(current, value) &&
@@ -77,22 +77,22 @@ function isApplied({ live, applier, kind, object }: Snapshot, path: FieldPath, v
   );
 }
 
-function othersBelow({ live, applier, kind, object }: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
+function listOtherOwnersBelow({ live, applier, kind, object }: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
   if (live.state !== "live" || !applier.decided) return [];
   // The entry of a client-side apply also owns the defaults that the server put into an empty map.
-  const own = ownRecord({ live, applier, object });
-  const { below } = ownersAt(live.live, path, kind.type);
+  const own = findOwnEntry({ live, applier, object });
+  const { below } = findOwners(live.live, path, kind.type);
   return below.map(({ owner }) => owner.entry).filter((entry) => !isApplyOf(applier.manager, entry) && entry !== own);
 }
 
 /** Finds empty values. Only keyed lists are searched, because other managers cannot own parts of other lists. */
-function emptyFields(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; written: Value }[] {
+function findEmptyFields(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; written: Value }[] {
   if (type === undefined || leftAlone.some((one) => isAtOrBelow(path, one))) return [];
   if (value === null) return path.at(-1)?.kind === "field" ? [{ path, written: null }] : [];
   if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0))
     return path.length === 0 ? [] : [{ path, written: value }];
   return partsOf(value, type).flatMap(({ element, value: part, type: below }) =>
-    element.kind === "index" ? [] : emptyFields(part, below, [...path, element]),
+    element.kind === "index" ? [] : findEmptyFields(part, below, [...path, element]),
   );
 }
 

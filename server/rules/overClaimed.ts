@@ -1,11 +1,11 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { pathsOf } from "../../shared/fieldpath/set.ts";
 import { isMap } from "../../shared/fieldpath/value.ts";
-import { defaultAt } from "../../shared/ownership/defaults.ts";
-import { exportLeftovers } from "../../shared/ownership/exportLeftovers.ts";
+import { findDefault } from "../../shared/ownership/defaults.ts";
+import { findServerSetFields } from "../../shared/ownership/exportLeftovers.ts";
 import { adviseRemoval } from "../../shared/ownership/finding.ts";
-import { recordedLeaves } from "../../shared/ownership/owners.ts";
-import { shortPath, shortValue } from "../../shared/ownership/words.ts";
+import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -22,13 +22,13 @@ export const overClaimed: Rule = {
   severity: "off",
   check(snapshot, _prediction, report) {
     const { object, kind } = snapshot;
-    if (exportLeftovers(snapshot).length < 2) return;
-    for (const path of pathsOf(recordedLeaves([object.value], kind))) {
+    if (findServerSetFields(snapshot).length < 2) return;
+    for (const path of pathsOf(listAppliedLeaves([object.value], kind))) {
       const [value, siblings] = [path, path.slice(0, -1)].map((at) => valueAtPath(object.value, at, kind.type));
       if (value === undefined || !isMap(siblings)) continue;
-      const fallback = defaultAt(snapshot, path, siblings);
+      const fallback = findDefault(snapshot, path, siblings);
       if (fallback === "none" || fallback === "unknown" || !equalValues(fallback.value, value)) continue;
-      const detail = `set ${shortPath(path)} to its default ${shortValue(value, 40)}, which an export has put here`;
+      const detail = `set ${shortenPath(path)} to its default ${shortenValue(value, 40)}, which an export has put here`;
       report({ path, verdict: "changes", detail, ...adviseRemoval() });
     }
   },

@@ -1,6 +1,6 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { partialKeys } from "../../shared/ownership/partialKeys.ts";
-import { listed, shortPath } from "../../shared/ownership/words.ts";
+import { findPartialKeys } from "../../shared/ownership/partialKeys.ts";
+import { formatList, shortenPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -15,14 +15,14 @@ export const partialKey: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind, applier } = snapshot;
     if (kind.schemaSource === "deduced" || (applier.decided && applier.with !== "server-side")) return;
-    for (const { path, missing, other } of partialKeys(snapshot)) {
+    for (const { path, missing, other } of findPartialKeys(snapshot)) {
       if (touchesPlaceholder(object, path, kind.type)) continue;
-      const beside = shortPath([...path.slice(0, -1), other]);
+      const beside = shortenPath([...path.slice(0, -1), other]);
       report({
         path,
         verdict: "changes",
-        detail: `add an item beside ${beside}: this one has no ${listed(missing)}`,
-        advice: `Add ${listed(missing)} to it`,
+        detail: `add an item beside ${beside}: this one has no ${formatList(missing)}`,
+        advice: `Add ${formatList(missing)} to it`,
       });
     }
   },

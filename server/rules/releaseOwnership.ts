@@ -1,7 +1,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
-import { kubectl, type LiveTarget, resourceArgument } from "../../shared/ownership/kubectlCommands.ts";
+import { composeKubectl, formatResourceArgument, type LiveTarget } from "../../shared/ownership/kubectlCommands.ts";
 import { findOwnershipErrors, type MetadataEntry } from "../../shared/ownership/releaseOwnership.ts";
 import type { Rule } from "./rule.ts";
 
@@ -43,7 +43,7 @@ export const releaseOwnership: Rule = {
 function composeAdoption(target: LiveTarget, entries: readonly MetadataEntry[]): string | undefined {
   const commands = Object.entries({ labels: "label", annotations: "annotate" }).flatMap(([map, verb]) => {
     const pairs = entries.filter((entry) => entry.map === map).map(({ key, value }) => `${key}=${value}`);
-    return pairs.length === 0 ? [] : [kubectl(target, [verb, "--overwrite", resourceArgument(target), ...pairs])?.trimEnd()];
+    return pairs.length === 0 ? [] : [composeKubectl(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs])?.trimEnd()];
   });
   return commands.includes(undefined) ? undefined : commands.join(" && ");
 }

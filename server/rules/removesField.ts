@@ -1,12 +1,12 @@
 import { fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { findConditionalRemovals } from "../../shared/ownership/conditionalRemovals.ts";
-import { droppedForGood, type RemovedField, removalTexts } from "../../shared/ownership/droppedFields.ts";
-import { byAncestor, type Group, pathsText } from "../../shared/ownership/groupByAncestor.ts";
+import { describeRemovals, findDroppedExceptMoved, type RemovedField } from "../../shared/ownership/droppedFields.ts";
+import { formatPaths, type Group, groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { listed, plural, shortValue } from "../../shared/ownership/words.ts";
+import { formatList, pluralize, shortenValue } from "../../shared/ownership/words.ts";
 import { describeForgetting } from "./advice/lastApplied.ts";
-import type { Found, Rule } from "./rule.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * An earlier apply set this field and the file lacks it now, so the next apply deletes it from the live object or resets it to the server's
@@ -31,21 +31,21 @@ export const removesField: Rule = {
   severity: "information",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    for (const group of byAncestor(snapshot, droppedForGood(snapshot).removed)) report(describe(snapshot, group));
+    for (const group of groupByAncestor(snapshot, findDroppedExceptMoved(snapshot).removed)) report(describe(snapshot, group));
     const conditional = findConditionalRemovals(snapshot);
     const [first] = conditional;
     if (first === undefined) return;
     report({
       path: first.path,
       verdict: "note",
-      detail: `If this file is all that ${snapshot.applier.manager} applies, the apply ${listed(removalTexts(snapshot, conditional, "s"))}`,
+      detail: `If this file is all that ${snapshot.applier.manager} applies, the apply ${formatList(describeRemovals(snapshot, conditional, "s"))}`,
       advice: "If not, set partial: true in .field-ownership.yaml",
       managers: conditional.flatMap(({ others }) => others),
     });
   },
 };
 
-function describe(snapshot: Snapshot, group: Group<RemovedField>): Found {
+function describe(snapshot: Snapshot, group: Group<RemovedField>): RuleFinding {
   const { live } = snapshot;
   const unknown = group.filter(({ becomes }) => becomes === "unknown");
   const isBeingDeleted = live.state === "live" && stringAt(live.live.object, "metadata", "deletionTimestamp") !== undefined;
@@ -53,14 +53,14 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): Found {
   const isReplaced = snapshot.applier.decided && snapshot.applier.with === "replace";
   const because = isReplaced
     ? `${snapshot.policy?.replaceOption ?? "a replace"} leaves only what the file has`
-    : `${plural(group.length, "it is", "they are")} no longer in the file`;
+    : `${pluralize(group.length, "it is", "they are")} no longer in the file`;
   return {
     path: group[0].path,
     verdict: "changes",
-    detail: `${listed(removalTexts(snapshot, group))}: ${because}${isFreed ? ". The object disappears with its last finalizer" : ""}`,
-    advice: wayOut(snapshot, group),
+    detail: `${formatList(describeRemovals(snapshot, group))}: ${because}${isFreed ? ". The object disappears with its last finalizer" : ""}`,
+    advice: adviseOnRemoval(snapshot, group),
     managers: group.flatMap(({ others }) => others),
-    ...(unknown.length > 0 && { certainty: { kind: "serverDecides", reason: `the default of ${pathsText(unknown)} is not known` } }),
+    ...(unknown.length > 0 && { certainty: { kind: "serverDecides", reason: `the default of ${formatPaths(unknown)} is not known` } }),
     severity: group.some(isSerious) ? "warning" : "information",
   };
 }
@@ -69,16 +69,16 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): Found {
  * Advises how to stop a client-side apply from resetting a field that the file leaves to others. Helm's stored release cannot be edited, so
  * with Helm the reset happens once.
  */
-function wayOut(snapshot: Snapshot, group: Group<RemovedField>): string | undefined {
+function adviseOnRemoval(snapshot: Snapshot, group: Group<RemovedField>): string | undefined {
   const { applier } = snapshot;
   const [{ path, live, becomes, others }] = group;
   if (!group.some(isSerious)) return undefined;
-  const them = plural(group.length, "it", "them");
+  const them = pluralize(group.length, "it", "them");
   const restore = `To keep ${them}, add ${them} to the file`;
   if (applier.decided && applier.with === "replace")
     return `${restore}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}`;
   if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return restore;
-  if (applier.with === "client-side") return `To keep ${shortValue(live, 40)}, first ${describeForgetting(snapshot, path)}`;
+  if (applier.with === "client-side") return `To keep ${shortenValue(live, 40)}, first ${describeForgetting(snapshot, path)}`;
   return others.length === 0 ? restore : "This happens once, so upgrade at a quiet time";
 }
 

@@ -2,9 +2,9 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { RemovedObject } from "../../shared/ownership/applyPolicy.ts";
 import type { Finding, Statement } from "../../shared/ownership/finding.ts";
-import { kubectl, resourceArgument } from "../../shared/ownership/kubectlCommands.ts";
+import { composeKubectl, formatResourceArgument } from "../../shared/ownership/kubectlCommands.ts";
 import { decodeLive, type LiveSource } from "../../shared/ownership/snapshot.ts";
-import { keyName, listed, plural } from "../../shared/ownership/words.ts";
+import { formatList, formatObjectKey, pluralize } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -37,19 +37,19 @@ export function describeRemoval(
   source: LiveSource | undefined,
 ): Statement & Pick<Finding, "path" | "severity"> {
   const path = fieldPath("metadata", "name");
-  const deleted = objects.filter(({ keptBecause }) => keptBecause === undefined).sort(byDataLoss);
+  const deleted = objects.filter(({ keptBecause }) => keptBecause === undefined).sort(sortByDataLoss);
   const [first] = deleted;
   if (first === undefined) {
     const reason = objects[0]?.keptBecause;
     const names = objects.filter(({ keptBecause }) => keptBecause === reason).map(nameOf);
-    return { path, severity: "information", verdict: "keeps", detail: `delete ${listed(names)}, no longer in the files: ${reason}` };
+    return { path, severity: "information", verdict: "keeps", detail: `delete ${formatList(names)}, no longer in the files: ${reason}` };
   }
   const names = deleted.map((object) => `${nameOf(object)}${describeLoss(object) ?? ""}`);
   return {
     path,
     severity: "warning",
     verdict: describeLoss(first) === undefined ? "changes" : "losesData",
-    detail: `delete ${listed(names)}: ${plural(names.length, "it is", "they are")} no longer part of ${first.unit}`,
+    detail: `delete ${formatList(names)}: ${pluralize(names.length, "it is", "they are")} no longer part of ${first.unit}`,
     advice: adviseKeeping(first, deleted.length === 1 ? source : undefined),
   };
 }
@@ -61,20 +61,20 @@ export function explainRemoval(object: RemovedObject): readonly string[] {
 }
 
 /** Sorts objects that hold data first. */
-export function byDataLoss(a: RemovedObject, b: RemovedObject): number {
+export function sortByDataLoss(a: RemovedObject, b: RemovedObject): number {
   return Number(describeLoss(b) !== undefined) - Number(describeLoss(a) !== undefined);
 }
 
 function adviseKeeping({ live, tool, keepAnnotation, keepsManualAnnotation }: RemovedObject, source: LiveSource | undefined): string {
   if (!keepsManualAnnotation) return `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`;
-  const args = ["annotate", "--overwrite", resourceArgument({ live: decodeLive(live) }), keepAnnotation.replace(": ", "=")];
-  const command = source && kubectl({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
+  const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLive(live) }), keepAnnotation.replace(": ", "=")];
+  const command = source && composeKubectl({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
   return `To keep it, first ${command === undefined ? `annotate the live object with "${keepAnnotation}"` : `run \`${command.trimEnd()}\``}`;
 }
 
 function nameOf({ live }: RemovedObject): string {
   const [kind = "", namespace, name = ""] = [["kind"], ["metadata", "namespace"], ["metadata", "name"]].map((at) => stringAt(live, ...at));
-  return keyName({ kind, namespace, name });
+  return formatObjectKey({ kind, namespace, name });
 }
 
 /** What else is lost with an object; undefined where it holds no data. */

@@ -8,7 +8,7 @@ import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
 import type { Prediction } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortPath, whoSet } from "../../shared/ownership/words.ts";
+import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -23,13 +23,13 @@ export const reordersList: Rule = {
   severity: "information",
   check(snapshot, prediction, report) {
     if (!snapshot.applier.decided) return;
-    for (const { path, others } of reorderedLists(snapshot, prediction)) {
+    for (const { path, others } of findReorderedLists(snapshot, prediction)) {
       const rollsOut = isInTemplate(path);
       const restart = rollsOut ? ", each time with a restart of the pods" : "";
       report({
         path,
         verdict: "changes",
-        detail: `reorder ${shortPath(path)}, and ${whoSet(snapshot, others)} will put the old order back${restart}`,
+        detail: `reorder ${shortenPath(path)}, and ${nameOwners(snapshot, others)} will put the old order back${restart}`,
         advice: "Write the items in the live order",
         managers: others,
         severity: rollsOut ? "warning" : "information",
@@ -49,18 +49,18 @@ interface ReorderedList {
 }
 
 /** The lists that the apply reorders and does nothing else to. */
-function reorderedLists(snapshot: Snapshot, { result, verdict }: Prediction): readonly ReorderedList[] {
+function findReorderedLists(snapshot: Snapshot, { result, verdict }: Prediction): readonly ReorderedList[] {
   const { applier, live, kind, object } = snapshot;
   if (!applier.decided || live.state !== "live" || result === undefined || verdict !== "changes" || kind.schemaSource === "deduced")
     return [];
   const found = new Map<string, { path: FieldPath; others: ManagedFieldsEntry[] }>();
   for (const entry of live.live.managedFields) {
     if (entry.operation !== "Apply" || isApplyOf(applier.manager, entry) || entry.apiVersion !== object.apiVersion) continue;
-    for (const path of listsIn(entry.fields)) {
+    for (const path of findOwnedLists(entry.fields)) {
       const known = found.get(printPath(path));
       if (known !== undefined) known.others.push(entry);
       else if (
-        severalItems(valueAtPath(object.value, path, kind.type)) &&
+        hasSeveralItems(valueAtPath(object.value, path, kind.type)) &&
         !touchesPlaceholder(object, path, kind.type) &&
         isReordered(valueAtPath(live.live.object, path, kind.type), valueAtPath(result.object, path, kind.type))
       ) {
@@ -72,12 +72,12 @@ function reorderedLists(snapshot: Snapshot, { result, verdict }: Prediction): re
 }
 
 /** Finds the lists that have at least two items in the field set. */
-function* listsIn(set: FieldSet, path: FieldPath = []): Generator<FieldPath, void, undefined> {
+function* findOwnedLists(set: FieldSet, path: FieldPath = []): Generator<FieldPath, void, undefined> {
   if (set.members.filter(({ kind }) => kind === "key" || kind === "value").length > 1) yield path;
-  for (const { element, set: below } of set.children) yield* listsIn(below, [...path, element]);
+  for (const { element, set: below } of set.children) yield* findOwnedLists(below, [...path, element]);
 }
 
-function severalItems(value: Value | undefined): boolean {
+function hasSeveralItems(value: Value | undefined): boolean {
   return isList(value) && value.length > 1;
 }
 

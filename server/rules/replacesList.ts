@@ -1,10 +1,10 @@
-import { partChanges, partsText } from "../../shared/ownership/changeText.ts";
+import { compareParts, describeParts } from "../../shared/ownership/changeText.ts";
 import type { Advice } from "../../shared/ownership/finding.ts";
-import { type FieldConflict, overwrittenFields } from "../../shared/ownership/predict.ts";
+import { type FieldConflict, listOverwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { plural, shortPath, whoSet } from "../../shared/ownership/words.ts";
+import { nameOwners, pluralize, shortenPath } from "../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "./advice/overwrite.ts";
-import { differingPlaces, isEdit, isStandingWriter } from "./applyConflict.ts";
+import { isEdit, isStandingWriter, locateDifferences } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -19,11 +19,11 @@ export const replacesList: Rule = {
   code: "replaces-list",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    for (const conflict of overwrittenFields(snapshot)) {
+    for (const conflict of listOverwrittenFields(snapshot)) {
       const { path, live, sent, managers, certainty } = conflict;
-      const parts = partChanges(live, sent);
+      const parts = compareParts(live, sent);
       if (parts === undefined || parts.lacks.length === 0) continue;
-      const detail = describe(snapshot, conflict, partsText(parts, parts.lacks), plural(parts.lacks.length, "it", "them"));
+      const detail = describe(snapshot, conflict, describeParts(parts, parts.lacks), pluralize(parts.lacks.length, "it", "them"));
       report({
         path,
         verdict: "changes",
@@ -31,7 +31,7 @@ export const replacesList: Rule = {
         ...advise(snapshot, conflict),
         managers,
         certainty,
-        related: differingPlaces(conflict),
+        related: locateDifferences(conflict),
       });
     }
   },
@@ -40,11 +40,11 @@ export const replacesList: Rule = {
 function advise(snapshot: Snapshot, conflict: FieldConflict): Advice {
   const option = snapshot.policy?.advice?.createOnly;
   if (option === undefined) return adviseOnOverwrite(snapshot, conflict);
-  return { advice: `${option.insteadOf} does not help, since ${shortPath(conflict.path)} is replaced as a whole: use ${option.label}` };
+  return { advice: `${option.insteadOf} does not help, since ${shortenPath(conflict.path)} is replaced as a whole: use ${option.label}` };
 }
 
 function describe(snapshot: Snapshot, { path, managers }: FieldConflict, lost: string, them: string): string {
-  const [name, who] = [shortPath(path), whoSet(snapshot, managers)];
+  const [name, who] = [shortenPath(path), nameOwners(snapshot, managers)];
   if (isStandingWriter(managers)) return `briefly remove ${lost} from ${name}: ${who} adds ${them} back`;
   if (isEdit(managers)) return `remove ${lost} from ${name}, added in the cluster with ${who}`;
   return `remove ${lost} from ${name}, which ${who} set`;

@@ -11,14 +11,14 @@ export interface Rule {
   /** The default severity. A rule that is `off` must be enabled by the user. */
   readonly severity: Severity | "off";
   /** Reports the rule's findings synchronously. */
-  check(snapshot: Snapshot, prediction: Prediction, report: (found: Found) => void): void;
+  check(snapshot: Snapshot, prediction: Prediction, report: (found: RuleFinding) => void): void;
 }
 
 /**
  * A finding as a rule reports it. The path determines its range; `.kind` means the whole object. An absent field is marked at its nearest
  * ancestor, so rules report absent fields once per ancestor. `certainty` defaults to certain.
  */
-export interface Found extends Statement, Pick<Finding, "path">, Partial<Pick<Finding, "managers" | "certainty" | "causePath">> {
+export interface RuleFinding extends Statement, Pick<Finding, "path">, Partial<Pick<Finding, "managers" | "certainty" | "causePath">> {
   /** Overrides the rule's default severity. */
   readonly severity?: Severity;
   /** Which occurrence of the path is meant. Defaults to the one that kubectl sends. */

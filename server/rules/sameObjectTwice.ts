@@ -1,10 +1,10 @@
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, pathsOf, recursiveDifference } from "../../shared/fieldpath/set.ts";
 import { isMark } from "../../shared/ownership/deployers.ts";
-import { pathsText } from "../../shared/ownership/groupByAncestor.ts";
-import { recordedLeaves } from "../../shared/ownership/owners.ts";
+import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
+import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { plural } from "../../shared/ownership/words.ts";
+import { pluralize } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -22,11 +22,11 @@ export const sameObjectTwice: Rule = {
   check(snapshot, _prediction, report) {
     if (snapshot.duplicates?.before === undefined) return;
     const { beforeIn } = snapshot.duplicates;
-    const lost = lostFields(snapshot);
+    const lost = listLostFields(snapshot);
     const detail =
       lost.length === 0
         ? `write this object twice: ${beforeIn ?? "this file"} defines it earlier, and this one wins`
-        : `delete ${pathsText(lost)}: only ${beforeIn === undefined ? "the same object above" : `the same object in ${beforeIn}`} has ${plural(lost.length, "it", "them")}`;
+        : `delete ${formatPaths(lost)}: only ${beforeIn === undefined ? "the same object above" : `the same object in ${beforeIn}`} has ${pluralize(lost.length, "it", "them")}`;
     report({
       path: fieldPath("metadata", "name"),
       verdict: "changes",
@@ -37,11 +37,11 @@ export const sameObjectTwice: Rule = {
 };
 
 /** The fields that the previous declaration sets and this one lacks. Empty if the schema is deduced. */
-function lostFields({ duplicates, object, kind }: Snapshot): readonly { readonly path: FieldPath }[] {
+function listLostFields({ duplicates, object, kind }: Snapshot): readonly { readonly path: FieldPath }[] {
   const before = duplicates?.before;
   if (before === undefined || kind.schemaSource === "deduced") return [];
-  const now = recordedLeaves([object.value], kind);
-  return [...pathsOf(recursiveDifference(recordedLeaves([before], kind), now))]
+  const now = listAppliedLeaves([object.value], kind);
+  return [...pathsOf(recursiveDifference(listAppliedLeaves([before], kind), now))]
     .filter((path) => !isMark(path) && !hasAtOrBelow(now, path))
     .map((path) => ({ path }));
 }

@@ -1,11 +1,11 @@
 import { leaves, size } from "../../shared/fieldpath/set.ts";
-import { plainName } from "../../shared/ownership/managers.ts";
+import { nameManager } from "../../shared/ownership/managers.ts";
 import { isSelfConflict } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted, serverSideFailure, shortPath } from "../../shared/ownership/words.ts";
-import { differingPlaces } from "./applyConflict.ts";
-import type { Found, Rule } from "./rule.ts";
+import { formatCount, getServerSideVerdict, shortenPath } from "../../shared/ownership/words.ts";
+import { locateDifferences } from "./applyConflict.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * A `managedFields` entry from this file's earlier applies still owns the field, under a different manager name or operation. The API
@@ -28,24 +28,24 @@ export const selfConflict: Rule = {
   },
 };
 
-function describe(snapshot: Snapshot, conflict: FieldConflict): Found {
+function describe(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
   const { path, managers, certainty } = conflict;
   const more = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
-  const covers = more === 0 ? shortPath(path) : `${shortPath(path)} and ${counted(more, "more field")}`;
+  const covers = more === 0 ? shortenPath(path) : `${shortenPath(path)} and ${formatCount(more, "more field")}`;
   return {
     path,
-    verdict: serverSideFailure(snapshot),
-    detail: `${olderRecord(snapshot, managers)} still owns ${covers}`,
+    verdict: getServerSideVerdict(snapshot),
+    detail: `${nameOlderEntry(snapshot, managers)} still owns ${covers}`,
     advice: "Merge that entry: force would take only what changes now",
     managers,
     certainty,
-    related: differingPlaces(conflict),
+    related: locateDifferences(conflict),
   };
 }
 
 /** "an older managedFields entry of Helm", "an older managedFields entry (old-cd)" */
-function olderRecord({ names }: Snapshot, managers: FieldConflict["managers"]): string {
+function nameOlderEntry({ names }: Snapshot, managers: FieldConflict["managers"]): string {
   const [owner] = managers;
-  const name = owner === undefined ? "" : plainName(owner, names);
+  const name = owner === undefined ? "" : nameManager(owner, names);
   return name.startsWith('"') ? `an older managedFields entry (${owner?.manager})` : `an older managedFields entry of ${name}`;
 }

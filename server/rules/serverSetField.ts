@@ -2,12 +2,12 @@ import { equalPaths, type FieldPath, fieldPath } from "../../shared/fieldpath/pa
 import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { nullTemplateTimes } from "../../shared/ownership/exportLeftovers.ts";
+import { findNullTemplateTimestamps } from "../../shared/ownership/exportLeftovers.ts";
 import { adviseRemoval, type Severity, type Statement } from "../../shared/ownership/finding.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
 import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
 import { currentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import { serverSideFailure } from "../../shared/ownership/words.ts";
+import { getServerSideVerdict } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -32,7 +32,7 @@ export const serverSetField: Rule = {
       const path = fieldPath("metadata", "managedFields");
       if (isServerSide(snapshot))
         say(path, "error", {
-          verdict: serverSideFailure(snapshot),
+          verdict: getServerSideVerdict(snapshot),
           detail: "only the server writes managedFields",
           ...adviseRemoval("", "it"),
         });
@@ -47,7 +47,7 @@ export const serverSetField: Rule = {
       if (value !== null) say(fieldPath("metadata", name), "hint", { verdict: "ignores", detail: `${name}: only the server sets it` });
     }
     if (!applier.decided || applier.with !== "server-side" || kind.schemaSource === "deduced") return;
-    for (const path of nullTemplateTimes(snapshot)) {
+    for (const path of findNullTemplateTimestamps(snapshot)) {
       const isConflict = prediction.conflicts.some((conflict) => equalPaths(conflict.path, path));
       if (!isConflict && !isApplied(snapshot, path))
         say(path, "warning", { verdict: "failsLater", detail: "creationTimestamp null counts as set", ...adviseRemoval() });

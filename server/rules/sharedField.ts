@@ -4,11 +4,11 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { intersection, pathsOf } from "../../shared/fieldpath/set.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { isApplyOf, recordedLeaves } from "../../shared/ownership/owners.ts";
+import { isApplyOf, listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortPath, whoSet } from "../../shared/ownership/words.ts";
+import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import { sets } from "./applyConflict.ts";
+import { chooseSetVerb } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -26,11 +26,11 @@ export const sharedField: Rule = {
     const { object, kind, live, applier } = snapshot;
     if (live.state !== "live" || live.stale !== undefined || kind.schemaSource === "deduced") return;
     if (!applier.decided || applier.with !== "server-side") return;
-    for (const { path, managers } of sharedFields(snapshot, live.live.managedFields, applier.manager)) {
+    for (const { path, managers } of findSharedFields(snapshot, live.live.managedFields, applier.manager)) {
       const [sent, current] = [object.value, live.live.object].map((value) => valueAtPath(value, path, kind.type));
       if (sent === undefined || current === undefined || !equalValues(sent, current)) continue;
       if (touchesPlaceholder(object, path, kind.type)) continue;
-      const detail = `Works until you change it: ${whoSet(snapshot, managers)} ${sets(managers)} ${shortPath(path)} to the same value`;
+      const detail = `Works until you change it: ${nameOwners(snapshot, managers)} ${chooseSetVerb(managers)} ${shortenPath(path)} to the same value`;
       report({ path, verdict: "note", detail, managers });
     }
   },
@@ -42,8 +42,8 @@ interface SharedField {
 }
 
 /** The manifest's leaf fields that other managers own. Entries of other API versions are skipped, since their paths may differ. */
-function sharedFields({ object, kind }: Snapshot, entries: readonly ManagedFieldsEntry[], manager: string): Iterable<SharedField> {
-  const leaves = recordedLeaves([object.value], kind);
+function findSharedFields({ object, kind }: Snapshot, entries: readonly ManagedFieldsEntry[], manager: string): Iterable<SharedField> {
+  const leaves = listAppliedLeaves([object.value], kind);
   const found = new Map<string, SharedField>();
   for (const entry of entries) {
     if (isApplyOf(manager, entry) || entry.apiVersion !== object.apiVersion) continue;

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { findOwnershipErrors } from "../../shared/ownership/releaseOwnership.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
-import type { Found, Rule } from "./rule.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * Another Application, Kustomization or release applies this object too. Units of one tool share a field manager, so no conflict stops them:
@@ -22,7 +22,7 @@ export const sharedObject: Rule = {
   },
 };
 
-export function describeSharedObject(kind: string, otherUnit: string): Pick<Found, "path" | "verdict" | "detail" | "advice"> {
+export function describeSharedObject(kind: string, otherUnit: string): Pick<RuleFinding, "path" | "verdict" | "detail" | "advice"> {
   return {
     path: fieldPath("kind"),
     verdict: "note",

@@ -1,7 +1,7 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { changedPlaces, isRefilled } from "../../shared/ownership/changedPlaces.ts";
-import { sameMeaning } from "../../shared/ownership/changeText.ts";
-import { isApplyOf, ownersAt } from "../../shared/ownership/owners.ts";
+import { isRefilled, listChangedFields } from "../../shared/ownership/changedFields.ts";
+import { explainEquivalence } from "../../shared/ownership/changeText.ts";
+import { findOwners, isApplyOf } from "../../shared/ownership/owners.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -21,13 +21,13 @@ export const spelling: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind, live, applier } = snapshot;
     if (live.state !== "live" || !applier.decided || object.kind === "Secret") return;
-    for (const place of changedPlaces(snapshot)) {
+    for (const place of listChangedFields(snapshot)) {
       const { path, before, isLeaf } = place;
       const sent = isLeaf ? valueAtPath(object.value, path, kind.type) : undefined;
       if (sent === undefined || isRefilled(snapshot, place)) continue;
-      const same = sameMeaning(snapshot, { path, live: before, sent });
+      const same = explainEquivalence(snapshot, { path, live: before, sent });
       if (same === undefined || touchesPlaceholder(object, path, kind.type)) continue;
-      const { owners } = ownersAt(live.live, path, kind.type);
+      const { owners } = findOwners(live.live, path, kind.type);
       if (owners.length === 0 || owners.some(({ entry, sure }) => !sure || !isApplyOf(applier.manager, entry))) continue;
       report({
         path,

@@ -18,7 +18,7 @@ export const statusIgnored: Rule = {
     const { object, kind } = snapshot;
     const status = valueAt(object.value, "status");
     const path = fieldPath("status");
-    if (status === undefined || saysNothing(status, object) || kind.schemaSource === "deduced" || !has(kind.resetFields, path)) return;
+    if (status === undefined || isZeroValue(status, object) || kind.schemaSource === "deduced" || !has(kind.resetFields, path)) return;
     report({
       path,
       ...ignoredStatus,
@@ -27,7 +27,7 @@ export const statusIgnored: Rule = {
 };
 
 /** Whether a value holds only empty maps and Go zero values. Empty lists count only in a CRD, where controller-gen emits them. */
-function saysNothing(value: Value, { kind }: Snapshot["object"]): boolean {
+function isZeroValue(value: Value, { kind }: Snapshot["object"]): boolean {
   const inside = (below: Value): boolean => {
     if (isMap(below)) return [...below.values()].every(inside);
     if (isList(below)) return below.length === 0 && kind === "CustomResourceDefinition";

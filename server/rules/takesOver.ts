@@ -1,11 +1,11 @@
-import { changeText, partChanges, sameMeaning } from "../../shared/ownership/changeText.ts";
+import { compareParts, describeChange, explainEquivalence } from "../../shared/ownership/changeText.ts";
 import type { Statement } from "../../shared/ownership/finding.ts";
-import { knownManager } from "../../shared/ownership/managers.ts";
-import { type FieldConflict, overwrittenFields } from "../../shared/ownership/predict.ts";
+import { findKnownManager } from "../../shared/ownership/managers.ts";
+import { type FieldConflict, listOverwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortPath, whoSet } from "../../shared/ownership/words.ts";
+import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "./advice/overwrite.ts";
-import { differingPlaces, isEdit } from "./applyConflict.ts";
+import { isEdit, locateDifferences } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -23,18 +23,18 @@ export const takesOver: Rule = {
   check(snapshot, _prediction, report) {
     const { applier } = snapshot;
     const isPatch = applier.decided && applier.with !== "server-side";
-    for (const conflict of overwrittenFields(snapshot)) {
+    for (const conflict of listOverwrittenFields(snapshot)) {
       const { path, live, sent, managers, certainty } = conflict;
       // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
-      if ((partChanges(live, sent)?.lacks ?? []).length > 0 || (isPatch && isEdit(managers))) continue;
-      const spelling = sameMeaning(snapshot, conflict)?.advice;
+      if ((compareParts(live, sent)?.lacks ?? []).length > 0 || (isPatch && isEdit(managers))) continue;
+      const spelling = explainEquivalence(snapshot, conflict)?.advice;
       report({
         path,
         ...(spelling === undefined ? adviseOnOverwrite(snapshot, conflict) : { advice: spelling }),
         ...describe(snapshot, conflict),
         managers,
         certainty,
-        related: differingPlaces(conflict),
+        related: locateDifferences(conflict),
       });
     }
   },
@@ -42,16 +42,16 @@ export const takesOver: Rule = {
 
 function describe(snapshot: Snapshot, conflict: FieldConflict): Statement {
   const { path, live, sent, managers } = conflict;
-  const [name, who] = [shortPath(path), whoSet(snapshot, managers)];
-  const same = sameMeaning(snapshot, conflict);
-  const isScalar = partChanges(live, sent) === undefined;
+  const [name, who] = [shortenPath(path), nameOwners(snapshot, managers)];
+  const same = explainEquivalence(snapshot, conflict);
+  const isScalar = compareParts(live, sent) === undefined;
   if (same !== undefined)
     return isScalar
       ? { verdict: "changes", detail: `change only the spelling: ${same.detail}` }
       : { verdict: "changes", detail: `overwrite ${name}, which ${who} set, and change nothing but defaults` };
-  const change = changeText(snapshot, conflict);
+  const change = describeChange(snapshot, conflict);
   if (isEdit(managers)) return { verdict: "changes", detail: `undo a change made in the cluster with ${who}: ${name} (${change})` };
-  if (!managers.every((owner) => knownManager(owner)?.returns === "yes"))
+  if (!managers.every((owner) => findKnownManager(owner)?.returns === "yes"))
     return { verdict: "changes", detail: `overwrite ${name}, which ${who} set (${change})` };
   if (typeof live !== "number" || typeof sent !== "number")
     return { verdict: "changesRepeatedly", detail: `overwrite ${name} until ${who} writes it again (${change})` };

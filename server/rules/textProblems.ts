@@ -4,7 +4,7 @@ import { pathAt } from "../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestObject, ManifestProblem } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { Found, Rule } from "./rule.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
  * The object's `metadata` is malformed, so kubectl cannot decode it and refuses the object, whatever its kind.
@@ -18,7 +18,7 @@ export const yamlProblem: Rule = {
   code: "yaml-problem",
   severity: "error",
   check(snapshot, _prediction, report) {
-    for (const problem of textProblems(snapshot, "bad-object")) report({ ...problem, advice: "Correct the value" });
+    for (const problem of listTextProblems(snapshot, "bad-object")) report({ ...problem, advice: "Correct the value" });
   },
 };
 
@@ -32,7 +32,7 @@ export const yamlDuplicateKey: Rule = {
   code: "yaml-duplicate-key",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    for (const problem of textProblems(snapshot, "duplicate-key")) report({ ...problem, advice: "Merge the two, or remove one" });
+    for (const problem of listTextProblems(snapshot, "duplicate-key")) report({ ...problem, advice: "Merge the two, or remove one" });
   },
 };
 
@@ -45,15 +45,15 @@ export const textAfterDocumentEnd: Rule = {
   code: "text-after-document-end",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    for (const problem of textProblems(snapshot, "text-after-document-end"))
+    for (const problem of listTextProblems(snapshot, "text-after-document-end"))
       report({ ...problem, path: fieldPath("kind"), advice: "Start the next document with ---, or remove the text" });
   },
 };
 
 /** The object's problems of one code, in text order. */
-function textProblems(snapshot: Snapshot, code: ManifestProblem["code"]): readonly Found[] {
+function listTextProblems(snapshot: Snapshot, code: ManifestProblem["code"]): readonly RuleFinding[] {
   const { document, object, kind } = snapshot;
-  const problems = (byObject(document).get(object.source.root) ?? []).filter((problem) => problem.code === code);
+  const problems = (groupByObject(document).get(object.source.root) ?? []).filter((problem) => problem.code === code);
   return problems.map(({ message, range }) => {
     const { path, ordinal } = pathAt(object, range.start, kind.type) ?? { path: [], ordinal: 0 };
     return { path, ordinal, range, verdict: code === "bad-object" ? "fails" : "note", detail: message };
@@ -61,7 +61,7 @@ function textProblems(snapshot: Snapshot, code: ManifestProblem["code"]): readon
 }
 
 /** Groups a document's problems by the root node of their object, or else of the first object. Copies of an object share the root. */
-const byObject = memoize(({ objects, problems }: ManifestDocument) => {
+const groupByObject = memoize(({ objects, problems }: ManifestDocument) => {
   const found = new Map<ManifestObject["source"]["root"], ManifestProblem[]>();
   for (const problem of problems) {
     const within = objects.find(({ range }) => range.start <= problem.range.start && problem.range.start <= range.end) ?? objects[0];

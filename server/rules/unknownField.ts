@@ -1,8 +1,14 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { clientName } from "../../shared/ownership/clientSideApply.ts";
-import { dropsUnknown, findValidationErrors, judgedBy, meantField, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import { nameClient } from "../../shared/ownership/clientSideApply.ts";
+import {
+  describeSchemaSource,
+  dropsUnknownFields,
+  findValidationErrors,
+  getSchemaCertainty,
+  suggestFieldName,
+} from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortPath } from "../../shared/ownership/words.ts";
+import { shortenPath } from "../../shared/ownership/words.ts";
 import { adviseChartCrds } from "./advice/chartCrds.ts";
 import type { Rule } from "./rule.ts";
 
@@ -21,14 +27,14 @@ export const unknownField: Rule = {
   check(snapshot, _prediction, report) {
     for (const { kind, path } of findValidationErrors(snapshot)) {
       if (kind !== "undeclared") continue;
-      const meant = meantField(snapshot, path);
-      const isDropped = dropsUnknown(snapshot);
+      const meant = suggestFieldName(snapshot, path);
+      const isDropped = dropsUnknownFields(snapshot);
       report({
         path,
         verdict: isDropped ? "note" : "fails",
-        detail: `${isDropped ? `${clientName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describe(snapshot, path)}${judgedBy(snapshot)}`,
+        detail: `${isDropped ? `${nameClient(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describe(snapshot, path)}${describeSchemaSource(snapshot)}`,
         advice: meant === undefined ? (adviseChartCrds(snapshot) ?? "Check its indentation, or remove it") : `Did you mean ${meant}?`,
-        ...schemaCertainty(snapshot),
+        ...getSchemaCertainty(snapshot),
         ...(isDropped && { severity: "warning" }),
       });
     }
@@ -38,6 +44,6 @@ export const unknownField: Rule = {
 /** "replicaz is not a field of spec" */
 function describe({ object }: Snapshot, path: FieldPath): string {
   const parent = path.slice(0, -1);
-  const around = parent.length === 0 ? object.kind : shortPath(parent);
-  return `${shortPath(path.slice(-1))} is not a field of ${around}`;
+  const around = parent.length === 0 ? object.kind : shortenPath(parent);
+  return `${shortenPath(path.slice(-1))} is not a field of ${around}`;
 }

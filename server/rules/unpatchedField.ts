@@ -1,7 +1,7 @@
-import { changeText } from "../../shared/ownership/changeText.ts";
-import { ownersAt } from "../../shared/ownership/owners.ts";
+import { describeChange } from "../../shared/ownership/changeText.ts";
+import { findOwners } from "../../shared/ownership/owners.ts";
 import { findUnpatchedFields } from "../../shared/ownership/unpatchedFields.ts";
-import { shortPath } from "../../shared/ownership/words.ts";
+import { shortenPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -20,14 +20,14 @@ export const unpatchedField: Rule = {
     if (live.state !== "live" || kind.schemaSource === "deduced") return;
     for (const field of findUnpatchedFields(snapshot)) {
       const { path } = field;
-      const values = field.live === undefined ? "removed in the cluster" : changeText(snapshot, field);
+      const values = field.live === undefined ? "removed in the cluster" : describeChange(snapshot, field);
       const condition = released === undefined ? " unless the chart's value is new" : "";
       report({
         path,
         verdict: "keeps",
-        detail: `restore ${shortPath(path)} (${values})${condition}: Helm 3 ignores drift in custom resources`,
+        detail: `restore ${shortenPath(path)} (${values})${condition}: Helm 3 ignores drift in custom resources`,
         advice: "Correct it with `kubectl edit`",
-        managers: ownersAt(live.live, path, kind.type).owners.map(({ entry }) => entry),
+        managers: findOwners(live.live, path, kind.type).owners.map(({ entry }) => entry),
         ...(released === undefined && { severity: "information" }),
       });
     }

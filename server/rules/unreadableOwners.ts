@@ -2,7 +2,7 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { serverSideFailure, whoSet } from "../../shared/ownership/words.ts";
+import { getServerSideVerdict, nameOwners } from "../../shared/ownership/words.ts";
 import { quoteCommand } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
@@ -25,11 +25,11 @@ export const unreadableOwners: Rule = {
     const path = fieldPath("kind");
     const { problems, managedFields } = live.live;
     const [first] = problems;
-    const unserved = unservedRecord(snapshot, managedFields);
+    const unserved = findUnservedEntry(snapshot, managedFields);
     if (first !== undefined) {
       report({
         path,
-        verdict: serverSideFailure(snapshot),
+        verdict: getServerSideVerdict(snapshot),
         detail: `forced or not, the server can't read ${problems.length} of its managedFields entries (${first})`,
         advice: `Reset managedFields with ${quoteCommand(snapshot, (resource) => [["patch", resource, "--type=merge", "-p", resetPatch]]) ?? "kubectl patch"}`,
       });
@@ -39,7 +39,7 @@ export const unreadableOwners: Rule = {
         path,
         severity: "warning",
         verdict: "mayFail",
-        detail: `what ${whoSet(snapshot, [unserved])} set is recorded at ${apiVersion}, which is no longer served`,
+        detail: `what ${nameOwners(snapshot, [unserved])} set is recorded at ${apiVersion}, which is no longer served`,
         advice: `Keep ${apiVersion} in the CRD with served: false`,
         managers: [unserved],
         certainty: { kind: "serverDecides", reason: `only the server knows whether its CRD still lists ${apiVersion}` },
@@ -51,7 +51,7 @@ export const unreadableOwners: Rule = {
 const resetPatch = '{"metadata":{"managedFields":[{}]}}';
 
 /** Finds a managedFields entry whose version of the object's API group is not served. */
-function unservedRecord({ kind, object }: Snapshot, records: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
+function findUnservedEntry({ kind, object }: Snapshot, records: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
   const group = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
   return records.find(({ apiVersion }) => apiVersion.startsWith(group) && kind.served?.includes(apiVersion) === false);
 }

@@ -1,5 +1,5 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { likelyApplier, listed } from "../../shared/ownership/words.ts";
+import { describeLikelyApplier, formatList } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -15,11 +15,11 @@ export const whoApplies: Rule = {
     const { applier, live } = snapshot;
     if (applier.decided || !applier.ask || live.state !== "live" || live.stale !== undefined) return;
     const names = applier.candidates.map(({ manager }) => manager);
-    const likely = applier.candidates.map(likelyApplier);
+    const likely = applier.candidates.map(describeLikelyApplier);
     report({
       path: fieldPath("kind"),
       verdict: "notChecked",
-      detail: `choose which tool applies this file (${likely.length === 0 ? applier.evidence : listed(likely, 2)})`,
+      detail: `choose which tool applies this file (${likely.length === 0 ? applier.evidence : formatList(likely, 2)})`,
       managers: live.live.managedFields.filter((entry) => entry.subresource === "" && names.includes(entry.manager)),
     });
   },

@@ -4,7 +4,7 @@ import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { isPartial } from "../../shared/ownership/droppedFields.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
-import { listed, plural } from "../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -32,8 +32,8 @@ export const writeOnlyField: Rule = {
     report({
       path: [...fieldPath("stringData"), field(first)],
       verdict: "keeps",
-      detail: `delete ${listed(left, 5)}, which stringData wrote before`,
-      advice: `Remove ${plural(left.length, "it", "them")} in the cluster`,
+      detail: `delete ${formatList(left, 5)}, which stringData wrote before`,
+      advice: `Remove ${pluralize(left.length, "it", "them")} in the cluster`,
       managers: [own],
     });
   },

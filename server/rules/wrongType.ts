@@ -1,11 +1,11 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { metadataProblem } from "../../shared/manifest/kubectlValues.ts";
+import { checkMetadata } from "../../shared/manifest/kubectlValues.ts";
 import { scalarAt } from "../../shared/manifest/locate.ts";
 import type { Statement } from "../../shared/ownership/finding.ts";
-import { findValidationErrors, judgedBy, schemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import { describeSchemaSource, findValidationErrors, getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortPath, shortValue } from "../../shared/ownership/words.ts";
+import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import { resolve, shapeOf } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
@@ -21,7 +21,7 @@ export const wrongType: Rule = {
   code: "wrong-type",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const kubectlRefuses = metadataProblem(snapshot.object.value)?.path;
+    const kubectlRefuses = checkMetadata(snapshot.object.value)?.path;
     for (const { kind, path } of findValidationErrors(snapshot)) {
       if (kind === "unreadable") report({ path, ...describeUnreadable(snapshot, path) });
       if (kind !== "wrongType") continue;
@@ -29,9 +29,9 @@ export const wrongType: Rule = {
       report({
         path,
         verdict: "fails",
-        detail: `${shortPath(path)} must be ${expectedType(snapshot, path)}, ${foundText(snapshot, path)}${byKubectl ? "" : judgedBy(snapshot, kind)}`,
+        detail: `${shortenPath(path)} must be ${describeExpectedType(snapshot, path)}, ${describeFoundValue(snapshot, path)}${byKubectl ? "" : describeSchemaSource(snapshot, kind)}`,
         advice: adviseType(snapshot, path),
-        ...(!byKubectl && schemaCertainty(snapshot, kind)),
+        ...(!byKubectl && getSchemaCertainty(snapshot, kind)),
       });
     }
   },
@@ -42,10 +42,10 @@ function describeUnreadable({ object, kind }: Snapshot, path: FieldPath): Statem
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   const name = typeAtPath(kind.type, path)?.type.named ?? "";
   const form = [...forms].find(([type]) => name.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
-  const meant = typeof value === "string" && name.endsWith("Quantity") ? intendedQuantity(value) : undefined;
-  const found = object.hidesValues ? "" : `, not ${shortValue(value, 40)}`;
+  const meant = typeof value === "string" && name.endsWith("Quantity") ? suggestQuantity(value) : undefined;
+  const found = object.hidesValues ? "" : `, not ${shortenValue(value, 40)}`;
   const advice = meant === undefined || object.hidesValues ? "Write it in that form" : `Did you mean ${meant}?`;
-  return { verdict: "fails", detail: `${shortPath(path)} must be ${form}${found}`, advice };
+  return { verdict: "fails", detail: `${shortenPath(path)} must be ${form}${found}`, advice };
 }
 
 const forms: ReadonlyMap<string, string> = new Map([
@@ -54,7 +54,7 @@ const forms: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Corrects the suffix of quantities such as "1GiB", "1gi" and "512 MB"; undefined if no valid suffix is similar. */
-function intendedQuantity(text: string): string | undefined {
+function suggestQuantity(text: string): string | undefined {
   const [, amount, suffix = ""] = /^([0-9]{1,20}(?:\.[0-9]{1,20})?) ?([kmgtpe]i?)b?$/i.exec(text.trim()) ?? [];
   if (amount === undefined) return undefined;
   const unit = suffix.charAt(0);
@@ -70,7 +70,7 @@ const typeNames = {
   untyped: "a single value",
 } as const;
 
-function expectedType({ kind, object }: Pick<Snapshot, "kind" | "object">, path: FieldPath): string {
+function describeExpectedType({ kind, object }: Pick<Snapshot, "kind" | "object">, path: FieldPath): string {
   const type = typeAtPath(kind.type, path);
   const atom = type === undefined ? undefined : resolve(type);
   const shape = atom === undefined ? undefined : shapeOf(atom, valueAtPath(object.value, path, kind.type));
@@ -78,18 +78,20 @@ function expectedType({ kind, object }: Pick<Snapshot, "kind" | "object">, path:
 }
 
 /** What the manifest has instead, as kubectl sends it. */
-function foundText({ object, kind }: Snapshot, path: FieldPath): string {
+function describeFoundValue({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   if (isList(value) || isMap(value)) return `not ${typeNames[isList(value) ? "list" : "map"]}`;
   if (object.kind === "Secret" || object.hidesValues) return `not ${hiddenValue(value)}`;
-  if (typeof value === "string") return `not the text ${shortValue(value, 40)}`;
+  if (typeof value === "string") return `not the text ${shortenValue(value, 40)}`;
   const text = scalarAt(object, path, kind.type)?.node.text;
-  return text === undefined || text === String(value) ? `not ${shortValue(value)}` : `and kubectl reads ${text} as ${shortValue(value)}`;
+  return text === undefined || text === String(value)
+    ? `not ${shortenValue(value)}`
+    : `and kubectl reads ${text} as ${shortenValue(value)}`;
 }
 
 function adviseType({ object, kind }: Snapshot, path: FieldPath): string {
   const text = scalarAt(object, path, kind.type)?.node.text;
-  const expected = expectedType({ object, kind }, path);
+  const expected = describeExpectedType({ object, kind }, path);
   if (text === undefined || expected === typeNames.list || expected === typeNames.map) return "Check its dashes and indentation";
   if (expected !== typeNames.string) return `Write ${expected}, without quotes`;
   return object.kind === "Secret" || object.hidesValues ? "Quote it" : `Write ${JSON.stringify(text)}`;

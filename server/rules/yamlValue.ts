@@ -2,7 +2,7 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { scalarAt } from "../../shared/manifest/locate.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { shortPath, shortValue } from "../../shared/ownership/words.ts";
+import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import { partsOf } from "../../shared/typed/atPath.ts";
@@ -20,13 +20,13 @@ export const yamlValue: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind } = snapshot;
     if (kind.schemaSource === "deduced" || object.kind === "Secret" || !mayHold.test(object.source.text)) return;
-    for (const { path, value } of numbersAndBooleans(object.value, kind.type, []).slice(0, max)) {
+    for (const { path, value } of findNumbersAndBooleans(object.value, kind.type, []).slice(0, max)) {
       const node = scalarAt(object, path, kind.type)?.node;
       if (node?.style !== "plain" || !misleading.test(node.text) || touchesPlaceholder(object, path, kind.type)) continue;
       report({
         path,
         verdict: "changes",
-        detail: `set ${shortPath(path)} to ${shortValue(value)}: that is how kubectl reads ${node.text}`,
+        detail: `set ${shortenPath(path)} to ${shortenValue(value)}: that is how kubectl reads ${node.text}`,
         advice: "Quote it if you mean the text",
       });
     }
@@ -42,10 +42,10 @@ const mayHold = /[\s:,[{-](?:y|n|yes|no|on|off|[-+]?0[0-7_]+)[ \t]*(?:[\r\n,\]}#
 const max = 100;
 
 /** The numbers and booleans of a value where its schema takes any scalar. */
-function numbersAndBooleans(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; value: Value }[] {
+function findNumbersAndBooleans(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; value: Value }[] {
   if (type === undefined) return [];
   if (isMap(value) || isList(value)) {
-    return partsOf(value, type).flatMap((part) => numbersAndBooleans(part.value, part.type, [...path, part.element]));
+    return partsOf(value, type).flatMap((part) => findNumbersAndBooleans(part.value, part.type, [...path, part.element]));
   }
   return typeof value !== "string" && value !== null && resolve(type)?.scalar === "untyped" ? [{ path, value }] : [];
 }

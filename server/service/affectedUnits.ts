@@ -6,7 +6,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { discoveries } from "../deployers/registry.ts";
 import { isWithin } from "../files/findFiles.ts";
 import { projectConfigName } from "../files/projectConfig.ts";
-import { codeOf, readRegularFile } from "../files/regularFile.ts";
+import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { UnitFilter } from "../model/plan.ts";
 import type { Planner } from "./planSelection.ts";
@@ -51,7 +51,7 @@ async function findAffected(planner: Explorer, selections: Selections, files: re
   for (const file of files) {
     const text = await readRegularFile(file, maxBytes)
       .then(decodeText)
-      .catch((error: unknown) => (codeOf(error) === "ENOENT" ? undefined : ""));
+      .catch((error: unknown) => (getErrorCode(error) === "ENOENT" ? undefined : ""));
     changes.push({ file, text, users: planner.catalog.findUnitsUsing(file) });
   }
   const affected = new Set(changes.flatMap(({ users }) => users.map(({ id }) => id)));

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { groupBy } from "../common/groupBy.ts";
-import { chosenByCluster } from "../units/chooseOverlay.ts";
+import { chooseOverlayByCluster } from "../units/chooseOverlay.ts";
 import { type Planner, planSelection } from "./planSelection.ts";
 import type { Selection } from "./selectUnits.ts";
 
@@ -15,7 +15,7 @@ export async function narrowByCluster(planner: Planner, selections: readonly Sel
   for (const candidates of sharing.values()) {
     if (candidates.length < 2 || candidates.length > maxCandidates) continue;
     const planned = await Promise.all(candidates.map((one) => planSelection(planner, one, { snapshots: true })));
-    const chosen = chosenByCluster(
+    const chosen = chooseOverlayByCluster(
       planned.map(({ plan: { unit, objects } }) => ({
         by: unit.deployer,
         live: objects.flatMap(({ snapshot }) => snapshot?.live ?? []),

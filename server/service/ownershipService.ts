@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import path from "node:path";
-import { entryPathOf } from "../catalog/units.ts";
+import { getEntryPath } from "../catalog/units.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { createGraph } from "../common/graph.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
@@ -87,15 +87,15 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         inputs.push(input);
         texts.set(input.path ?? input.name, input.text);
       }
-      await index([...texts.keys(), ...(filter.changed ?? []), ...(only === undefined ? [] : entryFilesOf(only))]);
+      await index([...texts.keys(), ...(filter.changed ?? []), ...(only === undefined ? [] : listEntryFiles(only))]);
       if (only === undefined) await discoverUnits();
       const selected = only
         ? [{ unit: only, inputs: named, isWhole: true }]
         : await selectUnits(workspace, named, options.together === "applied");
-      await index(selected.flatMap(({ unit }) => entryFilesOf(unit)));
+      await index(selected.flatMap(({ unit }) => listEntryFiles(unit)));
       const narrowed = await narrowByCluster(planner, selected);
       for (const selection of narrowed) selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
-      return filterUnits({ ...planner, index: (units) => index(units.flatMap(entryFilesOf)) }, selections, filter);
+      return filterUnits({ ...planner, index: (units) => index(units.flatMap(listEntryFiles)) }, selections, filter);
     },
     async *analyze(units, planOptions = {}) {
       const { signal, onProgress } = planOptions;
@@ -105,7 +105,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       const checkSharedCreations = createSharedCreationCheck(createRuleConfig(workspace, options));
       let [done, total] = [0, units.length];
       for (let level = units; level.length > 0; ) {
-        await index(level.flatMap(entryFilesOf));
+        await index(level.flatMap(listEntryFiles));
         const next: ApplyUnit[] = [];
         const selected = level.map((unit) => selections.get(unit.id) ?? { unit, inputs: [], isWhole: true });
         for await (const { plan, children } of mapConcurrently(selected, maxUnitsAtOnce, (one) =>
@@ -140,8 +140,8 @@ function createRuleConfig(
 }
 
 /** The files by whose location `.field-ownership.yaml` configures a unit. */
-function entryFilesOf(unit: ApplyUnit): readonly string[] {
-  return [unit.declaredAt.file, entryPathOf(unit)];
+function listEntryFiles(unit: ApplyUnit): readonly string[] {
+  return [unit.declaredAt.file, getEntryPath(unit)];
 }
 
 /** Whether a failing overlay is one of several variants of a base. */

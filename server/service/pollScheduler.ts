@@ -7,8 +7,8 @@ import type { Analysis } from "../analysis/analysis.ts";
 import type { Pruning } from "../analysis/pruning.ts";
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { deployersOf } from "../documents/openFiles.ts";
-import type { Targeted } from "../documents/targets.ts";
+import { listDeployerObjects } from "../documents/openFiles.ts";
+import type { TargetedKey } from "../documents/targets.ts";
 import type { LiveStore } from "../live/liveStore.ts";
 import type { Namespaces } from "../live/namespaces.ts";
 
@@ -76,13 +76,13 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
   async function ask(file: OpenFile, ageMs: number, isWanted: (answer: LiveAnswer) => boolean = () => true): Promise<void> {
     await options.ready();
     if (!options.isBatch && options.isVisible(file)) await analysis.bringUpToDate(file);
-    const read = async (objects: readonly Pick<Targeted, "key">[]): Promise<void> => {
+    const read = async (objects: readonly Pick<TargetedKey, "key">[]): Promise<void> => {
       const due = objects.filter(({ key }) => live.wants(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
       await Promise.all(due.map(({ key }) => live.ask(file.target, key)));
       await Promise.all(objects.map(({ key }) => live.flight(file.target, key)));
     };
     if (options.isVisible(file)) {
-      await read([...objectsOf(file), ...deployersOf(file)]);
+      await read([...objectsOf(file), ...listDeployerObjects(file)]);
       await namespaces.ask(targeted(file), ageMs);
       await pruning.render(file);
       await read(pruning.missing(file));
@@ -93,11 +93,11 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
   function keepFresh(): void {
     const visible = [...options.files()].filter(options.isVisible);
     const seen = visible.flatMap(targeted);
-    live.keepFresh([...seen, ...visible.flatMap(deployersOf), ...visible.flatMap(pruning.missing)]);
+    live.keepFresh([...seen, ...visible.flatMap(listDeployerObjects), ...visible.flatMap(pruning.missing)]);
     namespaces.keepFresh(seen);
   }
 
-  function targeted(file: OpenFile): readonly Targeted[] {
+  function targeted(file: OpenFile): readonly TargetedKey[] {
     return objectsOf(file).map(({ key }) => ({ target: file.target, key }));
   }
 

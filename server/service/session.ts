@@ -15,10 +15,10 @@ import { createDocumentCache } from "../documents/documentCache.ts";
 import { createHistory } from "../documents/history.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { createOpenFiles } from "../documents/openFiles.ts";
-import { type Configured, createTargets, idIn, targetId } from "../documents/targets.ts";
+import { createTargets, getTargetedObjectId, type SessionConfig, targetId } from "../documents/targets.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusters } from "../live/clusters.ts";
-import { createDefinitions } from "../live/crds.ts";
+import { createCrdLookup } from "../live/crds.ts";
 import { createInventories } from "../live/inventories.ts";
 import { createKinds } from "../live/kinds.ts";
 import { createLiveStore } from "../live/liveStore.ts";
@@ -59,16 +59,16 @@ export function createSession(options: SessionOptions): Session {
   const tick = (): void => time.set(now());
   const clock = (): number => time.get();
 
-  const known = graph.input<Configured>({
+  const known = graph.input<SessionConfig>({
     settings: options.settings,
     folders: options.folders ?? [],
     trusted: options.trusted,
     contexts: new Map(Object.entries(options.contexts ?? {})),
   });
-  const configured = (): Configured => known.get();
+  const configured = (): SessionConfig => known.get();
 
   const documentCache = createDocumentCache(graph, { recovers: keepsFresh });
-  const definitions = createDefinitions(graph, disk, () => diskScanner.look([]));
+  const definitions = createCrdLookup(graph, disk, () => diskScanner.look([]));
   // A missing kind may have been installed, so reread objects when schemas change.
   const kinds = createKinds(graph, { custom: definitions.kind, log, isBatch, onChange: () => scheduleAll(maxAge.view) });
   const targets = createTargets(graph, { configured, flags, clock });
@@ -198,7 +198,7 @@ export function createSession(options: SessionOptions): Session {
   /** Evicts cached objects that no open file refers to. */
   function forgetOthers(): void {
     const objects = open.objects();
-    const ids = new Set([...objects, ...open.all().flatMap(pruning.missing)].map(({ target, key }) => idIn(target, key)));
+    const ids = new Set([...objects, ...open.all().flatMap(pruning.missing)].map(({ target, key }) => getTargetedObjectId(target, key)));
     namespaces.keepOnly(objects);
     releases.keepOnly(ids);
     live.keepOnly(ids);
@@ -302,7 +302,7 @@ export function createSession(options: SessionOptions): Session {
       const next = { ...before, settings, folders };
       if (isSameText(before, next)) return;
       known.set(next);
-      const sameReads = isSameText(reasonsToRead(before), reasonsToRead(next));
+      const sameReads = isSameText(selectReadSettings(before), selectReadSettings(next));
       followTargets();
       if (sameReads) return;
       disk.configure({ liveGlobs: settings["live.files"] });
@@ -395,6 +395,6 @@ export function createSession(options: SessionOptions): Session {
 }
 
 /** Strips the settings whose change requires no new cluster reads: how objects are applied, checked and displayed. */
-function reasonsToRead(all: Configured): unknown {
+function selectReadSettings(all: SessionConfig): unknown {
   return JSON.parse(JSON.stringify(all, (key, value: unknown) => (/^(apply|verify|rules|owners)\./.test(key) ? undefined : value)));
 }

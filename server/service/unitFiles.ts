@@ -2,11 +2,11 @@
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { createCustomKinds, type Definition, definitionsIn, kindIn } from "../files/customKinds.ts";
+import { type Crd, createCustomKinds, findKindInCrds, parseCrds } from "../files/customKinds.ts";
 import type { Files } from "../files/files.ts";
 import type { NamedText } from "../model/plan.ts";
 
@@ -37,7 +37,8 @@ export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (re
         (isDeployed && repository.hasNamespace(name)),
       givenKind(apiVersion, kind) {
         const id = `${apiVersion} ${kind}`;
-        if (!kinds.has(id)) kinds.set(id, files.givenKind(apiVersion, kind) ?? (rendered && kindIn(listCrds(rendered), apiVersion, kind)));
+        if (!kinds.has(id))
+          kinds.set(id, files.givenKind(apiVersion, kind) ?? (rendered && findKindInCrds(listCrds(rendered), apiVersion, kind)));
         return kinds.get(id);
       },
     };
@@ -45,15 +46,15 @@ export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (re
 }
 
 /** The CRDs that a unit renders, and those in a chart's crds folder. */
-const listCrds = memoize(({ rendering }: RenderedUnit): readonly Definition[] => {
+const listCrds = memoize(({ rendering }: RenderedUnit): readonly Crd[] => {
   const rendered = rendering.objects.filter(({ value }) => stringAt(value, "kind") === "CustomResourceDefinition");
   const texts = [...rendered.map(({ value }) => printJson(value)), ...(rendering.crds ?? [])];
-  return texts.flatMap((text) => definitionsIn(text, undefined).definitions);
+  return texts.flatMap((text) => parseCrds(text, undefined).definitions);
 });
 
 function readNamespaces(text: string): readonly Value[] {
   const candidates = splitDocuments(text).filter((document) => /\bNamespace\b/.test(document.text));
-  return candidates.flatMap((document) => documentsAsKubectl(document.text).documents);
+  return candidates.flatMap((document) => readDocumentsAsKubectl(document.text).documents);
 }
 
 function namespacesIn(objects: readonly Value[]): ReadonlySet<string | undefined> {

@@ -1,7 +1,7 @@
 /** Accounts for the units and files that yield no planned object, so that none of them passes in silence. */
 import path from "node:path";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { entryPathOf } from "../catalog/units.ts";
+import { getEntryPath } from "../catalog/units.ts";
 import { startOf } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
 import type { NamedText, Plan } from "../model/plan.ts";
@@ -12,7 +12,7 @@ import type { Selection } from "./selectUnits.ts";
 /** A broken `.field-ownership.yaml` could name any cluster or release, so the unit is not rendered. Plain files report it themselves. */
 export function planMisconfigured(files: Files, { unit }: Selection): Plan | undefined {
   if (unit.source.kind === "files") return undefined;
-  for (const file of [entryPathOf(unit), unit.declaredAt.file]) {
+  for (const file of [getEntryPath(unit), unit.declaredAt.file]) {
     const reason = path.isAbsolute(file) ? files.rulesOf(file)?.error : undefined;
     if (reason !== undefined) return assemblePlan(unit, [{ leftOut: [{ ...startOf(file), reason, broken: true }] }]);
   }

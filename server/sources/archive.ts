@@ -1,7 +1,7 @@
 /** Reads and writes `.tgz` archives in memory. Only regular files with relative paths come out, within limits of size and count. */
 import { promisify } from "node:util";
 import { gunzip, gzipSync } from "node:zlib";
-import { codeOf } from "../files/regularFile.ts";
+import { getErrorCode } from "../files/regularFile.ts";
 
 export interface ArchiveLimits {
   /** Of the unpacked archive. */
@@ -22,7 +22,9 @@ export async function readArchive(packed: Buffer, { maxBytes, maxFiles }: Archiv
   try {
     tar = await promisify(gunzip)(packed, { maxOutputLength: Math.max(maxBytes, 1) });
   } catch (error) {
-    return codeOf(error) === "ERR_BUFFER_TOO_LARGE" ? { problem: `unpacks to more than ${Math.ceil(maxBytes / 2 ** 20)} MiB` } : damaged;
+    return getErrorCode(error) === "ERR_BUFFER_TOO_LARGE"
+      ? { problem: `unpacks to more than ${Math.ceil(maxBytes / 2 ** 20)} MiB` }
+      : damaged;
   }
   const files = new Map<string, Buffer>();
   let longName: string | undefined;

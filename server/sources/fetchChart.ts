@@ -3,9 +3,9 @@ import { mkdir, readdir } from "node:fs/promises";
 import path from "node:path";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { isList, stringAt } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { findTool } from "../files/findTool.ts";
-import { codeOf, readRegularFile } from "../files/regularFile.ts";
+import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import type { ProgramEnd } from "../files/runProgram.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import type { Address } from "./address.ts";
@@ -91,13 +91,13 @@ async function runHelm(args: readonly string[], context: HelmContext): Promise<P
 
 async function unpackChart(file: string, { destination, limits }: FetchContext): Promise<Fetched> {
   const packed = await readRegularFile(file, limits.chart.maxBytes).catch((error: unknown) => {
-    throw codeOf(error) === "EFBIG" ? describeTooLarge(limits.chart.maxBytes) : error;
+    throw getErrorCode(error) === "EFBIG" ? describeTooLarge(limits.chart.maxBytes) : error;
   });
   const archive = await readArchive(packed, limits.chart);
   if ("problem" in archive) throw new FetchError(`its archive ${archive.problem}`, vendorAdvice);
   // Like Helm, ignore the name of the archive's top folder.
   const files = new Map([...archive.files].map(([name, content]) => [name.slice(name.indexOf("/") + 1), content]));
-  const [metadata] = documentsAsKubectl(files.get("Chart.yaml")?.toString("utf8", 0, 2 ** 20) ?? "").documents;
+  const [metadata] = readDocumentsAsKubectl(files.get("Chart.yaml")?.toString("utf8", 0, 2 ** 20) ?? "").documents;
   const name = stringAt(metadata, "name") ?? "";
   if (!/^\w[\w.-]{0,199}$/.test(name))
     throw new FetchError("its archive has no valid Chart.yaml", "Check that the address names a Helm chart");

@@ -1,6 +1,6 @@
 /** Downloads one file over HTTPS. Every redirect is subject to the mirrors and the allowed hosts again. */
 import type { IncomingMessage } from "node:http";
-import { codeOf } from "../files/regularFile.ts";
+import { getErrorCode } from "../files/regularFile.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import { type Address, parseAddress } from "./address.ts";
 import { ConsentError, FetchError, networkAdvice, vendorAdvice } from "./fetchError.ts";
@@ -13,7 +13,7 @@ export async function fetchFile({ url }: Address, context: FetchContext): Promis
   const timeout = AbortSignal.timeout(context.limits.maxMs);
   const content = await download(url, { ...context, signal: AbortSignal.any([context.signal, timeout]) }).catch((error: unknown) => {
     if (error instanceof FetchError || error instanceof ConsentError) throw error;
-    throw new FetchError(`the download from ${url.host} failed (${timeout.aborted ? "timeout" : codeOf(error)})`, networkAdvice);
+    throw new FetchError(`the download from ${url.host} failed (${timeout.aborted ? "timeout" : getErrorCode(error)})`, networkAdvice);
   });
   const name = toFileName(url);
   await writeFiles(new Map([[name, content]]), context.destination, readOnlyMode);

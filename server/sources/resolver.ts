@@ -2,10 +2,10 @@
 import { setMaxListeners } from "node:events";
 import path from "node:path";
 import { createLruCache } from "../common/lruCache.ts";
-import { orAborted } from "../common/orAborted.ts";
+import { raceAbort } from "../common/orAborted.ts";
 import { createSemaphore } from "../common/semaphore.ts";
 import { findCacheFolder } from "../files/cacheFolder.ts";
-import { codeOf } from "../files/regularFile.ts";
+import { getErrorCode } from "../files/regularFile.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
 import { type Address, describeAddress, isPinned, parseAddress } from "./address.ts";
 import { type CachedSource, createSourceCache, leaseMs } from "./cache.ts";
@@ -121,7 +121,7 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
 
   function toFetchError(error: unknown): FetchError {
     if (error instanceof FetchError) return error;
-    return new FetchError(`it could not be stored (${codeOf(error)})`, `Check the free space and permissions of ${folder}`);
+    return new FetchError(`it could not be stored (${getErrorCode(error)})`, `Check the free space and permissions of ${folder}`);
   }
 
   /** Callers share one lookup, a failed one too. It expires in time to renew the cache entry's lease. */
@@ -146,7 +146,7 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
     async resolve(source, callerSignal = signal) {
       const { current, pending } = await begin(source);
       // The download outlives a cancelled caller, since other renders may need it.
-      return pending === undefined ? current : ((await orAborted(pending, callerSignal)) ?? cancelled);
+      return pending === undefined ? current : ((await raceAbort(pending, callerSignal)) ?? cancelled);
     },
     async resolveInBackground(source, onFetched) {
       const { current, pending } = await begin(source);

@@ -6,7 +6,7 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { readTrees, splitDocuments } from "../../shared/manifest/documents.ts";
-import { directivesOf } from "../../shared/manifest/parseDocument.ts";
+import { parseDirectives } from "../../shared/manifest/parseDocument.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
@@ -18,8 +18,8 @@ import type { AppliedAs, OpenFiles } from "../documents/openFiles.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { SessionOptions } from "../model/session.ts";
 import { isSetIn, type RenderedObject, type Rendering } from "../render/model.ts";
-import { withText } from "../render/typing.ts";
-import { chosenByCluster } from "./chooseOverlay.ts";
+import { updateRendering } from "../render/typing.ts";
+import { chooseOverlayByCluster } from "./chooseOverlay.ts";
 import { collectRenderFacts } from "./renderFacts.ts";
 
 export interface Builds {
@@ -65,7 +65,7 @@ export interface Build extends RenderedUnit {
   readonly uriOf: (path: string) => string | undefined;
 }
 
-type Known = { readonly build: Build } | Unbuilt;
+type CachedBuild = { readonly build: Build } | Unbuilt;
 
 interface Unbuilt {
   readonly problem?: string;
@@ -88,10 +88,10 @@ export interface BuildsOptions {
 
 export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened, gone, liveOf, isElsewhere }: BuildsOptions): Builds {
   /** Build state, keyed by the open file's path. */
-  const known = graph.table<Known>(isSameKnown);
+  const known = graph.table<CachedBuild>(isSameKnown);
   const isPart = ({ uri, role, path }: OpenFile): boolean =>
     path !== undefined && !uri.startsWith(prefix) && renderings?.isPart(path, role.kind) === true;
-  const knownOf = (file: OpenFile): Known => {
+  const knownOf = (file: OpenFile): CachedBuild => {
     // Read the table first to register the dependency: chart membership is not tracked in the graph.
     const found = known.get(file.path ?? "");
     return found !== undefined && isPart(file) ? found : {};
@@ -105,7 +105,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
   const refused = graph.table<readonly RenderedUnit[]>((before, after) => isSameText(before.map(refusalOf), after.map(refusalOf)));
   let pinned: { readonly build: Build; readonly complete: RenderedUnit } | undefined;
 
-  const allOf = (file: OpenFile): readonly Build[] => [...buildsIn(knownOf(file)), ...setIn(file)];
+  const allOf = (file: OpenFile): readonly Build[] => [...listBuilds(knownOf(file)), ...setIn(file)];
   /** Cached until a file changes in the editor or on disk. */
   let openTexts: ReadonlyMap<string, string> | undefined;
   let held: ReadonlySet<OpenFile> = new Set();
@@ -113,7 +113,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     graph.derived(() => {
       const found = knownOf(file);
       const candidates = "build" in found ? [] : (found.candidates ?? []);
-      return chosenByCluster(candidates.map((one) => ({ by: one.by, live: liveOf(one.file), isElsewhere: isElsewhere(one.file) })));
+      return chooseOverlayByCluster(candidates.map((one) => ({ by: one.by, live: liveOf(one.file), isElsewhere: isElsewhere(one.file) })));
     }),
   );
   function buildOf(file: OpenFile): Build | undefined {
@@ -132,7 +132,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
   );
 
   function openBuilt(uri: string, { path, by, release, rendering, unit }: RenderedUnit): OpenFile {
-    const text = textOf(rendering);
+    const text = serializeRendering(rendering);
     const before = open.get(uri);
     const rendered = by === undefined || rendering.isUnsure ? "alone" : "as deployed";
     applied.set(uri, {
@@ -183,8 +183,8 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     typed(file) {
       openTexts = undefined;
       for (const { rendering: before, file: built } of allOf(file)) {
-        const rendering = withText(before, file.path ?? "", file.text);
-        const text = textOf(rendering);
+        const rendering = updateRendering(before, file.path ?? "", file.text);
+        const text = serializeRendering(rendering);
         if (built.text !== text) built.change(text, built.version + 1);
         const renewed = (build: Build): Build => (build.file === built ? { ...build, rendering } : build);
         for (const part of partsOf(built)) {
@@ -205,13 +205,13 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
         else declared.set(uri, units);
       }
       const wasUnfinished = new Set(written().filter(isUnfinished));
-      const found = await renderings.of(textsOf(open.all().filter(isPart)));
+      const found = await renderings.of(collectTexts(open.all().filter(isPart)));
       const visible = written();
-      const setBelow = await renderings.setIn?.(textsOf(visible));
+      const setBelow = await renderings.setIn?.(collectTexts(visible));
       const before = new Set(open.all());
       const current = new Map<string, Pick<Build, "rendering" | "file">>();
       const built = (whole: RenderedUnit, uri: string): Build => {
-        const rendering = current.get(uri)?.rendering ?? withTexts(whole.rendering, visible);
+        const rendering = current.get(uri)?.rendering ?? applyPendingEdits(whole.rendering, visible);
         const file = current.get(uri)?.file ?? openBuilt(uri, { ...whole, rendering });
         current.set(uri, { rendering, file });
         return { ...whole, rendering, file, uriOf };
@@ -230,12 +230,15 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
         const { path = "" } = file;
         const apart = (one: RenderedUnit): Build => built(one, `${partial}${one.unit.id}#${path}`);
         const part = found?.get(path);
-        const now: Known | undefined =
+        const now: CachedBuild | undefined =
           part && "problem" in part
-            ? { ...part, candidates: (part.candidates ?? []).map((one) => apart(one.release === undefined ? onlyOf(one, path) : one)) }
+            ? {
+                ...part,
+                candidates: (part.candidates ?? []).map((one) => apart(one.release === undefined ? restrictToFile(one, path) : one)),
+              }
             : part && { build: built(part, `${prefix}${part.unit.id}`) };
         if (now === undefined) known.delete(path);
-        else if (!holds(buildsIn(knownOf(file)), buildsIn(now))) known.set(path, now);
+        else if (!holds(listBuilds(knownOf(file)), listBuilds(now))) known.set(path, now);
         const configured = setBelow?.get(path) ?? [];
         const below = configured.filter(needsBuild).map(apart);
         if (holds(setIn(file), below)) continue;
@@ -264,7 +267,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
         .find((build) => build.file === file && build.release !== undefined);
       if (chart !== undefined) return isComplete(chart) ? chart : undefined;
       if (deployer === undefined) return undefined;
-      openTexts ??= textsOf(written());
+      openTexts ??= collectTexts(written());
       return (await renderings?.appliedBy?.(deployer, openTexts)) ?? (written().some(isUnfinished) ? "unfinished" : undefined);
     },
     isHeld: (built) => held.has(built),
@@ -300,7 +303,7 @@ function isComplete({ rendering: { leftOut = [], isUnsure } }: RenderedUnit): bo
   return leftOut.every(({ kinds }) => kinds !== undefined) && isUnsure !== true;
 }
 
-function buildsIn(known: Known): readonly Build[] {
+function listBuilds(known: CachedBuild): readonly Build[] {
   return "build" in known ? [known.build] : (known.candidates ?? []);
 }
 
@@ -315,25 +318,25 @@ function isSameDeployer(before: DeployerObject | undefined, after: DeployerObjec
   return before.file === after.file && before.sameName.size === after.sameName.size && equalValues(before.value, after.value);
 }
 
-function textsOf(files: readonly OpenFile[]): ReadonlyMap<string, string> {
+function collectTexts(files: readonly OpenFile[]): ReadonlyMap<string, string> {
   return new Map(files.map(({ path = "", text }) => [path, text]));
 }
 
 /** Restricts a unit to the objects that a file declares or contributes to. */
-function onlyOf(whole: RenderedUnit, file: string): RenderedUnit {
+function restrictToFile(whole: RenderedUnit, file: string): RenderedUnit {
   return { ...whole, rendering: { ...whole.rendering, objects: whole.rendering.objects.filter((one) => isSetIn(one, file)) } };
 }
 
 /** Applies the edits made while rendering was in progress. */
-function withTexts(rendering: Rendering, files: readonly OpenFile[]): Rendering {
-  return files.reduce((now, { path = "", text }) => withText(now, path, text), rendering);
+function applyPendingEdits(rendering: Rendering, files: readonly OpenFile[]): Rendering {
+  return files.reduce((now, { path = "", text }) => updateRendering(now, path, text), rendering);
 }
 
 /** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
-function textOf(rendering: Rendering): string {
+function serializeRendering(rendering: Rendering): string {
   return rendering.objects
     .map((object) => {
-      const text = texts.get(object) ?? `${commentsOf(object, rendering)}${printJson(object.value)}\n`;
+      const text = texts.get(object) ?? `${recoverDirectives(object, rendering)}${printJson(object.value)}\n`;
       texts.set(object, text);
       return text;
     })
@@ -342,12 +345,12 @@ function textOf(rendering: Rendering): string {
 const texts = new WeakMap<RenderedObject, string>();
 
 /** Recovers an object's directive comments from its source file, since kustomize drops comments. */
-function commentsOf({ sources }: RenderedObject, { files }: Rendering): string {
+function recoverDirectives({ sources }: RenderedObject, { files }: Rendering): string {
   const source = sources.get("");
   const text = source && files.get(source.file);
   if (source === undefined || text === undefined) return "";
   const document = splitDocuments(text).findLast(({ start }) => start <= source.value.start);
-  const { manager, applyWith } = { ...directivesOf(text), ...directivesOf(document?.text ?? "") };
+  const { manager, applyWith } = { ...parseDirectives(text), ...parseDirectives(document?.text ?? "") };
   return [
     ...(manager === undefined ? [] : [`# field-manager: ${manager}\n`]),
     ...(applyWith === undefined ? [] : [`# apply-with: ${applyWith}\n`]),
@@ -379,7 +382,7 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): An
   };
 }
 
-function isSameKnown(before: Known, after: Known): boolean {
+function isSameKnown(before: CachedBuild, after: CachedBuild): boolean {
   if ("build" in before && "build" in after) return isSameBuild(before.build, after.build);
   if ("build" in before || "build" in after) return false;
   return (
@@ -397,7 +400,11 @@ function isSameBuild(before: Build, after: Build): boolean {
   const [one, other] = [before.rendering.files, after.rendering.files];
   if (before.rendering.isTyped !== after.rendering.isTyped) return false;
   // The same files render differently for another cluster or chart version.
-  if (textOf(before.rendering) !== textOf(after.rendering) || !isSameText(before.rendering.leftOut, after.rendering.leftOut)) return false;
+  if (
+    serializeRendering(before.rendering) !== serializeRendering(after.rendering) ||
+    !isSameText(before.rendering.leftOut, after.rendering.leftOut)
+  )
+    return false;
   // Other units that use the file may be discovered later.
   const around = ({ name, folders, chosen, omittedObjects }: Build): unknown => [name, folders, chosen, omittedObjects];
   if (!isSameText(around(before), around(after))) return false;

@@ -1,6 +1,6 @@
 /** Picks the overlay that applies a file from cluster state: the live objects name their deployer, or exist for only one overlay. */
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
-import { isBy } from "../deployers/deployedBy.ts";
+import { isTrackedBy } from "../deployers/deployedBy.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 
 /** A candidate overlay: its deployer, and the live state of the objects that it renders from the file. */
@@ -12,16 +12,16 @@ export interface Candidate {
 }
 
 /** Returns the matching candidate's index; undefined if the cluster state is inconclusive. */
-export function chosenByCluster(candidates: readonly Candidate[]): number | undefined {
+export function chooseOverlayByCluster(candidates: readonly Candidate[]): number | undefined {
   const named = candidates.map(
     ({ by, live, isElsewhere }) =>
-      by !== undefined && !isElsewhere && live.some((answer) => "live" in answer && isBy(by, answer.live.object)),
+      by !== undefined && !isElsewhere && live.some((answer) => "live" in answer && isTrackedBy(by, answer.live.object)),
   );
-  if (named.includes(true)) return onlyOne(named);
+  if (named.includes(true)) return findUniqueIndex(named);
   const isKnown = candidates.every(({ live }) => live.length > 0 && live.every(({ state }) => state === "live" || state === "absent"));
-  return isKnown ? onlyOne(candidates.map(({ live }) => live.some(({ state }) => state === "live"))) : undefined;
+  return isKnown ? findUniqueIndex(candidates.map(({ live }) => live.some(({ state }) => state === "live"))) : undefined;
 }
 
-function onlyOne(are: readonly boolean[]): number | undefined {
+function findUniqueIndex(are: readonly boolean[]): number | undefined {
   return are.filter(Boolean).length === 1 ? are.indexOf(true) : undefined;
 }

@@ -2,7 +2,7 @@
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { idOf } from "../documents/targets.ts";
+import { getObjectId } from "../documents/targets.ts";
 
 /** Only objects that have any are listed. The first object carries the errors of the whole unit. */
 export function collectRenderFacts(
@@ -25,7 +25,7 @@ export function collectRenderFacts(
       ["metadata", "name"],
       ["metadata", "namespace"],
     ].map((keys) => stringAt(value, ...keys));
-    return Object.keys(facts).length === 0 ? [] : [[idOf({ apiVersion, kind, namespace, name }), facts] as const];
+    return Object.keys(facts).length === 0 ? [] : [[getObjectId({ apiVersion, kind, namespace, name }), facts] as const];
   });
   return Object.fromEntries(entries);
 }

@@ -8,17 +8,17 @@ import { isList, isMap } from "../../shared/fieldpath/value.ts";
 import { locate, pathAt } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortValue } from "../../shared/ownership/words.ts";
+import { shortenValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Analysis } from "../analysis/analysis.ts";
-import { moved, touches } from "../analysis/locations.ts";
+import { shiftRange, touches } from "../analysis/locations.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
-import { type LocatedObject, type OpenFile, partAt } from "../documents/openFile.ts";
-import { escaped } from "../features/markdown.ts";
+import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
+import { escapeMarkdown } from "../features/markdown.ts";
 import type { LocatedHover } from "../model/session.ts";
-import { type RenderedObject, type Source, sourceAt } from "../render/model.ts";
+import { findFieldSource, type RenderedObject, type Source } from "../render/model.ts";
 import type { Build } from "./builds.ts";
-import { findingsFrom, isOwn, lineText, objectsIn, pathOf } from "./sourceLocations.ts";
+import { formatSourceLine, isOwn, listFindingsFromFile, listRenderedIndexes, toFieldPath } from "./sourceLocations.ts";
 
 /** The rendered field that corresponds to an offset in a source file. */
 export interface BuiltPlace {
@@ -30,12 +30,12 @@ export interface BuiltPlace {
   /** True if this line declares the field, so that deleting the line removes the field. */
   readonly isOwn: boolean;
   /** True if a finding at this position already names the overlay. */
-  readonly isTold: boolean;
+  readonly isReported: boolean;
 }
 
 /** Finds the innermost rendered field at an offset. If one line sets several, prefers one with a finding. */
-export function builtAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): BuiltPlace | undefined {
-  const found = findingsFrom(analysis, build, file).filter(({ range }) => touches(range, { start: offset, end: offset }));
+export function findRenderedFieldAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): BuiltPlace | undefined {
+  const found = listFindingsFromFile(analysis, build, file).filter(({ range }) => touches(range, { start: offset, end: offset }));
   const told = new Set(found.map(({ document }) => document));
   let nearest: { readonly index: number; readonly at: string; readonly source: Source; readonly word: Range } | undefined;
   let least = Number.POSITIVE_INFINITY;
@@ -52,47 +52,47 @@ export function builtAt(analysis: Analysis, build: Build, file: OpenFile, offset
   // Most chart lines belong to no single object.
   if (nearest === undefined && build.release !== undefined) return undefined;
   // Patch lines that only identify the target, such as its name, map to the object rather than to a field.
-  const index = nearest?.index ?? objectsIn(build, file, partAt(file, offset))[0] ?? -1;
+  const index = nearest?.index ?? listRenderedIndexes(build, file, findDocumentAt(file, offset))[0] ?? -1;
   const [part, rendered] = [build.file.parts[index], build.rendering.objects[index]];
   const object = part && analysis.objects(build.file, part)[0];
   const snapshot = part && analysis.snapshots(build.file, part)[0];
   if (part === undefined || rendered === undefined || object === undefined || snapshot === undefined) return undefined;
-  if (nearest === undefined) return { object, offset: part.start, range: { start: offset, end: offset }, isOwn: false, isTold: false };
-  const place = locate(snapshot.object, pathOf(snapshot.object.value, nearest.at, snapshot.kind.type), snapshot.kind.type)[0];
+  if (nearest === undefined) return { object, offset: part.start, range: { start: offset, end: offset }, isOwn: false, isReported: false };
+  const place = locate(snapshot.object, toFieldPath(snapshot.object.value, nearest.at, snapshot.kind.type), snapshot.kind.type)[0];
   return {
     object,
     offset: part.start + (place?.key?.start ?? place?.value.start ?? 0),
     range: nearest.word,
     isOwn: isOwn(rendered, nearest.source),
-    isTold: told.has(nearest.index),
+    isReported: told.has(nearest.index),
   };
 }
 
 /** Adapts a build's hover to the source file. `fixes`: the fixes for findings at that position. */
-export function hoverFrom(
+export function adaptHoverToSource(
   found: LocatedHover,
-  { range, isOwn, isTold }: BuiltPlace,
+  { range, isOwn, isReported }: BuiltPlace,
   { name }: Build,
   fixes: LocatedHover["fixes"],
 ): LocatedHover {
   const lines = found.markdown.split("  \n").filter((line) => isOwn || !line.startsWith("Remove it from the file"));
   const markdown = lines.join("  \n");
-  return { ...found, markdown: isTold ? markdown : `${markdown} · in ${escaped(name)}`, range, fixes, linksAt: range.start };
+  return { ...found, markdown: isReported ? markdown : `${markdown} · in ${escapeMarkdown(name)}`, range, fixes, linksAt: range.start };
 }
 
 /** Reports that the value at an offset in an object's source file is overridden or removed during rendering. */
-export function replacedAt(
+export function describeOverriddenValue(
   analysis: Analysis,
   documentCache: Pick<DocumentCache, "document">,
   build: Build,
   file: OpenFile,
   offset: number,
 ): LocatedHover | undefined {
-  const part = partAt(file, offset);
+  const part = findDocumentAt(file, offset);
   const within = offset - (part?.start ?? 0);
   const written = part && documentCache.document(part).objects.find(({ range }) => range.start <= within && within <= range.end);
   if (part === undefined || written === undefined) return undefined;
-  const whole = moved(written.range, part.start);
+  const whole = shiftRange(written.range, part.start);
   const index = build.rendering.objects.findIndex(({ sources }) => {
     const origin = sources.get("");
     return origin !== undefined && origin.file === file.path && touches(origin.value, whole);
@@ -106,20 +106,20 @@ export function replacedAt(
   if (own === undefined || isMap(own) || isList(own)) return undefined;
   const text = equalValues(own, valueAtPath(snapshot.object.value, at, type) ?? null)
     ? undefined
-    : insteadOf(snapshot, object, at, build, file);
+    : describeOverride(snapshot, object, at, build, file);
   const place = locate(written, at, type)[0];
   if (text === undefined || place === undefined) return undefined;
-  const range = moved(place.key ?? place.value, part.start);
-  return { markdown: escaped(text), actions: [], range, fixes: [], linksAt: range.start };
+  const range = shiftRange(place.key ?? place.value, part.start);
+  return { markdown: escapeMarkdown(text), actions: [], range, fixes: [], linksAt: range.start };
 }
 
 /** Describes an override, such as "overlays/prod sets 6 instead (bigger.yaml, line 6)". */
-function insteadOf(snapshot: Snapshot, object: RenderedObject, at: FieldPath, build: Build, file: OpenFile): string | undefined {
+function describeOverride(snapshot: Snapshot, object: RenderedObject, at: FieldPath, build: Build, file: OpenFile): string | undefined {
   const { type } = snapshot.kind;
   const value = valueAtPath(snapshot.object.value, at, type);
   if (value === undefined) return `${build.name} leaves it out`;
-  const source = sourceAt(object, at, type);
+  const source = findFieldSource(object, at, type);
   const text = source && build.rendering.files.get(source.file);
   if (source === undefined || text === undefined || source.file === file.path) return undefined;
-  return `${build.name} sets ${shortValue(value, 40)} instead (${lineText(source, text)})`;
+  return `${build.name} sets ${shortenValue(value, 40)} instead (${formatSourceLine(source, text)})`;
 }

@@ -1,7 +1,7 @@
 import { pathToFileURL } from "node:url";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { lineIndex } from "../../shared/manifest/lineIndex.ts";
+import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
@@ -9,39 +9,39 @@ import { type Advice, restate } from "../../shared/ownership/finding.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { partsOf, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Analysis } from "../analysis/analysis.ts";
-import { findingsIn, moved } from "../analysis/locations.ts";
+import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
-import { type OpenFile, partAt, type YamlDocument } from "../documents/openFile.ts";
+import { findDocumentAt, type OpenFile, type YamlDocument } from "../documents/openFile.ts";
 import type { PlannedFinding } from "../model/plan.ts";
 import type { LocatedFinding, LocatedLens, LocatedNote, SkippedDocument } from "../model/session.ts";
-import { isSetIn, type RenderedObject, type Source, sourceAt } from "../render/model.ts";
+import { findFieldSource, isSetIn, type RenderedObject, type Source } from "../render/model.ts";
 import { invalidValues } from "../rules/invalidValues.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 import type { Build } from "./builds.ts";
 
 /** Returns the build's findings that originate in this file. */
-export function findingsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly LocatedFinding[] {
-  return pairsFrom(analysis, build, file).map(({ here }) => here);
+export function listFindingsFromFile(analysis: Analysis, build: Build, file: OpenFile): readonly LocatedFinding[] {
+  return pairFindingsWithSources(analysis, build, file).map(({ here }) => here);
 }
 
 /** A finding located both in the rendered text and in the source file. */
-interface Pair {
+interface SourceMappedFinding {
   readonly built: LocatedFinding;
   readonly here: LocatedFinding;
 }
 
-export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): readonly Pair[] {
+export function pairFindingsWithSources(analysis: Analysis, build: Build, file: OpenFile): readonly SourceMappedFinding[] {
   return build.file.parts.flatMap((part, index) => {
     const object = build.rendering.objects[index];
     const hasRejections = index === 0 && build.rendering.errors !== undefined;
     if (object === undefined || !(hasRejections || isSetIn(object, file.path ?? "") || locateOrigin(build, index).file === file.path))
       return [];
-    return findingsIn(analysis.ofPart(build.file, part), part, index).flatMap((finding) => {
+    return locateDocumentFindings(analysis.ofPart(build.file, part), part, index).flatMap((finding) => {
       if (finding.code === namespaceMissing.code && isElsewhere(analysis, build)) return [];
       const { file: path, related, ...located } = locateFinding(analysis, build, finding);
       const type = analysis.snapshots(build.file, part)[finding.item]?.kind.type;
-      const range = path === file.path ? located.range : type && takenOutOf(file, object, finding.path, type);
+      const range = path === file.path ? located.range : type && locateDeletedField(file, object, finding.path, type);
       if (range === undefined) return [];
       const notes = related.map(({ file: other, ...note }): LocatedNote => {
         const uri = build.uriOf(other);
@@ -49,7 +49,7 @@ export function pairsFrom(analysis: Analysis, build: Build, file: OpenFile): rea
           ? { ...note, uri: pathToFileURL(other).href, closedText: build.rendering.files.get(other) ?? "" }
           : { ...note, uri };
       });
-      return [{ built: finding, here: { ...finding, ...located, range: firstLineOf(file.text, range), related: notes } }];
+      return [{ built: finding, here: { ...finding, ...located, range: locateFirstLine(file.text, range), related: notes } }];
     });
   });
 }
@@ -61,15 +61,15 @@ export function locateFinding(analysis: Analysis, build: Build, finding: Located
     return { ...restate(finding, { unitName: build.name }), file: rejection.file, range: rejection.range, related: [] };
   const [part, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
   const type = part && analysis.snapshots(build.file, part)[finding.item]?.kind.type;
-  const source = object && type && nearestSource(object, finding.causePath ?? finding.path, type);
-  const shown = source && type && (isOutside(build, source) ? nearestShown(build, object, finding.path, type) : source);
+  const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
+  const shown = source && type && (isOutside(build, source) ? findFallbackLocation(build, object, finding.path, type) : source);
   const { file, range } = shown ? toLocation(shown) : locateOrigin(build, finding.document);
   const notes = [...(source ? describeSetter(build, source) : []), ...describeOtherUnits(build, file)];
   const writtenBy = source && !isOutside(build, source) ? source.writtenBy : undefined;
   return {
     ...restate(finding, { unitName: build.name, notes, ...(source && adaptRemoval(finding, object, source)) }),
     file,
-    range: firstLineOf(build.rendering.files.get(file) ?? "", range),
+    range: locateFirstLine(build.rendering.files.get(file) ?? "", range),
     related: writtenBy === undefined ? [] : [{ message: "the template uses it here", ...toLocation(writtenBy) }],
   };
 }
@@ -84,7 +84,7 @@ function toLocation({ file, key, value }: Pick<Source, "file" | "key" | "value">
   return { file, range: key ?? value };
 }
 
-function firstLineOf(text: string, { start, end }: Range): Range {
+function locateFirstLine(text: string, { start, end }: Range): Range {
   return { start, end: start + text.slice(start, end).search(/\r?\n|$/) };
 }
 
@@ -92,24 +92,24 @@ function firstLineOf(text: string, { start, end }: Range): Range {
  * If the user just deleted the missing field from this file, returns the range of its parent key. The build's source map could
  * attribute that key to any file.
  */
-function takenOutOf(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): Range | undefined {
+function locateDeletedField(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): Range | undefined {
   const [opened = []] = file.earlierParts;
   if (opened === file.parts || valueAtPath(object.value, path, type) !== undefined) return undefined;
-  const { written, part } = writtenIn(file, object) ?? {};
+  const { written, part } = findDeclarationInFile(file, object) ?? {};
   if (written === undefined || part === undefined) return undefined;
   const before = opened.filter((one) => !file.parts.includes(one)).flatMap(({ text }) => parseDocument(text).objects);
   if (!before.some(({ name, value }) => name === written.name && valueAtPath(value, path, type) !== undefined)) return undefined;
   const around = path.flatMap((_, length) => locate(written, path.slice(0, length), type)).at(-1);
-  return around && moved(around.key ?? around.value, part.start);
+  return around && shiftRange(around.key ?? around.value, part.start);
 }
 
 /** Finds the object's declaration in a file, or a patch of the same kind. */
-export function writtenIn(
+export function findDeclarationInFile(
   file: OpenFile,
   { value, sources }: RenderedObject,
 ): { readonly written: ManifestObject; readonly part: YamlDocument } | undefined {
   const source = [sources.get(""), ...sources.values()].find((one) => one?.file === file.path);
-  const part = source && partAt(file, source.value.start);
+  const part = source && findDocumentAt(file, source.value.start);
   const [written, other] = part === undefined ? [] : parseDocument(part.text).objects;
   return part && written && other === undefined && written.kind === stringAt(value, "kind") ? { written, part } : undefined;
 }
@@ -125,14 +125,14 @@ export function isOwn({ sources }: RenderedObject, { file }: Source): boolean {
 }
 
 /** Lists the rendered documents that a file contributes to, so that a large build is not parsed in full for each file. */
-export function partsFrom({ file: built, rendering }: Build, { path = "" }: OpenFile): readonly YamlDocument[] {
+export function listDocumentsFromFile({ file: built, rendering }: Build, { path = "" }: OpenFile): readonly YamlDocument[] {
   return built.parts.filter((_, index) => isSetIn(rendering.objects[index], path));
 }
 
 /** Keeps the items for objects declared in this file and maps their ranges to it. */
 export function locateIn<T extends { readonly range: Range }>(build: Build, file: OpenFile, known: readonly T[]): readonly T[] {
   return known.flatMap((one) => {
-    const part = partAt(build.file, one.range.start);
+    const part = findDocumentAt(build.file, one.range.start);
     const source = part && build.rendering.objects[build.file.parts.indexOf(part)]?.sources.get("");
     const range = source !== undefined && source.file === file.path ? source.value : undefined;
     return range === undefined ? [] : [{ ...one, range }];
@@ -140,13 +140,13 @@ export function locateIn<T extends { readonly range: Range }>(build: Build, file
 }
 
 /** Lists the file's content that the build omits, with reasons. */
-export function leftOutIn({ rendering }: Build, file: OpenFile): readonly SkippedDocument[] {
+export function listOmittedContent({ rendering }: Build, file: OpenFile): readonly SkippedDocument[] {
   const here = (rendering.leftOut ?? []).filter((one) => one.file === file.path);
   return here.map((one) => ({ range: one.range, reason: one.message, broken: false, isApplied: true }));
 }
 
 /** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */
-export function lensesFrom(
+export function relocateLenses(
   documentCache: Pick<DocumentCache, "summary">,
   build: Build,
   file: OpenFile,
@@ -154,9 +154,9 @@ export function lensesFrom(
 ): readonly LocatedLens[] {
   const patched = new Map<number, Set<RenderedObject>>();
   const placed = lenses.flatMap((lens) => {
-    const part = partAt(build.file, lens.range.start);
+    const part = findDocumentAt(build.file, lens.range.start);
     const object = part && build.rendering.objects[build.file.parts.indexOf(part)];
-    const range = object && placeIn(documentCache, file, object);
+    const range = object && locateInFile(documentCache, file, object);
     if (object === undefined || range === undefined) return [];
     patched.set(range.start, (patched.get(range.start) ?? new Set()).add(object));
     return [{ ...lens, range }];
@@ -165,21 +165,21 @@ export function lensesFrom(
 }
 
 /** Returns the indexes of the rendered objects that a source document contributes to. */
-export function objectsIn({ rendering }: Build, file: OpenFile, part: YamlDocument | undefined): readonly number[] {
+export function listRenderedIndexes({ rendering }: Build, file: OpenFile, part: YamlDocument | undefined): readonly number[] {
   if (part === undefined) return [];
-  const isHere = (source: Source): boolean => source.file === file.path && partAt(file, source.value.start) === part;
+  const isHere = (source: Source): boolean => source.file === file.path && findDocumentAt(file, source.value.start) === part;
   return rendering.objects.flatMap(({ sources }, index) => ([...sources.values()].some(isHere) ? [index] : []));
 }
 
 /** Returns the range of an object's declaration or patch in a file. */
-function placeIn(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
+function locateInFile(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
   const origin = sources.get("");
   if (origin?.file === file.path) return origin?.value;
   if (file.role.kind === "kustomization") return undefined;
   const written = [...sources.values()].find((source) => source.file === file.path);
-  const part = written && partAt(file, written.value.start);
+  const part = written && findDocumentAt(file, written.value.start);
   const range = part && documentCache.summary(part).ranges[0];
-  return range ? moved(range, part.start) : written?.value;
+  return range ? shiftRange(range, part.start) : written?.value;
 }
 
 /** Names the other units that an edit of this file affects. */
@@ -201,9 +201,9 @@ function isOutside({ rendering }: Build, { file }: Source): boolean {
 }
 
 /** The fallback location for a field set in such an outside file: its variable reference or its nearest ancestor. */
-function nearestShown(build: Build, object: RenderedObject, path: FieldPath, type: SchemaType): Source["writtenBy"] {
+function findFallbackLocation(build: Build, object: RenderedObject, path: FieldPath, type: SchemaType): Source["writtenBy"] {
   for (let length = path.length; length > 0; length--) {
-    const source = sourceAt(object, path.slice(0, length), type);
+    const source = findFieldSource(object, path.slice(0, length), type);
     if (source !== undefined && !isOutside(build, source)) return source;
     if (source?.writtenBy !== undefined) return source.writtenBy;
   }
@@ -213,25 +213,25 @@ function nearestShown(build: Build, object: RenderedObject, path: FieldPath, typ
 /** "Set in cluster-settings.yaml, line 6" */
 function describeSetter(build: Build, source: Source): readonly string[] {
   const text = isOutside(build, source) ? build.rendering.files.get(source.file) : undefined;
-  return text === undefined ? [] : [`Set in ${lineText(source, text)}`];
+  return text === undefined ? [] : [`Set in ${formatSourceLine(source, text)}`];
 }
 
 /** Formats a source location, such as "bigger.yaml, line 6". */
-export function lineText({ file, value: { start } }: Source, text: string): string {
-  return `${file.replace(/^.*[\\/]/, "")}, line ${lineIndex(text).positionAt(start).line + 1}`;
+export function formatSourceLine({ file, value: { start } }: Source, text: string): string {
+  return `${file.replace(/^.*[\\/]/, "")}, line ${createLineIndex(text).positionAt(start).line + 1}`;
 }
 
 /** Returns the source of a field, or else of its nearest ancestor. */
-function nearestSource(object: RenderedObject, path: FieldPath, type: SchemaType): Source | undefined {
+function findNearestSource(object: RenderedObject, path: FieldPath, type: SchemaType): Source | undefined {
   for (let length = path.length; length > 0; length--) {
-    const source = sourceAt(object, path.slice(0, length), type);
+    const source = findFieldSource(object, path.slice(0, length), type);
     if (source !== undefined) return source;
   }
   return object.sources.get("");
 }
 
 /** The field path of a JSON pointer. */
-export function pathOf(object: Value, at: string, type: SchemaType): FieldPath {
+export function toFieldPath(object: Value, at: string, type: SchemaType): FieldPath {
   const path: FieldPath[number][] = [];
   let [here, ofType]: [Value, SchemaType | undefined] = [object, type];
   for (const step of at.split("/").slice(1)) {

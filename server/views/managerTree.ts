@@ -3,13 +3,13 @@ import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalPaths, field, fieldPath, isAtOrBelow, pathToData } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { plainName } from "../../shared/ownership/managers.ts";
+import { nameManager } from "../../shared/ownership/managers.ts";
 import { isOwnEntry } from "../../shared/ownership/owners.ts";
-import { counted, oneLine, shortPath, shortValue } from "../../shared/ownership/words.ts";
+import { formatCount, shortenPath, shortenValue, toOneLine } from "../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../shared/protocol/preview.ts";
 import type { TreeNode } from "../../shared/protocol/units.ts";
 import { listFieldOwners, type OwnedField } from "../features/fieldOwners.ts";
-import { isTooLargeToPrint, withWords } from "../features/liveObject.ts";
+import { isTooLargeToPrint, replaceMaskTokens } from "../features/liveObject.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import { makeIdsUnique, toFileLocation } from "./identity.ts";
 
@@ -26,15 +26,20 @@ export function buildManagerTree(plan: Plan, planned: PlannedObject, target: Pre
   }
   const managers = [...byManager].map(([entry, fields]): TreeNode => {
     const isOwn = applier !== undefined && isOwnEntry({ applier, names: states.names }, entry);
-    const identity = oneLine(`${entry.manager} (${[entry.operation, entry.subresource].filter((part) => part !== "").join(", ")})`);
+    const identity = toOneLine(`${entry.manager} (${[entry.operation, entry.subresource].filter((part) => part !== "").join(", ")})`);
     const children = fields.slice(0, maxFields).map((owned) => buildFieldNode(plan, planned, owned, target));
     if (fields.length > maxFields) children.push({ ...note(`${fields.length - maxFields} more in the live object`), target, livePath: [] });
     const failing = isOwn ? 0 : children.filter(({ outcome }) => outcome === "fail").length;
     return {
       id: identity,
       kind: "manager",
-      label: oneLine(plainName(entry, states.names)),
-      description: [isOwn ? "applies this" : [], failing > 0 ? counted(failing, "error") : [], counted(fields.length, "field"), identity]
+      label: toOneLine(nameManager(entry, states.names)),
+      description: [
+        isOwn ? "applies this" : [],
+        failing > 0 ? formatCount(failing, "error") : [],
+        formatCount(fields.length, "field"),
+        identity,
+      ]
         .flat()
         .join(" · "),
       isOwn,
@@ -53,14 +58,14 @@ function buildFieldNode(
   const error = findings.find((finding) => finding.severity === "error" && equalPaths(finding.path, path));
   const isSecretData = object.kind === "Secret" && isAtOrBelow(path, fieldPath("data"));
   const written = states?.locate(path) ?? (isSecretData ? states?.locate([field("stringData"), ...path.slice(1)]) : undefined) ?? error;
-  const text = equalPaths(path, lastApplied) ? "{…}" : oneLine(shortValue(withWords(value), 60));
-  const fullPath = oneLine(printPath(path));
+  const text = equalPaths(path, lastApplied) ? "{…}" : toOneLine(shortenValue(replaceMaskTokens(value), 60));
+  const fullPath = toOneLine(printPath(path));
   return {
     id: fullPath,
     kind: "field",
-    label: oneLine(shortPath(path)),
+    label: toOneLine(shortenPath(path)),
     description: written === undefined ? `not in the file · ${text}` : text,
-    tooltip: [`${fullPath}: live ${text}`, ...(error === undefined ? [] : [oneLine(error.message)])].join("\n"),
+    tooltip: [`${fullPath}: live ${text}`, ...(error === undefined ? [] : [toOneLine(error.message)])].join("\n"),
     ...(error && { outcome: "fail" }),
     ...(written === undefined ? { target, livePath: pathToData(path) } : { source: toFileLocation(plan, written) }),
   };

@@ -1,12 +1,12 @@
 /** Preview Apply: turns plans into one diff per object, with the choices for each conflict. */
 import type { NoLiveObject } from "../../shared/messages.ts";
 import { composeShortHeadline } from "../../shared/ownership/finding.ts";
-import { plainName } from "../../shared/ownership/managers.ts";
-import { counted, listed, oneLine } from "../../shared/ownership/words.ts";
+import { nameManager } from "../../shared/ownership/managers.ts";
+import { formatCount, formatList, toOneLine } from "../../shared/ownership/words.ts";
 import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../shared/protocol/preview.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import { composeDiff } from "../features/diffDocuments.ts";
-import { describeVerdict, objectStatus } from "../features/objectStatus.ts";
+import { describeObjectStatus, describeVerdict } from "../features/objectStatus.ts";
 import type { StatePair } from "../features/stateDiff.ts";
 import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import { countActions, describeActions } from "../plan/summary.ts";
@@ -51,7 +51,7 @@ export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams)
   const units = [...new Set(plans.map(({ unit }) => unit.name))].join(", ");
   const overview = target.object === undefined ? describeUnits(plans, units, selected.length) : [];
   const diffs = selected.map((one) => buildDiff(one, one === first ? overview : []));
-  return { title: oneLine(target.object === undefined ? units : titleOf(first.planned)), target, diffs };
+  return { title: toOneLine(target.object === undefined ? units : titleOf(first.planned)), target, diffs };
 }
 
 function explainEmptyPreview(plans: readonly Plan[], wantsObject: boolean): NoLiveObject {
@@ -59,7 +59,7 @@ function explainEmptyPreview(plans: readonly Plan[], wantsObject: boolean): NoLi
   if (objects.some(({ live }) => live?.state === "off" && live.connect !== undefined))
     return { problem: "Connect to the cluster to preview the apply", next: "connect" };
   const reason = (objects[0]?.notChecked ?? plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut])[0])?.reason;
-  if (reason !== undefined) return { problem: oneLine(`Not checked: ${reason}`) };
+  if (reason !== undefined) return { problem: toOneLine(`Not checked: ${reason}`) };
   return { problem: wantsObject ? "This object is no longer in the source" : "There is no Kubernetes object to preview here" };
 }
 
@@ -72,17 +72,17 @@ function describeUnits(plans: readonly Plan[], names: string, shown: number): re
   if (total === 1) return [];
   return [
     `${scope}: ${describeActions(counts)}${gap === undefined ? "" : ` (${gap.reason})`}`,
-    ...(omitted > 0 ? [`Not shown: ${counted(omitted, "more object")}. Preview them from the Field Ownership view`] : []),
+    ...(omitted > 0 ? [`Not shown: ${formatCount(omitted, "more object")}. Preview them from the Field Ownership view`] : []),
   ];
 }
 
 function titleOf({ object }: PlannedObject): string {
-  return oneLine(`${object.kind} ${object.name}`);
+  return toOneLine(`${object.kind} ${object.name}`);
 }
 
 function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly string[]): ObjectDiff {
   const findings = planned.findings.filter(({ severity }) => severity === "error" || severity === "warning").slice(0, maxProblems);
-  const status = planned.snapshot && objectStatus(planned.snapshot);
+  const status = planned.snapshot && describeObjectStatus(planned.snapshot);
   const unitName = plan.unit.source.kind === "files" ? undefined : plan.unit.name;
   const verdict = describeAction(planned) ?? (status && describeVerdict(status, unitName)) ?? "Apply would change nothing";
   const { states, caption } = chooseRightSide(planned);
@@ -102,7 +102,7 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
     (finding, index): PreviewProblem => ({
       id: identifyFinding(finding),
       line: commentLines[index] ?? 0,
-      message: oneLine(finding.message),
+      message: toOneLine(finding.message),
       source: toFileLocation(plan, finding),
       choices: toChoices(finding.fixes ?? [], unitName !== undefined),
     }),
@@ -123,7 +123,7 @@ function reconcileVerdict(predicted: string, { action, verdict, verified }: Plan
 function describeFinding(finding: PlannedFinding, { states }: PlannedObject): string {
   if (finding.code !== applyConflict.code || finding.managers.length === 0 || states?.after === undefined)
     return `${finding.severity === "error" ? "✖ Error:" : "⚠"} ${composeShortHeadline(finding)}`;
-  return `✖ Conflict with ${listed([...new Set(finding.managers.map((manager) => plainName(manager, states.names)))])}`;
+  return `✖ Conflict with ${formatList([...new Set(finding.managers.map((manager) => nameManager(manager, states.names)))])}`;
 }
 
 /** The outcomes that only a plan knows. All others are worded as in the lens. */
@@ -164,7 +164,7 @@ const maxRowLength = 56;
 function toChoices(fixes: readonly PlannedFix[], isRendered: boolean): PreviewProblem["choices"] {
   const labels: string[] = [];
   return fixes.map(({ id, title: fullTitle, copies }) => {
-    const title = oneLine(fullTitle);
+    const title = toOneLine(fullTitle);
     const editLabel = isRendered ? title : editLabels[id];
     const standard = copies?.includes("--force-conflicts") ? "Force (copy command)" : editLabel;
     const label = standard ?? title;

@@ -1,5 +1,5 @@
 /** The upper levels of the Field Ownership view: units, and their objects with what the apply does to each. */
-import { counted, keyName, oneLine } from "../../shared/ownership/words.ts";
+import { formatCount, formatObjectKey, toOneLine } from "../../shared/ownership/words.ts";
 import type { TreeNode } from "../../shared/protocol/units.ts";
 import type { Plan, PlanAction, PlannedObject } from "../model/plan.ts";
 import { countActions, describeActions } from "../plan/summary.ts";
@@ -33,7 +33,7 @@ function buildUnitNode({ unit, parts }: UnitResult): TreeNode {
   return {
     id: unit.id,
     kind: "unit",
-    label: oneLine(unit.name),
+    label: toOneLine(unit.name),
     description: describeActions(counts) + (plans.every(({ isPartial }) => isPartial) ? " (open files only)" : ""),
     outcome: outcomes.find((outcome) => counts[outcome] > 0) ?? "notChecked",
     target: { uri: parts[0]?.uri ?? toUri(unit.declaredAt.file), unit: unit.id },
@@ -46,14 +46,14 @@ function buildObjectNode(plan: Plan, planned: PlannedObject, openUri: string | u
   const id = identifyObject(object);
   const errors = findings.filter(({ severity }) => severity === "error");
   const source = toFileLocation(plan, errors[0] ?? planned);
-  const outcome = outcomeLabels[action] + (errors.length === 0 ? "" : ` (${counted(errors.length, "error")})`);
+  const outcome = outcomeLabels[action] + (errors.length === 0 ? "" : ` (${formatCount(errors.length, "error")})`);
   const details = [notChecked?.reason ?? [], notChecked?.nextStep ?? [], errors.slice(0, 5).map(({ message }) => message)].flat();
   return {
     id,
     kind: "object",
-    label: oneLine(`${object.kind} ${object.name}`),
-    description: oneLine(notChecked === undefined ? outcome : `${outcome}: ${notChecked.reason}`),
-    tooltip: [`${keyName(object)}: ${outcome}`, ...details].map(oneLine).join("\n"),
+    label: toOneLine(`${object.kind} ${object.name}`),
+    description: toOneLine(notChecked === undefined ? outcome : `${outcome}: ${notChecked.reason}`),
+    tooltip: [`${formatObjectKey(object)}: ${outcome}`, ...details].map(toOneLine).join("\n"),
     outcome: action,
     source,
     target: { uri: openUri ?? source.uri, unit: plan.unit.id, object: id },
@@ -67,8 +67,8 @@ function buildGapNodes(plan: Plan): readonly TreeNode[] {
     id: "gap",
     kind: "note",
     label: "Not checked",
-    description: oneLine(gap.reason),
-    tooltip: [gap.reason, gap.nextStep ?? []].flat().map(oneLine).join("\n"),
+    description: toOneLine(gap.reason),
+    tooltip: [gap.reason, gap.nextStep ?? []].flat().map(toOneLine).join("\n"),
     outcome: "notChecked",
     source: toFileLocation(plan, gap),
   }));

@@ -7,22 +7,22 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { equalSets, type FieldSet, intersection, isEmpty, setOf, union } from "../fieldpath/set.ts";
-import { asStored, metadataAsStored } from "./asStored.ts";
-import { identityText } from "./identity.ts";
+import { normalizeAsStored, normalizeStoredMetadata } from "./asStored.ts";
+import { serializeIdentity } from "./identity.ts";
 import { kubectlManager, renewLastApplied } from "./lastApplied.ts";
-import { withReset } from "./liveObject.ts";
+import { restoreResetFields } from "./liveObject.ts";
 import { sortEntries } from "./managedFields.ts";
 import type { ApplyOutcome, ApplyRequest, ManagedFieldsEntry } from "./model.ts";
 import type { PreparedApply } from "./prepareApply.ts";
 import { withServerFields } from "./serverFields.ts";
 import { stripMeta } from "./stripMeta.ts";
-import type { Owners, Written } from "./updater.ts";
+import type { Owners, WriteResult } from "./updater.ts";
 
 /** Builds the result that the server stores. */
-export function acceptedOutcome(
+export function buildAcceptedOutcome(
   request: ApplyRequest,
   prepared: PreparedApply,
-  outcome: Written,
+  outcome: WriteResult,
 ): Extract<ApplyOutcome, { verdict: "accepted" }> {
   const { live, type } = prepared.write;
   const renewed = request.manager === kubectlManager ? renewLastApplied(outcome.object, request.config) : outcome.object;
@@ -31,14 +31,16 @@ export function acceptedOutcome(
     request.live === undefined
       ? union(setByServer, intersection(request.resetFields, statusField))
       : union(union(setByServer, namespaceField), request.resetFields);
-  const reset = withReset(renewed, live, resetFields);
-  const object = prepared.builtIn ? withServerFields(asStored(reset, live, type), live) : metadataAsStored(reset, live, type);
-  const records = recordsAfter(request, prepared, outcome.owners, outcome.unchanged);
+  const reset = restoreResetFields(renewed, live, resetFields);
+  const object = prepared.builtIn
+    ? withServerFields(normalizeAsStored(reset, live, type), live)
+    : normalizeStoredMetadata(reset, live, type);
+  const records = buildManagedFields(request, prepared, outcome.owners, outcome.unchanged);
   if (request.live === undefined)
     return { verdict: "accepted", created: true, unchanged: false, object, managedFields: sortEntries(records) };
   // The server skips the write if only timestamps would differ.
   const before = request.live.managedFields;
-  const unchanged = equalValues(object, live) && sameRecords(records, before);
+  const unchanged = equalValues(object, live) && equalManagedFields(records, before);
   return { verdict: "accepted", created: false, unchanged, object, managedFields: sortEntries(unchanged ? before : records) };
 }
 
@@ -54,7 +56,7 @@ export const setByServer: FieldSet = setOf(
 );
 
 /** The new managedFields. Only the applier's timestamp is updated, and only if the object changed. */
-function recordsAfter(
+function buildManagedFields(
   request: ApplyRequest,
   { write, self, entries }: PreparedApply,
   owners: Owners,
@@ -75,11 +77,11 @@ function recordsAfter(
 }
 
 /** Whether two managedFields lists are equal, ignoring timestamps. */
-export function sameRecords(after: readonly ManagedFieldsEntry[], before: readonly ManagedFieldsEntry[]): boolean {
+export function equalManagedFields(after: readonly ManagedFieldsEntry[], before: readonly ManagedFieldsEntry[]): boolean {
   if (after.length !== before.length) return false;
-  const known = new Map(before.map((entry) => [identityText(entry), entry]));
+  const known = new Map(before.map((entry) => [serializeIdentity(entry), entry]));
   return after.every((entry) => {
-    const was = known.get(identityText(entry));
+    const was = known.get(serializeIdentity(entry));
     return was !== undefined && was.apiVersion === entry.apiVersion && equalSets(was.fields, entry.fields);
   });
 }

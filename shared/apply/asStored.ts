@@ -6,19 +6,19 @@
  */
 import { type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { isBase64 } from "../schema/base64Fields.ts";
-import { type GoFields, goFieldsOf } from "../schema/goFields.ts";
+import { type GoFields, getGoFields } from "../schema/goFields.ts";
 import type { MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { keyType, resolveRef } from "../schema/resolve.ts";
 import { partsOf, valueBelow } from "../typed/atPath.ts";
-import { isSameQuantity, storedQuantity } from "./quantity.ts";
+import { isSameQuantity, toCanonicalQuantity } from "./quantity.ts";
 
 /** The object as the server stores it. */
-export function asStored(object: Value, live: Value, { schema, type }: SchemaType): Value {
+export function normalizeAsStored(object: Value, live: Value, { schema, type }: SchemaType): Value {
   return store(object, live, type, schema);
 }
 
 /** Normalizes a custom resource. Only its metadata and that of embedded resources pass through Go types. */
-export function metadataAsStored(object: Value, live: Value, { schema, type }: SchemaType): Value {
+export function normalizeStoredMetadata(object: Value, live: Value, { schema, type }: SchemaType): Value {
   return storeMetadata(object, live, type, schema);
 }
 
@@ -29,7 +29,7 @@ function storeMetadata(value: Value, live: Value | undefined, ref: TypeRef, sche
   if (value instanceof Map && atom?.map !== undefined) {
     const { map } = atom;
     const before = live instanceof Map ? (live as ValueMap) : undefined;
-    return edited(value, (child, key) => {
+    return mapValues(value, (child, key) => {
       const type = keyType(map, key);
       return type === undefined ? child : storeMetadata(child, before?.get(key), type, schema);
     });
@@ -41,7 +41,7 @@ function storeMetadata(value: Value, live: Value | undefined, ref: TypeRef, sche
 }
 
 /** Maps the values through `edit`, dropping undefined results. Returns the same map if nothing changes. */
-function edited(value: ValueMap, edit: (child: Value, key: string) => Value | undefined): ValueMap {
+function mapValues(value: ValueMap, edit: (child: Value, key: string) => Value | undefined): ValueMap {
   let after: Map<string, Value> | undefined;
   for (const [key, child] of value) {
     const stored = edit(child, key);
@@ -62,7 +62,7 @@ function store(value: Value, live: Value | undefined, ref: TypeRef, schema: Sche
   // A type with alternatives is raw content, which is stored unchanged.
   if (atom === undefined || atom.scalar !== undefined) return value;
   if (value instanceof Map && atom.map !== undefined)
-    return storeMap(withNewName(withoutDropped(value, ref), ref), live, ref, atom.map, schema);
+    return storeMap(syncServiceAccountName(withoutDropped(value, ref), ref), live, ref, atom.map, schema);
   const { list } = atom;
   if (!Array.isArray(value) || list === undefined) return value;
   const type = { schema, type: ref };
@@ -85,7 +85,7 @@ function withoutUnknown(value: Value, live: Value | undefined, ref: TypeRef, sch
   if (!(value instanceof Map) || atom?.map === undefined || atom.scalar !== undefined) return value;
   const { map } = atom;
   const before = live instanceof Map ? (live as ValueMap) : undefined;
-  return edited(value, (child, key) => {
+  return mapValues(value, (child, key) => {
     const type = keyType(map, key);
     // A field in the live object is known to the server, even if this schema lacks it.
     if (type === undefined) return before?.has(key) ? child : undefined;
@@ -111,7 +111,7 @@ function withoutDropped(object: ValueMap, { named = "" }: TypeRef): ValueMap {
 }
 
 /** `serviceAccountName` takes precedence over the deprecated `serviceAccount`. */
-function withNewName(pod: ValueMap, { named }: TypeRef): ValueMap {
+function syncServiceAccountName(pod: ValueMap, { named }: TypeRef): ValueMap {
   if (named !== "io.k8s.api.core.v1.PodSpec" || !pod.has("serviceAccount")) return pod;
   const account = pod.get("serviceAccountName");
   return account ? new Map(pod).set("serviceAccount", account) : pod;
@@ -121,25 +121,25 @@ function withNewName(pod: ValueMap, { named }: TypeRef): ValueMap {
 function canonicalizeQuantity(value: Value, live: Value | undefined): Value {
   const text = typeof value === "number" || typeof value === "bigint" ? String(value) : value;
   if (typeof text !== "string") return value;
-  return storedQuantity(text) ?? (typeof live === "string" && isSameQuantity(text, live) ? live : value);
+  return toCanonicalQuantity(text) ?? (typeof live === "string" && isSameQuantity(text, live) ? live : value);
 }
 
 /** Normalizes a base64 string or a map of them, omitting an empty field if the Go type does. */
-function bytesAsStored(value: Value, field: Field | undefined): Value | undefined {
+function normalizeBytes(value: Value, field: Field | undefined): Value | undefined {
   const isEmpty = value === "" || (value instanceof Map && value.size === 0);
   if (isEmpty && field !== undefined && field.empty === undefined) return undefined;
   if (typeof value === "string") return value.replace(/[\r\n]/g, "");
-  return value instanceof Map ? edited(value as ValueMap, (entry) => bytesAsStored(entry, undefined)) : value;
+  return value instanceof Map ? mapValues(value as ValueMap, (entry) => normalizeBytes(entry, undefined)) : value;
 }
 
 function storeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, map: MapType, schema: Schema): ValueMap {
   const before = live instanceof Map ? (live as ValueMap) : undefined;
-  const go = goFieldsOf(ref);
-  return edited(value, (child, key) => {
+  const go = getGoFields(ref);
+  return mapValues(value, (child, key) => {
     const type = keyType(map, key);
     if (type === undefined) return child;
     const field = map.fields.has(key) ? fieldOf(go, key) : undefined;
-    if (isBase64(ref.named, key) && child !== null) return bytesAsStored(child, field);
+    if (isBase64(ref.named, key) && child !== null) return normalizeBytes(child, field);
     return storeEntry(child, before?.get(key), type, schema, field);
   });
 }

@@ -6,7 +6,7 @@
  */
 import { compareNames } from "../fieldpath/compare.ts";
 import { emptySet, union } from "../fieldpath/set.ts";
-import { identityText } from "./identity.ts";
+import { serializeIdentity } from "./identity.ts";
 import { compareAge } from "./managedFields.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 
@@ -15,23 +15,23 @@ const bucketManager = "ancient-changes";
 
 /** Merges the oldest Update entries to respect the limit. */
 export function capManagers(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
-  const byIdentity = new Map(entries.map((entry) => [identityText(entry), entry]));
+  const byIdentity = new Map(entries.map((entry) => [serializeIdentity(entry), entry]));
   const oldest = entries
     .filter((entry) => entry.operation === "Update")
-    .sort((a, b) => compareAge(a, b) || compareNames(identityText(a), identityText(b)));
+    .sort((a, b) => compareAge(a, b) || compareNames(serializeIdentity(a), serializeIdentity(b)));
   let left = oldest.length;
   /** The first entry of each version. It becomes the bucket when a second one must be merged, unless a bucket exists. */
   const firsts = new Map<string, string>();
   for (const { apiVersion, time, ...entry } of oldest) {
     if (left <= maxUpdates) break;
-    const key = identityText({ apiVersion, ...entry });
+    const key = serializeIdentity({ apiVersion, ...entry });
     const first = firsts.get(apiVersion);
     if (first === undefined) {
       firsts.set(apiVersion, key);
       continue;
     }
     const bucket: ManagerIdentity = { manager: bucketManager, operation: "Update", apiVersion, subresource: "" };
-    const bucketKey = identityText(bucket);
+    const bucketKey = serializeIdentity(bucket);
     const source = byIdentity.has(bucketKey) ? bucketKey : first;
     const fields = union(entry.fields, byIdentity.get(source)?.fields ?? emptySet);
     byIdentity.delete(source);

@@ -4,20 +4,20 @@
  * Counterpart in Go: managedfields/internal conflict.go, kubectl's apply command.
  */
 import { printPath, quote } from "../fieldpath/printPath.ts";
-import { identityText } from "./identity.ts";
+import { serializeIdentity } from "./identity.ts";
 import type { Conflict, ManagerIdentity } from "./model.ts";
 
 /** The message of the 409. The conflicts must be in the server's order. */
-export function conflictMessage(conflicts: readonly Conflict[]): string {
+export function formatConflictMessage(conflicts: readonly Conflict[]): string {
   if (conflicts.length === 1) {
     const [{ manager, path }] = conflicts as [Conflict];
-    return `Apply failed with 1 conflict: conflict with ${managerText(manager)}: ${printPath(path)}`;
+    return `Apply failed with 1 conflict: conflict with ${formatManager(manager)}: ${printPath(path)}`;
   }
   const lines: string[] = [];
   let last: ManagerIdentity | undefined;
   for (const { manager, path } of conflicts) {
-    if (last === undefined || (last !== manager && identityText(last) !== identityText(manager)))
-      lines.push(`conflicts with ${managerText(manager)}:`);
+    if (last === undefined || (last !== manager && serializeIdentity(last) !== serializeIdentity(manager)))
+      lines.push(`conflicts with ${formatManager(manager)}:`);
     lines.push(`- ${printPath(path)}`);
     last = manager;
   }
@@ -25,12 +25,12 @@ export function conflictMessage(conflicts: readonly Conflict[]): string {
 }
 
 /** One entry of the 409's `details.causes`. */
-export function conflictCause({ manager, path }: Conflict): { readonly message: string; readonly field: string } {
-  return { message: `conflict with ${managerText(manager)}`, field: printPath(path) };
+export function formatConflictCause({ manager, path }: Conflict): { readonly message: string; readonly field: string } {
+  return { message: `conflict with ${formatManager(manager)}`, field: printPath(path) };
 }
 
 /** A manager as conflicts name it: `"hpa" with subresource "scale" using apps/v1`. */
-export function managerText({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
+export function formatManager({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
   const endpoint = subresource === "" ? "" : ` with subresource ${quote(subresource)}`;
   return `${quote(manager)}${endpoint}${operation === "Update" ? ` using ${apiVersion}` : ""}`;
 }

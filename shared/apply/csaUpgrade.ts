@@ -32,11 +32,11 @@ export function upgradeManagedFields(
     const target = applied >= 0 ? applied : upgraded.findIndex(isUpdate);
     const found = upgraded[target];
     if (found === undefined) continue;
-    const renamed = withText(withText(found, "manager", serverSideManager), "operation", "Apply");
+    const renamed = setStringField(setStringField(found, "manager", serverSideManager), "operation", "Apply");
     const others = upgraded.map((entry, at) => (at === target ? renamed : entry));
     const version = renamed.get("apiVersion");
     const source = others.find((entry) => isUpdate(entry) && entry.get("apiVersion") === version);
-    const merged = unite(renamed, source);
+    const merged = uniteEntries(renamed, source);
     if (merged === undefined) return { entries, problem: `the fields of ${name} or ${serverSideManager} cannot be decoded` };
     upgraded = others.map((entry) => (entry === renamed ? merged : entry)).filter((entry) => !isUpdate(entry));
   }
@@ -44,7 +44,7 @@ export function upgradeManagedFields(
 }
 
 /** The entries of an operation that own all of the paths. */
-export function ownersOfAll(
+export function findOwnersOfAll(
   entries: readonly ManagedFieldsEntry[],
   operation: "Apply" | "Update",
   paths: readonly FieldPath[],
@@ -65,18 +65,18 @@ function readEntry(item: Value): ValueMap | undefined {
   for (const name of texts) {
     const text = item.get(name) ?? "";
     if (typeof text !== "string") return undefined;
-    entry = withText(entry, name, text);
+    entry = setStringField(entry, name, text);
   }
-  const time = writtenTime(item.get("time") ?? null);
+  const time = normalizeTime(item.get("time") ?? null);
   if (time === undefined) return undefined;
   const fields = item.get("fieldsV1") ?? null;
-  return fields === null ? withText(entry, "time", time) : withText(entry, "time", time).set("fieldsV1", fields);
+  return fields === null ? setStringField(entry, "time", time) : setStringField(entry, "time", time).set("fieldsV1", fields);
 }
 
 const texts = ["manager", "operation", "apiVersion", "fieldsType", "subresource"];
 
 /** Sets a string field, or removes it if the string is empty. */
-function withText(entry: ValueMap, name: string, text: string): Map<string, Value> {
+function setStringField(entry: ValueMap, name: string, text: string): Map<string, Value> {
   const changed = new Map(entry);
   if (text === "") changed.delete(name);
   else changed.set(name, text);
@@ -84,7 +84,7 @@ function withText(entry: ValueMap, name: string, text: string): Map<string, Valu
 }
 
 /** Normalizes a timestamp to whole seconds in UTC. Returns "" for null or the zero time, and undefined if it is malformed. */
-function writtenTime(time: Value): string | undefined {
+function normalizeTime(time: Value): string | undefined {
   if (time === null) return "";
   const match = typeof time === "string" ? timePattern.exec(time) : null;
   if (match === null) return undefined;
@@ -110,7 +110,7 @@ function isEntry(entry: ValueMap, manager: string, operation: string, subresourc
 }
 
 /** Merges the fields of two entries. The target is re-encoded even if nothing is added. */
-function unite(target: ValueMap, source: ValueMap | undefined): ValueMap | undefined {
+function uniteEntries(target: ValueMap, source: ValueMap | undefined): ValueMap | undefined {
   const a = fieldsOf(target);
   const b = source === undefined ? emptySet : fieldsOf(source);
   if (a === undefined || b === undefined) return undefined;

@@ -10,10 +10,10 @@ import type { Value, ValueMap } from "../fieldpath/value.ts";
 import type { Atom, Schema, SchemaType, StructField, TypeRef } from "../schema/model.ts";
 import { keyType, resolveRef } from "../schema/resolve.ts";
 import type { ApplyOutcome } from "./model.ts";
-import { invalidObject } from "./refusals.ts";
+import { formatInvalidObjectError } from "./refusals.ts";
 
 /** The server's error for a forbidden null that `live` does not have. */
-export function refusalOfNull(
+export function refuseForbiddenNull(
   object: Value,
   live: Value,
   { schema, type }: SchemaType,
@@ -25,7 +25,7 @@ export function refusalOfNull(
   return {
     verdict: "refused",
     code: 422,
-    message: invalidObject(object, `${at}: ${reason}`),
+    message: formatInvalidObjectError(object, `${at}: ${reason}`),
     path: found.path,
     isNull: true,
   };
@@ -46,7 +46,7 @@ function findNull(value: Value, live: Value | undefined, ref: TypeRef, schema: S
     if (type === undefined || (path.length === 0 && key === "metadata")) continue;
     const childPath = [...path, field(key)];
     if (child === null && before?.get(key) !== null) {
-      const expected = forbids(type, map.fields.get(key), resolveRef(schema, type));
+      const expected = findRequiredType(type, map.fields.get(key), resolveRef(schema, type));
       if (expected !== undefined) return { path: childPath, type: expected };
     }
     const below = findNull(child, before?.get(key), type, schema, childPath);
@@ -56,7 +56,7 @@ function findNull(value: Value, live: Value | undefined, ref: TypeRef, schema: S
 }
 
 /** The type that a field must have, or undefined if null is allowed. */
-function forbids(type: TypeRef, struct: StructField | undefined, atom: Atom | undefined): string | undefined {
+function findRequiredType(type: TypeRef, struct: StructField | undefined, atom: Atom | undefined): string | undefined {
   if (type.nullable === true || struct?.default !== undefined || atom === undefined) return undefined;
   if (atom.scalar === undefined && atom.list === undefined && atom.map !== undefined) return "object";
   if (atom.scalar === undefined && atom.map === undefined && atom.list !== undefined) return "array";

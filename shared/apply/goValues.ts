@@ -18,7 +18,7 @@ export interface Unreadable {
 }
 
 /** Finds the manifest values that fail when the server converts the merged object to its Go type. */
-export function unreadableValues(config: Value, { schema, type }: SchemaType): readonly Unreadable[] {
+export function findUnreadableValues(config: Value, { schema, type }: SchemaType): readonly Unreadable[] {
   const found: Unreadable[] = [];
   const steps: PathElement[] = [];
   const visitAt = (step: PathElement, value: Value, ref: TypeRef): void => {
@@ -52,7 +52,7 @@ export function unreadableValues(config: Value, { schema, type }: SchemaType): r
   return found;
 }
 
-function quantityProblem(value: Value): string | undefined {
+function validateQuantity(value: Value): string | undefined {
   if (typeof value === "number" || typeof value === "bigint") return undefined;
   const text = typeof value === "string" ? value.trim() : "?";
   const match = /^[+-]?\d*(?:\.\d*)?((?:[eEinumkKMGTP]+[-+]?|[-+])\d*)?$/.exec(text);
@@ -60,14 +60,14 @@ function quantityProblem(value: Value): string | undefined {
   return /^(?:[numkMGTPE]?|[KMGTPE]i|[eE][-+]?\d+)$/.test(match[1] ?? "") ? undefined : "unable to parse quantity's suffix";
 }
 
-function intOrStringProblem(value: Value): string | undefined {
+function validateIntOrString(value: Value): string | undefined {
   if (typeof value === "string" || (typeof value === "number" && (value | 0) === value)) return undefined;
   const number = typeof value === "number" || typeof value === "bigint" ? `number ${printJsonNumber(value)}` : jsonKind(value);
   return `json: cannot unmarshal ${number} into Go value of type int32`;
 }
 
 /** Go parses a timestamp by matching its layout part by part. */
-function timeProblem(fraction: readonly [string, RegExp]): (value: Value) => string | undefined {
+function validateTime(fraction: readonly [string, RegExp]): (value: Value) => string | undefined {
   const parts = [...dateAndTime, fraction, ["Z07:00", /^(?:Z|[+-]\d\d:\d\d)/]] as const;
   const layout = parts.map(([text]) => text).join("");
   return (value) => {
@@ -102,8 +102,8 @@ const dateAndTime: readonly (readonly [string, RegExp])[] = [
 ];
 
 const readers: ReadonlyMap<string, (value: Value) => string | undefined> = new Map([
-  ["io.k8s.apimachinery.pkg.api.resource.Quantity", quantityProblem],
-  ["io.k8s.apimachinery.pkg.util.intstr.IntOrString", intOrStringProblem],
-  ["io.k8s.apimachinery.pkg.apis.meta.v1.Time", timeProblem(["", /^(?:[.,]\d+)?/])],
-  ["io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime", timeProblem([".000000", /^[.,]\d{6}(?!\d)/])],
+  ["io.k8s.apimachinery.pkg.api.resource.Quantity", validateQuantity],
+  ["io.k8s.apimachinery.pkg.util.intstr.IntOrString", validateIntOrString],
+  ["io.k8s.apimachinery.pkg.apis.meta.v1.Time", validateTime(["", /^(?:[.,]\d+)?/])],
+  ["io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime", validateTime([".000000", /^[.,]\d{6}(?!\d)/])],
 ]);

@@ -7,15 +7,18 @@ import { printJsonString } from "../fieldpath/json.ts";
 import type { ManagerIdentity } from "./model.ts";
 
 /** The JSON key under which the API server tracks a manager. Apply entries omit the API version. */
-export function identityText({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
+export function serializeIdentity({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
   const version = operation === "Update" ? apiVersion : "";
   const all =
-    member("manager", manager) + member("operation", operation) + member("apiVersion", version) + member("subresource", subresource);
+    printMember("manager", manager) +
+    printMember("operation", operation) +
+    printMember("apiVersion", version) +
+    printMember("subresource", subresource);
   return `{${all.slice(1)}}`;
 }
 
 /** Prints a JSON member with a leading comma, or nothing for an empty value. */
-function member(key: string, value: string): string {
+function printMember(key: string, value: string): string {
   return value === "" ? "" : `,"${key}":${printJsonString(value, true)}`;
 }
 

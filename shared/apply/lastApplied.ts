@@ -21,7 +21,7 @@ export const kubectlManager = "kubectl";
 export const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 
 /** Fields that an apply as `kubectl` may take from others without force; undefined where the annotation is of no use. */
-export function fieldsOfLastApplied(live: Value, apiVersion: string, type: SchemaType): FieldSet | undefined {
+export function readLastAppliedFields(live: Value, apiVersion: string, type: SchemaType): FieldSet | undefined {
   const text = stringAt(live, "metadata", "annotations", lastAppliedAnnotation);
   const { value, problem } = parseJson(text ?? "");
   if (problem !== undefined || stringAt(value, "apiVersion") !== apiVersion) return undefined;
@@ -32,22 +32,22 @@ export function fieldsOfLastApplied(live: Value, apiVersion: string, type: Schem
 
 /** Updates the last-applied annotation from the applied configuration, if the object has one. */
 export function renewLastApplied(object: Value, config: Value): Value {
-  const annotations = annotationsOf(object);
+  const annotations = readAnnotations(object);
   if ((annotations?.get(lastAppliedAnnotation) ?? "") === "") return object;
-  const renewed = new Map(annotations).set(lastAppliedAnnotation, lastAppliedText(config));
+  const renewed = new Map(annotations).set(lastAppliedAnnotation, serializeLastApplied(config));
   if (areTooLong(renewed)) renewed.delete(lastAppliedAnnotation);
   return withAnnotations(object, renewed);
 }
 
 /** Serializes an object for its last-applied annotation. */
-export function lastAppliedText(object: Value): string {
-  const annotations = annotationsOf(object);
+export function serializeLastApplied(object: Value): string {
+  const annotations = readAnnotations(object);
   annotations?.delete(lastAppliedAnnotation);
   return `${printStandardJson(withAnnotations(object, annotations))}\n`;
 }
 
 /** Reads annotations as Go does: null becomes "", and any other non-string value discards them all. */
-export function annotationsOf(object: Value): Map<string, string> | undefined {
+export function readAnnotations(object: Value): Map<string, string> | undefined {
   const annotations = valueAt(object, "metadata", "annotations");
   if (!isMap(annotations)) return undefined;
   const texts = new Map<string, string>();
@@ -72,7 +72,7 @@ export function withAnnotations(object: Value, annotations: ReadonlyMap<string, 
 export function withoutLastApplied(object: Value): Value {
   const annotations = valueAt(object, "metadata", "annotations");
   if (!isMap(annotations) || !annotations.has(lastAppliedAnnotation)) return object;
-  const left = annotationsOf(object);
+  const left = readAnnotations(object);
   left?.delete(lastAppliedAnnotation);
   return withAnnotations(object, left?.size === 0 ? undefined : left);
 }

@@ -24,7 +24,7 @@ export function withoutManagedFields(object: Value): Value {
 }
 
 /** Validates a live object against its type, allowing duplicate list keys. */
-export function liveProblems(object: Value, type: SchemaType): readonly Problem[] {
+export function validateLiveObject(object: Value, type: SchemaType): readonly Problem[] {
   if (!isMap(object)) return validate(object, type, { allowDuplicates: true });
   const known = checked.get(object);
   if (known !== undefined && known.type.schema === type.schema && known.type.type === type.type) return known.problems;
@@ -34,7 +34,7 @@ export function liveProblems(object: Value, type: SchemaType): readonly Problem[
 }
 
 /** Restores the given subtrees from `live`, as an endpoint does for fields that it does not write. */
-export function withReset(object: Value, live: Value, resetFields: FieldSet): Value {
+export function restoreResetFields(object: Value, live: Value, resetFields: FieldSet): Value {
   let reset = object;
   for (const path of pathsOf(resetFields)) reset = resetAt(reset, live, path);
   return reset;

@@ -9,7 +9,7 @@ import { parseJson } from "../fieldpath/json.ts";
 import { quote } from "../fieldpath/printPath.ts";
 import { emptySet, type FieldSet } from "../fieldpath/set.ts";
 import { isList, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { identityText } from "./identity.ts";
+import { serializeIdentity } from "./identity.ts";
 import type { ManagedFieldsEntry } from "./model.ts";
 
 /** The entries of an object, and why some could not be decoded. */
@@ -26,7 +26,7 @@ export function decodeManagedFields(object: Value): {
   for (const [index, item] of list.entries()) {
     const answer = decodeEntry(item, index, elements);
     if (typeof answer === "string") problems.push(answer);
-    else byManager.set(identityText(answer), answer);
+    else byManager.set(serializeIdentity(answer), answer);
   }
   return { entries: [...byManager.values()], problems };
 }

@@ -28,7 +28,7 @@ export interface OtherVersions {
 }
 
 /** Whether conflicts with a manager at another API version can be predicted for these fields, and if not, why. */
-export function certaintyAbout(entry: ManagedFieldsEntry, touched: FieldSet, versions: OtherVersions): Certainty {
+export function getCertaintyAcrossVersions(entry: ManagedFieldsEntry, touched: FieldSet, versions: OtherVersions): Certainty {
   const { manager, apiVersion } = entry;
   const recorded = `${manager} was recorded at ${apiVersion}`;
   const type = versions.typeAt(apiVersion);
@@ -37,8 +37,8 @@ export function certaintyAbout(entry: ManagedFieldsEntry, touched: FieldSet, ver
   }
   if (isEmpty(touched)) return { kind: "certain" };
   if (type === undefined) return { kind: "serverDecides", reason: `${recorded}, whose schema is not known` };
-  const here: Rendering = { type: versions.type, object: versions.live };
-  const there: Rendering = { type, object: versions.liveAt?.get(apiVersion) };
+  const here: ObjectAtVersion = { type: versions.type, object: versions.live };
+  const there: ObjectAtVersion = { type, object: versions.liveAt?.get(apiVersion) };
   const same = (set: FieldSet, whenAbsent: boolean): boolean =>
     [...pathsOf(set)].every((path) => isSameField(path, here, there, whenAbsent));
   // A touched field may not exist yet, but an owned field that is absent could be converted from any other field.
@@ -64,12 +64,12 @@ function isPartOf(part: Value, whole: Value | undefined): boolean {
 }
 
 /** The object at one API version; `object` is undefined if it was not read at that version. */
-interface Rendering {
+interface ObjectAtVersion {
   readonly type: SchemaType;
   readonly object: Value | undefined;
 }
 
-function isSameField(path: FieldPath, here: Rendering, there: Rendering, whenAbsent: boolean): boolean {
+function isSameField(path: FieldPath, here: ObjectAtVersion, there: ObjectAtVersion, whenAbsent: boolean): boolean {
   let [a, b]: [SchemaType | undefined, SchemaType | undefined] = [here.type, there.type];
   if (!isMergedAlike(resolve(a), resolve(b))) return false;
   for (const element of path) {

@@ -9,23 +9,23 @@
 import { compareNames } from "../fieldpath/compare.ts";
 import { difference, type FieldSet, isEmpty, pathsOf, union } from "../fieldpath/set.ts";
 import { printProblems } from "../typed/problem.ts";
-import { acceptedOutcome } from "./acceptedOutcome.ts";
-import { conflictMessage } from "./conflictText.ts";
-import { refusalOfNull } from "./forbiddenNull.ts";
-import { fieldsOfLastApplied, kubectlManager } from "./lastApplied.ts";
-import { liveProblems, withReset } from "./liveObject.ts";
+import { buildAcceptedOutcome } from "./acceptedOutcome.ts";
+import { formatConflictMessage } from "./conflictText.ts";
+import { refuseForbiddenNull } from "./forbiddenNull.ts";
+import { kubectlManager, readLastAppliedFields } from "./lastApplied.ts";
+import { restoreResetFields, validateLiveObject } from "./liveObject.ts";
 import type { ApplyOutcome, ApplyRequest, Conflict, ManagerIdentity } from "./model.ts";
-import { certaintyAbout } from "./otherVersions.ts";
+import { getCertaintyAcrossVersions } from "./otherVersions.ts";
 import { type PreparedApply, prepareApply } from "./prepareApply.ts";
-import { refusalBeforeMerge, refusalOfValue, staleObject } from "./refusals.ts";
-import { apply, type WriteOutcome, type Written } from "./updater.ts";
+import { checkBeforeMerge, refuseStaleObject, refuseUnreadableValue } from "./refusals.ts";
+import { apply, type WriteOutcome, type WriteResult } from "./updater.ts";
 
 /** The server's answer to an apply. */
 export function predictApply(request: ApplyRequest): ApplyOutcome {
-  const refusal = refusalBeforeMerge(request);
+  const refusal = checkBeforeMerge(request);
   if (refusal !== undefined) return refusal;
   const { live, type } = request;
-  const unfit = live === undefined ? [] : liveProblems(live.object, type);
+  const unfit = live === undefined ? [] : validateLiveObject(live.object, type);
   if (unfit.length > 0)
     return { verdict: "undecided", reasons: [`the live object does not fit the schema: ${printProblems(unfit)}`], conflicts: [] };
 
@@ -33,28 +33,28 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
   const outcome = asKubectl(request, prepared, apply(prepared.write, request.force));
   if (outcome.kind === "failed") return { verdict: "refused", code: 500, message: outcome.message };
   const converts = [...prepared.entries.values()].some((entry) => entry.apiVersion !== prepared.write.apiVersion);
-  const unreadable = prepared.builtIn ? refusalOfValue(request, converts) : undefined;
+  const unreadable = prepared.builtIn ? refuseUnreadableValue(request, converts) : undefined;
   if (unreadable !== undefined && converts) return unreadable;
   const conflicts = outcome.kind === "conflict" ? listConflicts(prepared, outcome.conflicts) : [];
-  const doubts = doubtsAbout(request, prepared, outcome.touched);
+  const doubts = listUncertainEntries(request, prepared, outcome.touched);
   if (doubts.size > 0) {
     return { verdict: "undecided", reasons: [...doubts.values()], conflicts: conflicts.filter(({ manager }) => !doubts.has(manager)) };
   }
-  const stored = (written: Written): ApplyOutcome =>
+  const stored = (written: WriteResult): ApplyOutcome =>
     unreadable ??
-    staleObject(request) ??
+    refuseStaleObject(request) ??
     (prepared.builtIn
       ? undefined
-      : refusalOfNull(withReset(written.object, prepared.write.live, request.resetFields), prepared.write.live, type)) ??
-    acceptedOutcome(request, prepared, written);
+      : refuseForbiddenNull(restoreResetFields(written.object, prepared.write.live, request.resetFields), prepared.write.live, type)) ??
+    buildAcceptedOutcome(request, prepared, written);
   if (outcome.kind === "written") return stored(outcome);
-  return { verdict: "conflict", message: conflictMessage(conflicts), conflicts, forced: () => stored(outcome.forced()) };
+  return { verdict: "conflict", message: formatConflictMessage(conflicts), conflicts, forced: () => stored(outcome.forced()) };
 }
 
 /** The `kubectl` manager may take fields that the last-applied annotation covers, so only other conflicts are reported. */
 function asKubectl({ live, manager, type }: ApplyRequest, { write }: PreparedApply, outcome: WriteOutcome): WriteOutcome {
   if (outcome.kind !== "conflict" || manager !== kubectlManager || live === undefined) return outcome;
-  const allowed = fieldsOfLastApplied(write.live, write.apiVersion, type);
+  const allowed = readLastAppliedFields(write.live, write.apiVersion, type);
   if (allowed === undefined) return outcome;
   const conflicts = new Map<string, FieldSet>();
   for (const [key, set] of outcome.conflicts) {
@@ -75,7 +75,7 @@ function listConflicts({ entries }: PreparedApply, conflicts: ReadonlyMap<string
 }
 
 /** The entries at other API versions whose conflicts cannot be predicted, each with the reason. */
-function doubtsAbout(
+function listUncertainEntries(
   request: ApplyRequest,
   { entries, write, builtIn }: PreparedApply,
   touched: FieldSet,
@@ -87,7 +87,7 @@ function doubtsAbout(
     if (entry.apiVersion === write.apiVersion) continue;
     // The server prunes the applier's dropped fields at the API version of its previous apply.
     const concerned = key === write.self ? union(touched, entry.fields) : touched;
-    const certainty = certaintyAbout(entry, concerned, versions);
+    const certainty = getCertaintyAcrossVersions(entry, concerned, versions);
     if (certainty.kind === "serverDecides") doubts.set(entry, certainty.reason);
   }
   return doubts;

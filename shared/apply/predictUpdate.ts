@@ -6,11 +6,11 @@
  */
 import { emptySet, equalSets, type FieldSet, isEmpty, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import { zeroValue } from "../schema/goFields.ts";
+import { getZeroValue } from "../schema/goFields.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { capManagers } from "./capManagers.ts";
-import { identityText } from "./identity.ts";
-import { liveProblems, withoutManagedFields } from "./liveObject.ts";
+import { serializeIdentity } from "./identity.ts";
+import { validateLiveObject, withoutManagedFields } from "./liveObject.ts";
 import { decodeManagedFields, sortEntries } from "./managedFields.ts";
 import type { DecodedObject, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 import { writeFilter } from "./resetFields.ts";
@@ -34,18 +34,18 @@ export interface UpdateRequest {
 /** The managedFields after the write, in the server's order. */
 export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEntry[] {
   const { live, object, type, subresource } = request;
-  const recorded = recordsToStartFrom(request);
+  const recorded = chooseInitialEntries(request);
   if (live !== undefined && recorded.length === 0) return [];
   // If the server cannot compute ownership for a write, it keeps the stored managedFields.
-  if ([live?.object ?? null, object].some((value) => liveProblems(value, type).length > 0)) return live?.managedFields ?? [];
+  if ([live?.object ?? null, object].some((value) => validateLiveObject(value, type).length > 0)) return live?.managedFields ?? [];
   const apiVersion = stringAt(object, "apiVersion") ?? "";
   const kind = stringAt(object, "kind") ?? "";
-  const entries = new Map(recorded.map((entry) => [identityText(entry), entry]));
+  const entries = new Map(recorded.map((entry) => [serializeIdentity(entry), entry]));
   const owners = new Map<string, OwnedSet>();
   for (const [key, entry] of entries) {
     owners.set(key, { set: entry.fields, apiVersion: entry.apiVersion, applied: entry.operation === "Apply" });
   }
-  const before = live === undefined ? zeroValue(type) : withoutManagedFields(live.object);
+  const before = live === undefined ? getZeroValue(type) : withoutManagedFields(live.object);
   const filter = writeFilter(kind, subresource, request.resetFields);
   // Treat the writer's existing entry as a separate manager until the end, so that only actual changes update its timestamp.
   const outcome = update({ live: before, object: withoutManagedFields(object), type, apiVersion, owners, self: currentOperation, filter });
@@ -59,7 +59,7 @@ export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEnt
   const taken = stripMeta(outcome.owners.get(currentOperation)?.set ?? emptySet);
   if (!isEmpty(taken)) {
     const self: ManagerIdentity = { manager: request.manager || "unknown", operation: "Update", apiVersion, subresource };
-    const key = identityText(self);
+    const key = serializeIdentity(self);
     records.set(key, { ...self, time: request.time, fields: union(taken, records.get(key)?.fields ?? emptySet) });
   }
   return sortEntries(capManagers([...records.values()]));
@@ -72,7 +72,7 @@ const currentOperation = "current-operation";
  * The managedFields that the server starts from: the live object's for a subresource, otherwise those in the request if they can be
  * decoded. Sending an empty list clears them.
  */
-function recordsToStartFrom({ live, object, subresource }: UpdateRequest): readonly ManagedFieldsEntry[] {
+function chooseInitialEntries({ live, object, subresource }: UpdateRequest): readonly ManagedFieldsEntry[] {
   const stored = live === undefined || live.problems.length > 0 ? [] : live.managedFields;
   if (subresource !== "") return stored;
   const sent = valueAt(object, "metadata", "managedFields");

@@ -5,9 +5,9 @@
  */
 import { emptySet, isEmpty } from "../fieldpath/set.ts";
 import { stringAt, type Value } from "../fieldpath/value.ts";
-import { bundledKind } from "../schema/bundled.ts";
-import { zeroValue } from "../schema/goFields.ts";
-import { identityText, isOfGroup } from "./identity.ts";
+import { findBundledKind } from "../schema/bundled.ts";
+import { getZeroValue } from "../schema/goFields.ts";
+import { isOfGroup, serializeIdentity } from "./identity.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import type { ApplyRequest, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 import { writeFilter } from "./resetFields.ts";
@@ -29,16 +29,16 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   const kind = stringAt(config, "kind") ?? "";
   const self: ManagerIdentity = { manager: request.manager || "unknown", operation: "Apply", apiVersion, subresource };
-  const builtIn = bundledKind(apiVersion, kind) !== undefined;
-  const live = request.live === undefined ? zeroValue(type) : withoutManagedFields(request.live.object);
+  const builtIn = findBundledKind(apiVersion, kind) !== undefined;
+  const live = request.live === undefined ? getZeroValue(type) : withoutManagedFields(request.live.object);
   const filter = writeFilter(kind, subresource, request.resetFields);
-  const recorded = recordedEntries(request, live, { apiVersion, builtIn, filter });
-  const entries = new Map(recorded.map((entry) => [identityText(entry), entry]));
+  const recorded = listKnownEntries(request, live, { apiVersion, builtIn, filter });
+  const entries = new Map(recorded.map((entry) => [serializeIdentity(entry), entry]));
   const owners = new Map<string, OwnedSet>();
   for (const [key, { fields, apiVersion: version, operation }] of entries) {
     owners.set(key, { set: fields, apiVersion: version, applied: operation === "Apply" });
   }
-  const write = { live, object: withoutManagedFields(config), type, apiVersion, typeAt, owners, self: identityText(self), filter };
+  const write = { live, object: withoutManagedFields(config), type, apiVersion, typeAt, owners, self: serializeIdentity(self), filter };
   return { write, self, entries, builtIn };
 }
 
@@ -53,10 +53,10 @@ interface Target {
  * Drops entries of versions that the server no longer knows, if it did not reject them, and a built-in kind's entries from another API
  * group (events have two).
  */
-function recordedEntries(request: ApplyRequest, live: Value, target: Target): readonly ManagedFieldsEntry[] {
+function listKnownEntries(request: ApplyRequest, live: Value, target: Target): readonly ManagedFieldsEntry[] {
   const recorded = request.live?.managedFields ?? [];
   if (request.live === undefined) return [];
-  if (recorded.length === 0) return beforeFirstApply(request, live, target);
+  if (recorded.length === 0) return createBeforeFirstApplyEntry(request, live, target);
   return recorded.filter(
     (entry) => request.versions?.includes(entry.apiVersion) !== false && (!target.builtIn || isOfGroup(entry, target.apiVersion)),
   );
@@ -66,10 +66,14 @@ function recordedEntries(request: ApplyRequest, live: Value, target: Target): re
  * The entry that the API server creates on the first apply to an object without managedFields. It owns all existing fields, except those
  * that a built-in Go type always writes.
  */
-function beforeFirstApply({ type, subresource, time }: ApplyRequest, live: Value, target: Target): readonly ManagedFieldsEntry[] {
+function createBeforeFirstApplyEntry(
+  { type, subresource, time }: ApplyRequest,
+  live: Value,
+  target: Target,
+): readonly ManagedFieldsEntry[] {
   const { apiVersion, filter } = target;
   const manager = "before-first-apply";
-  const outcome = update({ live: zeroValue(type), object: live, type, apiVersion, owners: new Map(), self: manager, filter });
+  const outcome = update({ live: getZeroValue(type), object: live, type, apiVersion, owners: new Map(), self: manager, filter });
   const owned = outcome.kind === "written" ? outcome.owners.get(manager)?.set : undefined;
   const fields = stripMeta(owned ?? emptySet);
   return isEmpty(fields) ? [] : [{ manager, operation: "Update", apiVersion, subresource, time, fields }];

@@ -24,7 +24,7 @@ export function compareQuantities(a: string, b: string): number | undefined {
  * The canonical form that the API server stores: "1" for "1000m", "1536Mi" for "1.5Gi". Binary suffixes stay binary. Undefined if the
  * quantity is invalid, would be rounded, or is too large for any suffix.
  */
-export function storedQuantity(text: string): string | undefined {
+export function toCanonicalQuantity(text: string): string | undefined {
   const amount = parse(text);
   if (amount === undefined || isKept(text)) return amount && text;
   if (amount.digits === 0n) return "0";

@@ -6,10 +6,10 @@
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { has } from "../fieldpath/set.ts";
 import { isList, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import { printProblems } from "../typed/problem.ts";
 import { validate } from "../typed/validate.ts";
-import { unreadableValues } from "./goValues.ts";
+import { findUnreadableValues } from "./goValues.ts";
 import { isOfGroup } from "./identity.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import type { ApplyOutcome, ApplyRequest } from "./model.ts";
@@ -17,7 +17,7 @@ import type { ApplyOutcome, ApplyRequest } from "./model.ts";
 type Refusal = Extract<ApplyOutcome, { verdict: "refused" }>;
 
 /** Checks in the server's order: undecodable entries, managedFields in the manifest, schema errors, removed API versions. */
-export function refusalBeforeMerge(request: ApplyRequest): Refusal | undefined {
+export function checkBeforeMerge(request: ApplyRequest): Refusal | undefined {
   const { live, config, type } = request;
   const [undecodable] = live?.problems ?? [];
   if (undecodable !== undefined) return refuse(500, `failed to decode managed fields: ${undecodable}`);
@@ -27,24 +27,28 @@ export function refusalBeforeMerge(request: ApplyRequest): Refusal | undefined {
   if (first !== undefined) {
     return { ...refuse(500, `failed to create typed patch object (${describe(request)}): ${printProblems(problems)}`), path: first.path };
   }
-  return refusalOfVersions(request);
+  return refuseUnconvertible(request);
 }
 
 /**
  * Rejects a value that the Go type of a built-in kind cannot read. Where entries at another version make the server convert, it finds this
  * out before it looks for conflicts.
  */
-export function refusalOfValue(request: ApplyRequest, converts: boolean): Refusal | undefined {
-  const [found] = unreadableValues(request.config, request.type);
+export function refuseUnreadableValue(request: ApplyRequest, converts: boolean): Refusal | undefined {
+  const [found] = findUnreadableValues(request.config, request.type);
   if (found === undefined) return undefined;
-  const { groupVersion, kind } = kindOf(request.config);
+  const { groupVersion, kind } = formatGroupVersionKind(request.config);
   const what = converts ? "" : ` (${describe(request)}) to proper version`;
   const message = `failed to convert new object${what}: unable to convert unstructured object to ${groupVersion}, Kind=${kind}: ${found.reason}`;
   return { ...refuse(500, message), path: found.path };
 }
 
 /** Rejects a manifest that has no name, or whose uid or resourceVersion does not match the live object. */
-export function staleObject({ live, config, resetFields }: Pick<ApplyRequest, "live" | "config" | "resetFields">): Refusal | undefined {
+export function refuseStaleObject({
+  live,
+  config,
+  resetFields,
+}: Pick<ApplyRequest, "live" | "config" | "resetFields">): Refusal | undefined {
   const name = stringAt(live?.object, "metadata", "name") ?? stringAt(config, "metadata", "name") ?? "";
   if (name === "") return refuse(400, "the name of the object was undeterminable: name must be provided");
   const named = { apiVersion: stringAt(config, "apiVersion") ?? "", kind: stringAt(config, "kind") ?? "", name };
@@ -52,17 +56,17 @@ export function staleObject({ live, config, resetFields }: Pick<ApplyRequest, "l
   const version = stringAt(config, "metadata", "resourceVersion") ?? "";
   if (live === undefined) {
     const reason = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
-    return uid === "" ? undefined : refuse(409, unfulfilled(named, reason));
+    return uid === "" ? undefined : refuse(409, formatPreconditionError(named, reason));
   }
   if (version !== "" && version !== stringAt(live.object, "metadata", "resourceVersion")) {
-    return refuse(409, unfulfilled(named, modified));
+    return refuse(409, formatPreconditionError(named, modified));
   }
   if (uid === "" || uid === stringAt(live.object, "metadata", "uid") || has(resetFields, fieldPath("metadata"))) return undefined;
-  return refuse(422, invalidObject(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`));
+  return refuse(422, formatInvalidObjectError(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`));
 }
 
 /** The server's error message for an object that fails validation. */
-export function invalidObject(object: Value, reasons: string): string {
+export function formatInvalidObjectError(object: Value, reasons: string): string {
   const [kind, name] = [stringAt(object, "kind") ?? "", stringAt(object, "metadata", "name") ?? ""];
   return `${kind}${dotGroup(stringAt(object, "apiVersion") ?? "")} "${name}" is invalid: ${reasons}`;
 }
@@ -77,13 +81,13 @@ interface NamedObject {
 }
 
 /** The server's error message for a failed precondition. */
-export function unfulfilled(object: NamedObject, reason: string): string {
-  return `Operation cannot be fulfilled on ${resourceOf(object)} "${object.name}": ${reason}`;
+export function formatPreconditionError(object: NamedObject, reason: string): string {
+  return `Operation cannot be fulfilled on ${getResourceName(object)} "${object.name}": ${reason}`;
 }
 
 /** The qualified resource name, "deployments.apps". Custom kinds are assumed to have a regular plural. */
-export function resourceOf({ apiVersion, kind }: Omit<NamedObject, "name">): string {
-  return `${bundledKind(apiVersion, kind)?.resource ?? `${kind.toLowerCase()}s`}${dotGroup(apiVersion)}`;
+export function getResourceName({ apiVersion, kind }: Omit<NamedObject, "name">): string {
+  return `${findBundledKind(apiVersion, kind)?.resource ?? `${kind.toLowerCase()}s`}${dotGroup(apiVersion)}`;
 }
 
 function dotGroup(apiVersion: string): string {
@@ -91,9 +95,9 @@ function dotGroup(apiVersion: string): string {
 }
 
 /** Entries at other API versions make the server convert the live object, which fails on duplicate keys and removed versions. */
-function refusalOfVersions({ live, config, type, versions }: ApplyRequest): Refusal | undefined {
+function refuseUnconvertible({ live, config, type, versions }: ApplyRequest): Refusal | undefined {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
-  const builtIn = bundledKind(apiVersion, stringAt(config, "kind") ?? "") !== undefined;
+  const builtIn = findBundledKind(apiVersion, stringAt(config, "kind") ?? "") !== undefined;
   // The server silently drops a built-in kind's entries from another API group.
   const others = live?.managedFields.filter((entry) => entry.apiVersion !== apiVersion && (!builtIn || isOfGroup(entry, apiVersion))) ?? [];
   if (live === undefined || others.length === 0) return undefined;
@@ -106,13 +110,13 @@ function refusalOfVersions({ live, config, type, versions }: ApplyRequest): Refu
 }
 
 /** The group, version and kind as Go prints them: "/v1" for the core group. */
-function kindOf(config: Value): { readonly groupVersion: string; readonly kind: string } {
+function formatGroupVersionKind(config: Value): { readonly groupVersion: string; readonly kind: string } {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   return { groupVersion: apiVersion.includes("/") ? apiVersion : `/${apiVersion}`, kind: stringAt(config, "kind") ?? "" };
 }
 
 function describe({ config }: ApplyRequest): string {
-  const { groupVersion, kind } = kindOf(config);
+  const { groupVersion, kind } = formatGroupVersionKind(config);
   const namespace = stringAt(config, "metadata", "namespace") ?? "";
   const name = stringAt(config, "metadata", "name") ?? "";
   return `${namespace}/${name}; ${groupVersion}, Kind=${kind}`;

@@ -13,13 +13,13 @@ export function withServerFields(object: Value, live: Value): Value {
 
 const kinds: ReadonlyMap<string, (object: ValueMap, live: ValueMap) => Value> = new Map([
   ["v1 Service", withServiceFields],
-  ["v1 Node", withCopies(networks)],
-  ["v1 PersistentVolumeClaim", withCopies(sources)],
-  ["apps/v1 DaemonSet", withGeneration],
+  ["v1 Node", restoreDerivedFields(syncPodCidrs)],
+  ["v1 PersistentVolumeClaim", restoreDerivedFields(syncDataSources)],
+  ["apps/v1 DaemonSet", keepTemplateGeneration],
 ]);
 
 /** Restores spec fields that are derived from other fields. `copies` computes their values. */
-function withCopies(copies: (spec: ValueMap) => Readonly<Record<string, Value | undefined>>) {
+function restoreDerivedFields(copies: (spec: ValueMap) => Readonly<Record<string, Value | undefined>>) {
   return (object: ValueMap, live: ValueMap): ValueMap => {
     const spec = object.get("spec");
     if (!isMap(spec)) return object;
@@ -31,19 +31,19 @@ function withCopies(copies: (spec: ValueMap) => Readonly<Record<string, Value | 
 }
 
 /** A Node's `podCIDR` mirrors the first of its `podCIDRs`. */
-function networks(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
+function syncPodCidrs(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
   const [first, all] = [spec.get("podCIDR"), spec.get("podCIDRs")];
   return { podCIDR: isList(all) ? all[0] : undefined, podCIDRs: first === undefined ? undefined : [first] };
 }
 
 /** `dataSource` and `dataSourceRef` mirror each other, unless the source is in another namespace. */
-function sources(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
+function syncDataSources(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
   const isNear = (stringAt(spec, "dataSourceRef", "namespace") ?? "") === "";
   return { dataSource: isNear ? spec.get("dataSourceRef") : undefined, dataSourceRef: spec.get("dataSource") };
 }
 
 /** Keeps the server's template generation annotation. */
-function withGeneration(object: ValueMap, live: ValueMap): ValueMap {
+function keepTemplateGeneration(object: ValueMap, live: ValueMap): ValueMap {
   const [metadata, count] = [object.get("metadata"), valueAt(live, "metadata", "annotations", generation)];
   if (!isMap(metadata) || count === undefined || valueAt(metadata, "annotations", generation) === count) return object;
   const annotations = metadata.get("annotations");

@@ -1,9 +1,9 @@
 /** Which kinds can be updated without a resourceVersion. Counterpart in Go: `AllowUnconditionalUpdate` of each registry strategy. */
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 
 export function requiresResourceVersion(apiVersion: string, kind: string): boolean {
   const [group = ""] = apiVersion.split("/");
-  return bundledKind(apiVersion, kind) === undefined || groups.includes(group) || kinds.includes(kind);
+  return findBundledKind(apiVersion, kind) === undefined || groups.includes(group) || kinds.includes(kind);
 }
 
 const groups = [

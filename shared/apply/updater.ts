@@ -48,17 +48,17 @@ export interface Write {
 
 /** `touched`: every field that the write adds, changes or removes. */
 export type WriteOutcome =
-  | Written
+  | WriteResult
   /** `forced`: the result if the writer forces the conflicts. */
   | {
       readonly kind: "conflict";
       readonly conflicts: ReadonlyMap<string, FieldSet>;
       readonly touched: FieldSet;
-      readonly forced: () => Written;
+      readonly forced: () => WriteResult;
     }
   | { readonly kind: "failed"; readonly message: string };
 
-export interface Written {
+export interface WriteResult {
   readonly kind: "written";
   readonly object: Value;
   readonly unchanged: boolean;
@@ -80,8 +80,8 @@ export function apply(write: Write, force: boolean): WriteOutcome {
 
   const comparison = compare(live, object, type);
   if (!comparison.valid) return { kind: "failed", message: incomparable(live, object, type) };
-  const { conflicts, touched, ownersAfter } = settle(filterComparison(comparison, filter), owners, self);
-  const forced = (): Written => ({ kind: "written", object, unchanged: equalValues(live, object), owners: ownersAfter(), touched });
+  const { conflicts, touched, ownersAfter } = resolveOwnership(filterComparison(comparison, filter), owners, self);
+  const forced = (): WriteResult => ({ kind: "written", object, unchanged: equalValues(live, object), owners: ownersAfter(), touched });
   return force || conflicts.size === 0 ? forced() : { kind: "conflict", conflicts, touched, forced };
 }
 
@@ -92,7 +92,7 @@ export function update(write: Write): WriteOutcome {
   if (typeof reconciled === "string") return { kind: "failed", message: reconciled };
   const comparison = compare(live, object, type);
   if (!comparison.valid) return { kind: "failed", message: incomparable(live, object, type) };
-  const { touched, ownersAfter } = settle(filterComparison(comparison, filter), reconciled, self);
+  const { touched, ownersAfter } = resolveOwnership(filterComparison(comparison, filter), reconciled, self);
   const owners = new Map(ownersAfter());
   const before = owners.get(self)?.set ?? emptySet;
   const set = filter(union(difference(before, comparison.removed), union(comparison.modified, comparison.added)));
@@ -101,7 +101,7 @@ export function update(write: Write): WriteOutcome {
   return { kind: "written", owners, touched, object, unchanged: equalValues(live, object) };
 }
 
-interface Settled {
+interface OwnershipResult {
   readonly conflicts: ReadonlyMap<string, FieldSet>;
   readonly touched: FieldSet;
   /** The owners after other managers have lost the taken and removed fields. */
@@ -109,7 +109,7 @@ interface Settled {
 }
 
 /** Computes a change's conflicts with other managers, and the resulting ownership. */
-function settle({ removed, modified, added }: Comparison, owners: Owners, self: string): Settled {
+function resolveOwnership({ removed, modified, added }: Comparison, owners: Owners, self: string): OwnershipResult {
   const changed = union(modified, added);
   const conflicts = new Map<string, FieldSet>();
   for (const [key, { set }] of owners) {
@@ -165,7 +165,7 @@ function prune(merged: Value, last: OwnedSet, now: FieldSet, owners: Iterable<Ow
   const fieldsOf = (value: Value): FieldSet => ensureNamed(fieldSetOf(value, type), type);
   const all = fieldsOf(part);
   let pruned = removeItems(part, ensureNamed(last.set, type), type);
-  for (const sets of setsByVersion(owners, last.apiVersion)) {
+  for (const sets of groupSetsByVersion(owners, last.apiVersion)) {
     const lost = difference(all, fieldsOf(pruned));
     pruned = removeItems(
       part,
@@ -178,7 +178,7 @@ function prune(merged: Value, last: OwnedSet, now: FieldSet, owners: Iterable<Ow
 }
 
 /** Groups the managers' sets by API version, starting with that of the previous apply. */
-function setsByVersion(owners: Iterable<OwnedSet>, first: string): readonly (readonly FieldSet[])[] {
+function groupSetsByVersion(owners: Iterable<OwnedSet>, first: string): readonly (readonly FieldSet[])[] {
   const byVersion = new Map<string, FieldSet[]>();
   for (const { apiVersion, set } of owners) {
     const known = byVersion.get(apiVersion);

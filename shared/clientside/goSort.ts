@@ -5,15 +5,15 @@
  */
 
 /** A less-than comparator that may be inconsistent: it can be true in both directions. */
-type Before<T> = (a: T, b: T) => boolean;
+type LessThan<T> = (a: T, b: T) => boolean;
 
 /** Sorts like `sort.Sort`. Requires `before` to be true for equal items, so that Go's all-equal partition case never occurs. */
-export function sortAsGo<T>(items: T[], before: Before<T>): void {
+export function sortAsGo<T>(items: T[], before: LessThan<T>): void {
   quickSort(items, 0, items.length, 32 - Math.clz32(items.length), before);
 }
 
 /** Sorts as `sort.SliceStable`. */
-export function sortStablyAsGo<T>(items: T[], before: Before<T>): void {
+export function sortStablyAsGo<T>(items: T[], before: LessThan<T>): void {
   let size = 20;
   for (let from = 0; from < items.length; from += size) insertionSort(items, from, Math.min(from + size, items.length), before);
   for (; size < items.length; size *= 2) {
@@ -23,12 +23,12 @@ export function sortStablyAsGo<T>(items: T[], before: Before<T>): void {
   }
 }
 
-function insertionSort<T>(items: T[], from: number, to: number, before: Before<T>): void {
+function insertionSort<T>(items: T[], from: number, to: number, before: LessThan<T>): void {
   for (let i = from + 1; i < to; i++) sink(items, i, from, before);
 }
 
 /** Moves an item towards the start as long as it belongs before its neighbour. */
-function sink<T>(items: T[], at: number, from: number, before: Before<T>): void {
+function sink<T>(items: T[], at: number, from: number, before: LessThan<T>): void {
   for (let i = at; i > from && before(items[i] as T, items[i - 1] as T); i--) swap(items, i, i - 1);
 }
 
@@ -39,7 +39,7 @@ function swap<T>(items: T[], i: number, j: number): void {
 }
 
 /** Pattern-defeating quicksort. Falls back to heapsort after `badChoices` unbalanced partitions. */
-function quickSort<T>(items: T[], start: number, end: number, badChoices: number, before: Before<T>): void {
+function quickSort<T>(items: T[], start: number, end: number, badChoices: number, before: LessThan<T>): void {
   let [from, to, left] = [start, end, badChoices];
   let balanced = true;
   let inOrder = true;
@@ -80,7 +80,7 @@ function partition<T>(
   from: number,
   to: number,
   pivot: number,
-  before: Before<T>,
+  before: LessThan<T>,
 ): { readonly middle: number; readonly inOrder: boolean } {
   swap(items, from, pivot);
   const value = items[from] as T;
@@ -98,7 +98,7 @@ function partition<T>(
 }
 
 /** Picks the median of three, or of three medians for longer lists, and counts the out-of-order pairs. */
-function choosePivot<T>(items: T[], from: number, length: number, before: Before<T>): { pivot: number; swaps: number } {
+function choosePivot<T>(items: T[], from: number, length: number, before: LessThan<T>): { pivot: number; swaps: number } {
   let swaps = 0;
   const order = (a: number, b: number): readonly [number, number] => {
     if (!before(items[b] as T, items[a] as T)) return [a, b];
@@ -118,7 +118,7 @@ function choosePivot<T>(items: T[], from: number, length: number, before: Before
 }
 
 /** Partial insertion sort: moves a few misplaced items and returns whether the range is then sorted. */
-function finishSorted<T>(items: T[], from: number, to: number, before: Before<T>): boolean {
+function finishSorted<T>(items: T[], from: number, to: number, before: LessThan<T>): boolean {
   let i = from + 1;
   for (let moved = 0; moved < 5; moved++) {
     while (i < to && !before(items[i] as T, items[i - 1] as T)) i++;
@@ -145,7 +145,7 @@ function shuffleMiddle<T>(items: T[], from: number, length: number): void {
   }
 }
 
-function heapSort<T>(items: T[], from: number, to: number, before: Before<T>): void {
+function heapSort<T>(items: T[], from: number, to: number, before: LessThan<T>): void {
   const siftDown = (start: number, end: number): void => {
     for (let root = start, child = 2 * root + 1; child < end; root = child, child = 2 * root + 1) {
       if (child + 1 < end && before(items[from + child] as T, items[from + child + 1] as T)) child++;
@@ -162,7 +162,7 @@ function heapSort<T>(items: T[], from: number, to: number, before: Before<T>): v
 }
 
 /** Merges two sorted neighbours in place: `from` … `middle` and `middle` … `to`. */
-function mergeNeighbours<T>(items: T[], from: number, middle: number, to: number, before: Before<T>): void {
+function mergeNeighbours<T>(items: T[], from: number, middle: number, to: number, before: LessThan<T>): void {
   if (middle - from === 1) {
     rotate(
       items,

@@ -5,7 +5,7 @@
  */
 import { isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { sortStablyAsGo } from "./goSort.ts";
-import { atKey, directiveKey, mergeKeyOf, type Walk } from "./patching.ts";
+import { directiveKey, findByKey, mergeKeyOf, type Walk } from "./patching.ts";
 
 /** How the items of a list are identified. */
 export interface ItemKeys {
@@ -62,7 +62,7 @@ function placesIn(walk: Walk, list: ValueList, { maps, mergeKey }: ItemKeys): Pl
     const key = keyOf(item);
     if (!places.has(key)) places.set(key, place);
   }
-  return (item) => atKey(walk, places, keyOf(item)) ?? -1;
+  return (item) => findByKey(walk, places, keyOf(item)) ?? -1;
 }
 
 function weave(others: ValueList, patched: ValueList, placeOf: PlaceOf): ValueList {

@@ -8,16 +8,16 @@ import { parseJson, printJsonNumber } from "../fieldpath/json.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { type Patched, printGo } from "./patching.ts";
-import type { Applied } from "./strategicDiff.ts";
+import type { ThreeWayInputs } from "./strategicDiff.ts";
 
 /** The object after a patch. */
-export function jsonMergeApply(current: ValueMap, patch: ValueMap): ValueMap {
+export function applyJsonMergePatch(current: ValueMap, patch: ValueMap): ValueMap {
   const result = new Map(current);
   for (const [key, part] of patch) {
     const before = result.get(key);
     if (part === null) result.delete(key);
     // A list that replaces a map keeps its nulls, unlike any other new value.
-    else if (isMap(before)) result.set(key, isMap(part) ? jsonMergeApply(before, part) : part);
+    else if (isMap(before)) result.set(key, isMap(part) ? applyJsonMergePatch(before, part) : part);
     else result.set(key, withoutNulls(part));
   }
   return result;
@@ -31,9 +31,12 @@ export function withoutNulls(value: Value): Value {
 }
 
 /** Creates a three-way JSON merge patch. */
-export function jsonMergeDiff({ original, modified, current }: Applied): Patched {
+export function createJsonMergePatch({ original, modified, current }: ThreeWayInputs): Patched {
   const wanted = inFloats(modified);
-  const patch = jsonMergeApply(partOf(diff(inFloats(original), wanted), "deletions"), partOf(diff(inFloats(current), wanted), "changes"));
+  const patch = applyJsonMergePatch(
+    partOf(diff(inFloats(original), wanted), "deletions"),
+    partOf(diff(inFloats(current), wanted), "changes"),
+  );
   const changed = fixedFields.find((path) => valueAt(patch, ...path) !== undefined);
   if (changed === undefined) return { value: patch };
   return { problem: { path: fieldPath(...changed), message: `precondition failed for: ${printGo(patch)}` } };

@@ -23,7 +23,7 @@ export function applyJsonPatch(object: Value, patch: Value): { readonly value: V
     const message = `The allowed maximum operations in a JSON patch is ${maxOperations}, got ${operations.length}`;
     return { refusal: { code: 413, message: `Request entity too large: ${message}` } };
   }
-  const work: Work = { top: new Map([["", copyOf(object)]]), copiedBytes: 0 };
+  const work: PatchState = { top: new Map([["", copyOf(object)]]), copiedBytes: 0 };
   for (const [at, operation] of operations.entries()) {
     const reason = perform(work, operation);
     if (reason !== undefined) return { refusal: failure(`operation ${at + 1}: ${reason}`) };
@@ -46,7 +46,7 @@ function failure(reason: string): PatchRefusal {
 type Draft = Exclude<Value, object> | null | Parent;
 type Parent = Draft[] | Map<string, Draft>;
 
-interface Work {
+interface PatchState {
   /** Wraps the object under an empty key, so that the root has a parent like any other value. */
   readonly top: Map<string, Draft>;
   /** The total size added by copy operations. */
@@ -54,13 +54,13 @@ interface Work {
 }
 
 /** The target of a JSON pointer, which need not exist. */
-interface Place {
+interface PointerTarget {
   readonly parent: Parent;
   readonly step: string;
 }
 
 /** Performs an operation, or says why it can't. */
-function perform(work: Work, operation: Value): string | undefined {
+function perform(work: PatchState, operation: Value): string | undefined {
   const kind = stringAt(operation, "op") ?? "";
   const path = stringAt(operation, "path");
   const from = stringAt(operation, "from") ?? "";
@@ -106,7 +106,7 @@ function cannotBe(path: string): string {
 }
 
 /** Resolves a pointer. Undefined if the parent is missing, and for the root, which cannot be added, removed or copied. */
-function placeOf({ top }: Work, path: string): Place | undefined {
+function placeOf({ top }: PatchState, path: string): PointerTarget | undefined {
   const [, ...steps] = path.split("/").map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
   const last = steps.pop();
   let parent = top.get("");
@@ -114,19 +114,19 @@ function placeOf({ top }: Work, path: string): Place | undefined {
   return last !== undefined && isParent(parent) ? { parent, step: last } : undefined;
 }
 
-function placeOrWhole(work: Work, path: string): Place | undefined {
+function placeOrWhole(work: PatchState, path: string): PointerTarget | undefined {
   return path === "" ? { parent: work.top, step: "" } : placeOf(work, path);
 }
 
 /** Reads a pointer's target: null for a missing map key, undefined for a missing list item. */
-function read(place: Place | undefined): Draft | undefined {
+function read(place: PointerTarget | undefined): Draft | undefined {
   if (place === undefined) return undefined;
   const { parent, step } = place;
   return isList(parent) ? parent[indexOf(step, parent.length)] : (parent.get(step) ?? null);
 }
 
 /** Returns whether it succeeded, as do `remove` and `replace`. */
-function insert(place: Place | undefined, value: Draft): boolean {
+function insert(place: PointerTarget | undefined, value: Draft): boolean {
   if (place === undefined) return false;
   const { parent, step } = place;
   if (!isList(parent)) parent.set(step, value);
@@ -138,13 +138,13 @@ function insert(place: Place | undefined, value: Draft): boolean {
   return true;
 }
 
-function remove(place: Place | undefined): boolean {
+function remove(place: PointerTarget | undefined): boolean {
   if (place === undefined || read(place) === undefined) return false;
   const { parent, step } = place;
   return isList(parent) ? parent.splice(indexOf(step, parent.length), 1).length > 0 : parent.delete(step);
 }
 
-function replace(place: Place | undefined, value: Draft): boolean {
+function replace(place: PointerTarget | undefined, value: Draft): boolean {
   if (place === undefined || read(place) === undefined) return false;
   const { parent, step } = place;
   if (isList(parent)) parent[indexOf(step, parent.length)] = value;

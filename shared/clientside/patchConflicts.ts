@@ -7,17 +7,17 @@ import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fie
 import type { StructField, TypeRef } from "../schema/model.ts";
 import { dropRepeated } from "./itemOrder.ts";
 import {
+  abortAsUnpredictable,
   directiveKey,
   fail,
-  giveUp,
-  goType,
+  getGoTypeName,
+  getPatchStrategy,
   itemType,
   mapType,
   printGo,
-  requiredField,
+  requireDeclaredField,
+  requireUniformItemType,
   retainKeysKey,
-  strategyOf,
-  typeOfItems,
   type Walk,
 } from "./patching.ts";
 
@@ -25,13 +25,13 @@ import {
  * Returns the patch if it agrees with other writers' changes on every field that both touch. Lists of scalars that both replace come out
  * sorted, because kubectl sorts them for the comparison.
  */
-export function withoutConflicts(walk: Walk, patch: ValueMap, others: ValueMap, type: TypeRef): ValueMap {
+export function requireNoConflicts(walk: Walk, patch: ValueMap, others: ValueMap, type: TypeRef): ValueMap {
   let result: Map<string, Value> | undefined;
   for (const [key, value] of patch) {
     const other = others.get(key);
     if (key === directiveKey || key === retainKeysKey || other === undefined) continue;
     walk.steps.push(key);
-    const compared = compareField(walk, value, other, isMap(value) || isList(value) ? requiredField(walk, type, key) : undefined);
+    const compared = compareField(walk, value, other, isMap(value) || isList(value) ? requireDeclaredField(walk, type, key) : undefined);
     walk.steps.pop();
     if (compared !== value) result = (result ?? new Map(patch)).set(key, compared);
   }
@@ -39,11 +39,11 @@ export function withoutConflicts(walk: Walk, patch: ValueMap, others: ValueMap, 
 }
 
 function compareField(walk: Walk, value: Value, other: Value, field: StructField | undefined): Value {
-  const { name: strategy } = strategyOf(walk, field?.patch);
+  const { name: strategy } = getPatchStrategy(walk, field?.patch);
   if (field !== undefined && isMap(value)) return compareMaps(walk, value, other, field.type, strategy);
   if (field === undefined || !isList(value)) return equalValues(value, other) ? value : conflict(walk);
   if (!isList(other)) return conflict(walk);
-  const maps = typeOfItems(walk, value, other) === mapType;
+  const maps = requireUniformItemType(walk, value, other) === mapType;
   if (strategy === "merge")
     return maps ? compareMergedItems(walk, value, other, itemType(walk, field), field.patch?.mergeKey ?? "") : value;
   if (value.length !== other.length) return conflict(walk);
@@ -54,14 +54,14 @@ function compareField(walk: Walk, value: Value, other: Value, field: StructField
 
 function compareMaps(walk: Walk, value: Value, other: Value, type: TypeRef, strategy: string): Value {
   if (!isMap(value) || !isMap(other) || value.get(directiveKey) !== other.get(directiveKey)) return conflict(walk);
-  return strategy === "replace" ? value : withoutConflicts(walk, value, other, type);
+  return strategy === "replace" ? value : requireNoConflicts(walk, value, other, type);
 }
 
 function compareMergedItems(walk: Walk, items: ValueList, others: ValueList, type: TypeRef, mergeKey: string): Value {
   const textOf = (item: Value): string => {
     const key = isMap(item) ? item.get(mergeKey) : undefined;
     if (key === undefined) return fail(walk, `cannot find merge key \`${mergeKey}\` in merging list element:${printGo(item)}`);
-    return `${goType(key)} ${printGo(key)}`;
+    return `${getGoTypeName(key)} ${printGo(key)}`;
   };
   // If items share a key, the last one wins.
   const last = new Map(items.map((item) => [textOf(item), item]));
@@ -76,7 +76,7 @@ function compareMergedItems(walk: Walk, items: ValueList, others: ValueList, typ
 function compareScalars(walk: Walk, items: ValueList, others: ValueList): ValueList {
   const [sorted, other] = [sortScalars(items), sortScalars(others)];
   for (let at = 0; at < sorted.length; at++) {
-    if (at >= other.length) giveUp(walk, "lists of which one repeats more than the other");
+    if (at >= other.length) abortAsUnpredictable(walk, "lists of which one repeats more than the other");
     if (sorted.items[at] !== other.items[at]) conflict(walk);
   }
   return sorted.items;

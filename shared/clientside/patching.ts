@@ -41,7 +41,7 @@ export interface Walk {
 }
 
 /** Runs a computation and converts a thrown Failure into a problem. */
-export function answered<T>(compute: () => T): Answer<T> {
+export function catchFailure<T>(compute: () => T): Answer<T> {
   try {
     return { value: compute() };
   } catch (error) {
@@ -65,7 +65,7 @@ export function fail({ steps }: Walk, message: string): never {
 }
 
 /** Aborts because the result cannot be predicted. */
-export function giveUp({ steps }: Walk, message: string): never {
+export function abortAsUnpredictable({ steps }: Walk, message: string): never {
   throw new Failure({ path: pathOf(steps), message, undecided: true });
 }
 
@@ -86,13 +86,13 @@ export interface Strategy {
 }
 
 /** A declared field; undefined where the type doesn't know the name. */
-export function declaredField({ schema }: Walk, type: TypeRef, name: string): StructField | undefined {
+export function findDeclaredField({ schema }: Walk, type: TypeRef, name: string): StructField | undefined {
   return resolveRef(schema, type)?.map?.fields.get(name);
 }
 
 /** Looks up a declared field, and fails if there is none because its patch strategy is then unknown. */
-export function requiredField(walk: Walk, type: TypeRef, name: string): StructField {
-  return declaredField(walk, type, name) ?? failUndeclared(walk, type, name);
+export function requireDeclaredField(walk: Walk, type: TypeRef, name: string): StructField {
+  return findDeclaredField(walk, type, name) ?? failUndeclared(walk, type, name);
 }
 
 export function failUndeclared(walk: Walk, { named, inlined }: TypeRef, name: string): never {
@@ -108,7 +108,7 @@ export function itemType({ schema }: Walk, { type }: StructField): TypeRef {
   return resolveRef(schema, type)?.list?.element ?? type;
 }
 
-export function strategyOf(walk: Walk, patch: PatchMeta | undefined): Strategy {
+export function getPatchStrategy(walk: Walk, patch: PatchMeta | undefined): Strategy {
   const text = patch?.strategy ?? "";
   const known = strategies.get(text);
   if (known !== undefined) return known;
@@ -127,7 +127,7 @@ const strategies: ReadonlyMap<string, Strategy> = new Map([
 ]);
 
 /** The name of a value's Go type. */
-export function goType(value: Value): string {
+export function getGoTypeName(value: Value): string {
   switch (typeof value) {
     case "string":
       return "string";
@@ -156,13 +156,13 @@ export function printGo(value: Value): string {
 }
 
 /** The one type that all items have; fails where they differ or there are none. */
-export function typeOfItems(walk: Walk, ...lists: readonly ValueList[]): string {
+export function requireUniformItemType(walk: Walk, ...lists: readonly ValueList[]): string {
   let common: string | undefined;
   for (const list of lists) {
     for (const item of list) {
-      const type = goType(item);
+      const type = getGoTypeName(item);
       if (common === undefined) {
-        if (item === null) giveUp(walk, "a list that begins with null");
+        if (item === null) abortAsUnpredictable(walk, "a list that begins with null");
         if (type === listType) fail(walk, "lists of lists are not supported");
         common = type;
       } else if (type !== common) fail(walk, `list element types are not identical: ${printGo(lists)}`);
@@ -173,27 +173,27 @@ export function typeOfItems(walk: Walk, ...lists: readonly ValueList[]): string 
 
 /** The list's merge key in an item. */
 export function mergeKeyOf(walk: Walk, item: Value, mergeKey: string): Value {
-  if (!isMap(item)) return fail(walk, `expected a ${mapType}, but received a ${goType(item)}`);
+  if (!isMap(item)) return fail(walk, `expected a ${mapType}, but received a ${getGoTypeName(item)}`);
   return (
     item.get(mergeKey) ?? (item.has(mergeKey) ? null : fail(walk, `map: ${printGo(item)} does not contain declared merge key: ${mergeKey}`))
   );
 }
 
 /** Whether two keys identify the same item. Go can't compare two maps or two lists. */
-export function sameKey(walk: Walk, a: Value | undefined, b: Value | undefined): boolean {
-  if ((isMap(a) && isMap(b)) || (isList(a) && isList(b))) giveUp(walk, incomparable);
+export function isSameKey(walk: Walk, a: Value | undefined, b: Value | undefined): boolean {
+  if ((isMap(a) && isMap(b)) || (isList(a) && isList(b))) abortAsUnpredictable(walk, incomparable);
   return a === b;
 }
 
 /** Looks up a key, emulating Go's linear search, which panics on incomparable keys. */
-export function atKey<T>(walk: Walk, all: ReadonlyMap<Value, T>, key: Value): T | undefined {
-  if (isMap(key) || isList(key)) for (const other of all.keys()) sameKey(walk, key, other);
+export function findByKey<T>(walk: Walk, all: ReadonlyMap<Value, T>, key: Value): T | undefined {
+  if (isMap(key) || isList(key)) for (const other of all.keys()) isSameKey(walk, key, other);
   return all.get(key);
 }
 
 /** Returns the key if Go can hash it, and aborts otherwise. */
-export function hashable(walk: Walk, key: Value): Value {
-  return isMap(key) || isList(key) ? giveUp(walk, incomparable) : key;
+export function requireHashable(walk: Walk, key: Value): Value {
+  return isMap(key) || isList(key) ? abortAsUnpredictable(walk, incomparable) : key;
 }
 
 const incomparable = "a map or a list as the key of an item";

@@ -9,15 +9,16 @@ import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
 import { arrange, dropRepeated, type ItemKeys } from "./itemOrder.ts";
 import {
   type Answer,
-  answered,
-  atKey,
+  abortAsUnpredictable,
+  catchFailure,
   deletionPrefix,
   directiveKey,
   fail,
   failAgain,
-  giveUp,
-  goType,
-  hashable,
+  findByKey,
+  getGoTypeName,
+  getPatchStrategy,
+  isSameKey,
   itemType,
   listType,
   mapType,
@@ -25,21 +26,20 @@ import {
   orderPrefix,
   type Patched,
   printGo,
-  requiredField,
+  requireDeclaredField,
+  requireHashable,
+  requireUniformItemType,
   retainKeysKey,
-  sameKey,
-  strategyOf,
-  typeOfItems,
   type Walk,
 } from "./patching.ts";
 
 /** The object after the patch. */
-export function strategicApply(current: ValueMap, patch: ValueMap, { schema, type }: SchemaType): Patched {
-  return answered(() => {
+export function applyStrategicPatch(current: ValueMap, patch: ValueMap, { schema, type }: SchemaType): Patched {
+  return catchFailure(() => {
     const walk: Merge = { schema, steps: [], ofPatches: false, bothWays: 0, unsure: [] };
     const merged = mergeMap(walk, current, patch, type);
     const [place] = walk.unsure;
-    return place === undefined ? merged : giveUp(place, "one list with changes and with items to delete");
+    return place === undefined ? merged : abortAsUnpredictable(place, "one list with changes and with items to delete");
   });
 }
 
@@ -104,7 +104,7 @@ function retainKeys(walk: Merge, merged: Map<string, Value>, patch: ValueMap, re
   }
   const malformed = "invalid patch format of retainKeys";
   if (!isList(retained)) fail(walk, malformed);
-  const names = new Set(retained.map((name) => hashable(walk, name)));
+  const names = new Set(retained.map((name) => requireHashable(walk, name)));
   for (const [key, value] of patch) {
     if (value !== null && !isInstruction(key) && !names.has(key)) fail(walk, malformed);
   }
@@ -125,7 +125,7 @@ function mergeOrderedLists(walk: Merge, merged: Map<string, Value>, patch: Value
     const items = asList(walk, order);
     const name = listName(key, orderPrefix) ?? fail(walk, malformed);
     walk.steps.push(name);
-    const list = mergeOrderedList(walk, merged.get(name), patch.get(name), items, requiredField(walk, type, name));
+    const list = mergeOrderedList(walk, merged.get(name), patch.get(name), items, requireDeclaredField(walk, type, name));
     walk.steps.pop();
     if (list === undefined) continue;
     merged.set(name, list);
@@ -143,7 +143,7 @@ function mergeOrderedList(
 ): ValueList | undefined {
   const old = current === undefined ? [] : asList(walk, current);
   const changes = patch === undefined ? [] : asList(walk, patch);
-  const { name: strategy } = strategyOf(walk, field.patch);
+  const { name: strategy } = getPatchStrategy(walk, field.patch);
   const mergeKey = field.patch?.mergeKey ?? "";
   checkOrder(walk, changes, order, mergeKey);
   let list = { merged: old, live: old };
@@ -152,8 +152,8 @@ function mergeOrderedList(
   else if (patch !== undefined) list = { merged: changes, live: old };
   else if (current === undefined) return undefined;
   // Without a merge key Go looks the items themselves up.
-  if (mergeKey === "") for (const item of [...order, ...list.merged]) hashable(walk, item);
-  const maps = typeOfItems(walk, old, changes) === mapType;
+  if (mergeKey === "") for (const item of [...order, ...list.merged]) requireHashable(walk, item);
+  const maps = requireUniformItemType(walk, old, changes) === mapType;
   return arrange(walk, list.merged, order, list.live, { maps, mergeKey });
 }
 
@@ -162,11 +162,11 @@ function checkOrder(walk: Merge, changes: ValueList, order: ValueList, mergeKey:
   if (changes.length === 0 || order.length === 0) return;
   let at = 0;
   for (const item of changes) {
-    if (mergeKey !== "" && !isMap(item)) fail(walk, `expected a ${mapType}, but received a ${goType(item)}`);
+    if (mergeKey !== "" && !isMap(item)) fail(walk, `expected a ${mapType}, but received a ${getGoTypeName(item)}`);
     const directive = isMap(item) ? item.get(directiveKey) : undefined;
     // Directives other than delete count as missing from the order, unless order entries remain.
     if ((mergeKey !== "" && directive === "delete") || (directive !== undefined && at < order.length)) continue;
-    while (at < order.length && !sameKey(walk, keyOf(walk, item, mergeKey), keyOf(walk, order[at] as Value, mergeKey))) at++;
+    while (at < order.length && !isSameKey(walk, keyOf(walk, item, mergeKey), keyOf(walk, order[at] as Value, mergeKey))) at++;
     if (at++ >= order.length) {
       fail(walk, `The order in patch list:\n${printGo(changes)}\n doesn't match ${orderPrefix} list:\n${printGo(order)}\n`);
     }
@@ -187,7 +187,7 @@ function listName(key: string, prefix: string): string | undefined {
 }
 
 function asList(walk: Merge, value: Value): ValueList {
-  return isList(value) ? value : fail(walk, `expected a ${listType}, but received a ${goType(value)}`);
+  return isList(value) ? value : fail(walk, `expected a ${listType}, but received a ${getGoTypeName(value)}`);
 }
 
 /** Deletes scalars from a list. If the patch also changes the list, Go may do the two in either order. */
@@ -206,7 +206,7 @@ function deleteItems(
     return list;
   }
   const inOrder = (deletesFirst: boolean): Answer<Value | undefined> =>
-    answered(() => {
+    catchFailure(() => {
       const twice = { ...walk, steps: [...walk.steps], bothWays: walk.bothWays + 1 };
       const halfway = mergeField(twice, list, name, deletesFirst ? deleted : changes, type, deletesFirst);
       return mergeField(twice, halfway, name, deletesFirst ? changes : deleted, type, !deletesFirst);
@@ -232,11 +232,11 @@ function mergeField(walk: Merge, old: Value | undefined, name: string, patch: Va
   if (patch === null) return walk.ofPatches ? null : undefined;
   const dropNulls = !walk.ofPatches;
   if (old === undefined) return deletes ? undefined : taken(patch, dropNulls);
-  if (goType(old) !== goType(patch)) return deletes ? old : taken(patch, dropNulls);
+  if (getGoTypeName(old) !== getGoTypeName(patch)) return deletes ? old : taken(patch, dropNulls);
   if (!isMap(patch) && !isList(patch)) return patch;
   walk.steps.push(name);
-  const field = requiredField(walk, type, name);
-  const { name: strategy } = strategyOf(walk, field.patch);
+  const field = requireDeclaredField(walk, type, name);
+  const { name: strategy } = getPatchStrategy(walk, field.patch);
   let merged: Value = patch;
   if (isMap(old) && isMap(patch)) {
     if (strategy !== "replace") merged = mergeMap(walk, old, patch, field.type);
@@ -271,7 +271,7 @@ function taken(value: Value, dropNulls: boolean): Value | undefined {
 function withoutItems(walk: Merge, list: ValueList, deleted: ValueList, type: TypeRef, mergeKey: string): ValueList {
   if (list.length === 0 && deleted.length === 0) return list;
   // Go merges maps in a deletion list instead of deleting them.
-  if (typeOfItems(walk, list, deleted) === mapType) return mergeList(walk, list, deleted, type, mergeKey).merged;
+  if (requireUniformItemType(walk, list, deleted) === mapType) return mergeList(walk, list, deleted, type, mergeKey).merged;
   const gone = new Set(deleted);
   return list.filter((item) => !gone.has(item));
 }
@@ -284,7 +284,7 @@ interface MergedList {
 
 function mergeList(walk: Merge, old: ValueList, patch: ValueList, type: TypeRef, mergeKey: string): MergedList {
   if (old.length === 0 && patch.length === 0) return { merged: old, live: old };
-  const keys: ItemKeys = { maps: typeOfItems(walk, old, patch) === mapType, mergeKey };
+  const keys: ItemKeys = { maps: requireUniformItemType(walk, old, patch) === mapType, mergeKey };
   if (!keys.maps) return mergeScalars(walk, old, patch, keys);
   if (mergeKey === "") fail(walk, "cannot merge lists without merge key for struct");
   return mergeItems(walk, old, patch as readonly ValueMap[], type, keys);
@@ -316,7 +316,7 @@ function mergeItems(walk: Merge, old: ValueList, patch: readonly ValueMap[], typ
   const before = rest.length;
   for (const item of changes) {
     const key = mergeKeyOf(walk, item, mergeKey);
-    const place = atKey(walk, places, key);
+    const place = findByKey(walk, places, key);
     if (place === undefined) {
       note(item, rest.length);
       rest.push(item);
@@ -369,7 +369,7 @@ function withoutDeleted(
   const room: Value[] = [];
   let last = list.length - 1;
   for (const key of deleted) {
-    for (const place of atKey(walk, placesOf, key) ?? []) {
+    for (const place of findByKey(walk, placesOf, key) ?? []) {
       room.push(list[last] as Value);
       gone.add(place);
       while (gone.has(last)) last--;

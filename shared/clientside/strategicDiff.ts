@@ -8,30 +8,30 @@ import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fie
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
 import { sortAsGo } from "./goSort.ts";
 import { dropRepeated, sortBy } from "./itemOrder.ts";
-import { withoutConflicts } from "./patchConflicts.ts";
+import { requireNoConflicts } from "./patchConflicts.ts";
 import {
-  answered,
-  declaredField,
+  catchFailure,
   deletionPrefix,
   directiveKey,
   fail,
   failUndeclared,
+  findDeclaredField,
+  getPatchStrategy,
+  isSameKey,
   itemType,
   mapType,
   mergeKeyOf,
   orderPrefix,
   type Patched,
   printGo,
+  requireUniformItemType,
   retainKeysKey,
-  sameKey,
-  strategyOf,
-  typeOfItems,
   type Walk,
 } from "./patching.ts";
 import { mergePatches } from "./strategicApply.ts";
 
 /** The inputs of a three-way diff. */
-export interface Applied {
+export interface ThreeWayInputs {
   /** The last-applied configuration; empty if there is none. */
   readonly original: ValueMap;
   /** The manifest. */
@@ -41,15 +41,19 @@ export interface Applied {
 }
 
 /** Creates the patch. Without `overwrite`, it fails if live changes conflict with the manifest's. */
-export function strategicDiff({ original, modified, current }: Applied, { schema, type }: SchemaType, overwrite = true): Patched {
-  return answered(() => {
+export function createStrategicPatch(
+  { original, modified, current }: ThreeWayInputs,
+  { schema, type }: SchemaType,
+  overwrite = true,
+): Patched {
+  return catchFailure(() => {
     const walk = (options: Options): Diff => ({ schema, steps: [], ...options });
     const changes = diffMaps(walk({ changes: true, deletions: false, order: true }), current, modified, type, false);
     const deletions = diffMaps(walk({ changes: false, deletions: true, order: true }), original, modified, type, false);
     const patch = mergePatches({ schema, steps: [] }, deletions, changes, type);
     if (overwrite) return patch;
     const others = diffMaps(walk({ changes: true, deletions: true, order: false }), original, current, type, false);
-    return withoutConflicts({ schema, steps: [] }, patch, others, type);
+    return requireNoConflicts({ schema, steps: [] }, patch, others, type);
   });
 }
 
@@ -100,12 +104,12 @@ function diffField(
   patch: Map<string, Value>,
   type: TypeRef,
 ): void {
-  const field = declaredField(walk, type, key);
+  const field = findDeclaredField(walk, type, key);
   if (field === undefined) {
     if (!equalValues(old, next)) failUndeclared(walk, type, key);
     return;
   }
-  const { name: strategy, retainKeys } = strategyOf(walk, field.patch);
+  const { name: strategy, retainKeys } = getPatchStrategy(walk, field.patch);
   if (isMap(old) && isMap(next)) {
     if (strategy === "replace") {
       if (walk.changes) patch.set(key, next);
@@ -132,7 +136,7 @@ function diffList(
     return;
   }
   const mergeKey = field.patch?.mergeKey ?? "";
-  const maps = typeOfItems(walk, old, next) === mapType;
+  const maps = requireUniformItemType(walk, old, next) === mapType;
   const { changes, deleted, order } = maps
     ? diffItems(walk, old as readonly ValueMap[], next as readonly ValueMap[], mergeKey, itemType(walk, field), retainKeys)
     : diffScalars(walk, old, next);
@@ -188,7 +192,7 @@ function diffItems(
     }
   });
   const changes = [...sortBy(walk, changed, next, { maps: true, mergeKey }), ...deleted];
-  const sameOrder = old.length === next.length && next.every((item, at) => sameKey(walk, item.get(mergeKey), old[at]?.get(mergeKey)));
+  const sameOrder = old.length === next.length && next.every((item, at) => isSameKey(walk, item.get(mergeKey), old[at]?.get(mergeKey)));
   const ordered = walk.order && (changes.length > 0 || (walk.changes && !sameOrder));
   return { changes, deleted: [], order: ordered ? next.map((item) => new Map([[mergeKey, item.get(mergeKey) ?? null]])) : [] };
 }

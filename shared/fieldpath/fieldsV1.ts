@@ -49,13 +49,13 @@ interface Node {
 const mereMember: Node = { set: emptySet, member: true };
 
 /** Caches for one parse. */
-interface Known {
+interface ParseCache {
   readonly elements: ElementTable;
   /** The last subtree parsed below each element. List items often have identical text, so it can be reused. */
   readonly below: Map<PathElement, { readonly text: string; readonly depth: number; readonly node: Node }>;
 }
 
-function readText(reader: JsonReader, known: Known, depth: number): Node {
+function readText(reader: JsonReader, known: ParseCache, depth: number): Node {
   const builder = new SetBuilder();
   let member = false;
   for (let key = reader.firstKey(); key !== undefined; key = reader.nextKey()) {
@@ -67,7 +67,7 @@ function readText(reader: JsonReader, known: Known, depth: number): Node {
   return nodeOf(builder.build(), member);
 }
 
-function readBelow(reader: JsonReader, element: PathElement, known: Known, depth: number): Node {
+function readBelow(reader: JsonReader, element: PathElement, known: ParseCache, depth: number): Node {
   if (reader.nothing()) return mereMember;
   const last = known.below.get(element);
   // At a greater depth, the same text could exceed the nesting limit.

@@ -15,11 +15,11 @@ export interface DocumentText {
 
 /** Splits a text as kubectl does, at every line that starts with `---`, whatever follows. An empty text has no documents. */
 export function splitDocuments(text: string): DocumentText[] {
-  return documentStarts(text).map((start, index, starts) => ({ start, text: documentText(text, start, starts[index + 1]) }));
+  return findDocumentStarts(text).map((start, index, starts) => ({ start, text: copyDocumentText(text, start, starts[index + 1]) }));
 }
 
 /** The start offset of each document. */
-export function documentStarts(text: string): number[] {
+export function findDocumentStarts(text: string): number[] {
   const starts: number[] = [];
   let start = 0;
   while (start < text.length) {
@@ -31,7 +31,7 @@ export function documentStarts(text: string): number[] {
 }
 
 /** Copies one document's text. A plain slice would keep the whole file in memory; concatenating and slicing again forces a copy. */
-export function documentText(text: string, start: number, end?: number): string {
+export function copyDocumentText(text: string, start: number, end?: number): string {
   return ` ${text.slice(start, end)}`.slice(1);
 }
 
@@ -55,7 +55,7 @@ export function readTrees(text: string, withSeparator = false): DocumentTrees {
     const json = readJsonStream(text);
     if (json.roots.length > 1 || (json.roots.length === 1 && json.error === undefined)) return json;
   }
-  const separator = separatorLine(text);
+  const separator = findSeparatorLine(text);
   if (separator.problem !== undefined) return { roots: [], error: separator.problem, end: separator.end, json: false, sawTemplate: false };
   const bodyStart = withSeparator ? 0 : separator.end;
   const from = text.charCodeAt(bodyStart) === 0xfeff ? bodyStart + 1 : bodyStart;
@@ -81,7 +81,7 @@ export function readJsonStream(text: string): DocumentTrees {
 }
 
 /** The `---` line at the start of a text, if there is one: only a comment may follow the dashes. */
-export function separatorLine(text: string): { readonly end: number; readonly problem: YamlError | undefined } {
+export function findSeparatorLine(text: string): { readonly end: number; readonly problem: YamlError | undefined } {
   if (!text.startsWith("---")) return { end: 0, problem: undefined };
   const lineFeed = text.indexOf("\n");
   const end = lineFeed < 0 ? text.length : lineFeed + 1;

@@ -8,7 +8,7 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { CollectionNode, Entry, YamlNode } from "../yaml/node.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
-import { type Way, waysTo, writesOfKey } from "./locate.ts";
+import { findKeyEntries, findOccurrences, type Occurrence } from "./locate.ts";
 import type { ManifestObject, Range, TextEdit } from "./model.ts";
 
 export interface DroppedFields {
@@ -41,7 +41,7 @@ export function drop(object: ManifestObject, removals: readonly Removal[], type:
   const refused: { readonly path: FieldPath; readonly reason: string }[] = [];
   for (const removal of removals) {
     try {
-      for (const place of placesOf(root, removal, type)) take(place, removed);
+      for (const place of listOccurrences(root, removal, type)) take(place, removed);
       removed.keep();
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
@@ -52,7 +52,7 @@ export function drop(object: ManifestObject, removals: readonly Removal[], type:
   let edits: readonly TextEdit[] | undefined;
   return {
     get edits() {
-      edits ??= removed.entries.size === 0 ? [] : removalEdits(text, root, removed.entries);
+      edits ??= removed.entries.size === 0 ? [] : buildRemovalEdits(text, root, removed.entries);
       return edits;
     },
     refused,
@@ -97,8 +97,8 @@ class Removed {
 class Refusal extends Error {}
 
 /** The occurrences of a field. If a parent is duplicated, only those in the effective one. */
-function placesOf(root: YamlNode, { path, nth }: Removal, type: SchemaType): readonly Way[] {
-  const ways = waysTo(root, path, type).filter(({ before }) => before?.effective !== false);
+function listOccurrences(root: YamlNode, { path, nth }: Removal, type: SchemaType): readonly Occurrence[] {
+  const ways = findOccurrences(root, path, type).filter(({ before }) => before?.effective !== false);
   const through = ways.find((way) => way.through !== undefined)?.through;
   if (through?.kind === "merge") throw new Refusal("it comes through a merge key (<<)");
   if (through !== undefined) throw new Refusal(`it comes from the anchor &${through.use.name}`);
@@ -113,13 +113,13 @@ function placesOf(root: YamlNode, { path, nth }: Removal, type: SchemaType): rea
 }
 
 /** Removes the entry, then every occurrence of each parent that becomes empty. */
-function take(place: Way, removed: Removed): void {
+function take(place: Occurrence, removed: Removed): void {
   takeEntries(place, [place.entry], removed);
   for (let at = place; removed.isEmpty(at.container); ) {
     if (at.before === undefined) throw new Refusal("nothing of the object would be left");
     at = at.before;
     const { container, entry } = at;
-    const writes = container.kind === "map" ? writesOfKey(container, entry.name ?? "") : [{ entry }];
+    const writes = container.kind === "map" ? findKeyEntries(container, entry.name ?? "") : [{ entry }];
     takeEntries(
       at,
       writes.map((write) => write.entry),
@@ -128,23 +128,23 @@ function take(place: Way, removed: Removed): void {
   }
 }
 
-function takeEntries(place: Way, entries: readonly Entry[], removed: Removed): void {
+function takeEntries(place: Occurrence, entries: readonly Entry[], removed: Removed): void {
   const { container, entry } = place;
-  for (let at: Way | undefined = place; at !== undefined; at = at.before) {
+  for (let at: Occurrence | undefined = place; at !== undefined; at = at.before) {
     const { uses, anchor } = at.container;
     if (uses.length > 0) throw new Refusal(`it stands in the anchor &${anchor}, which other fields use`);
   }
-  if (container.kind === "map" && writesOfKey(container, entry.name ?? "").some(({ merge }) => merge !== undefined))
+  if (container.kind === "map" && findKeyEntries(container, entry.name ?? "").some(({ merge }) => merge !== undefined))
     throw new Refusal("a merge key (<<) would bring it back");
   for (const one of entries) {
-    const anchor = sharedAnchor(one);
+    const anchor = findSharedAnchor(one);
     if (anchor !== undefined) throw new Refusal(`it holds the anchor &${anchor}, which other fields use`);
     removed.add(container, one);
   }
 }
 
 /** An anchor within the entry that is used outside of it. */
-function sharedAnchor(entry: Entry): string | undefined {
+function findSharedAnchor(entry: Entry): string | undefined {
   const isOutside = (use: YamlNode): boolean => use.start < entry.start || use.end > entry.value.end;
   const search = (node: YamlNode): string | undefined => {
     if (node.uses.some(isOutside)) return node.anchor;
@@ -159,26 +159,26 @@ function sharedAnchor(entry: Entry): string | undefined {
 }
 
 /** The deletions for these entries below a root, in text order and without overlaps. */
-function removalEdits(text: string, root: YamlNode, removed: ReadonlySet<Entry>): TextEdit[] {
+function buildRemovalEdits(text: string, root: YamlNode, removed: ReadonlySet<Entry>): TextEdit[] {
   const ranges: Range[] = [];
   const visit = (node: YamlNode): void => {
     if (node.kind === "scalar" || node.kind === "alias") return;
     if (node.entries.some((entry) => removed.has(entry))) {
-      ranges.push(...(node.flow ? flowRanges(text, node, removed) : blockRanges(text, node, removed)));
+      ranges.push(...(node.flow ? listFlowRanges(text, node, removed) : listBlockRanges(text, node, removed)));
     }
     for (const entry of node.entries) if (!removed.has(entry)) visit(entry.value);
   };
   visit(root);
-  return merged(ranges).map((range) => ({ range: withoutDanglingBreak(text, range), newText: "" }));
+  return mergeRanges(ranges).map((range) => ({ range: withoutDanglingBreak(text, range), newText: "" }));
 }
 
 /** In block style each entry has its own lines, except a first entry that follows its parent's dash. */
-function blockRanges(text: string, { entries }: CollectionNode, removed: ReadonlySet<Entry>): Range[] {
+function listBlockRanges(text: string, { entries }: CollectionNode, removed: ReadonlySet<Entry>): Range[] {
   const ranges: Range[] = [];
   for (const [index, entry] of entries.entries()) {
     if (!removed.has(entry)) continue;
     const lineStart = startOfLine(text, entry.start);
-    const end = endWithComments(text, entry, entry.start - lineStart);
+    const end = findEndAfterComments(text, entry, entry.start - lineStart);
     const prefix = text.slice(lineStart, entry.start);
     if (isBlankText(prefix)) {
       ranges.push({ start: lineStart, end });
@@ -194,7 +194,7 @@ function blockRanges(text: string, { entries }: CollectionNode, removed: Readonl
 }
 
 /** In flow style, keep exactly the commas between the remaining entries. */
-function flowRanges(text: string, { entries }: CollectionNode, removed: ReadonlySet<Entry>): Range[] {
+function listFlowRanges(text: string, { entries }: CollectionNode, removed: ReadonlySet<Entry>): Range[] {
   const ranges: Range[] = [];
   const lastKept = entries.findLastIndex((entry) => !removed.has(entry));
   for (const [index, entry] of entries.entries()) {
@@ -221,7 +221,7 @@ function flowRanges(text: string, { entries }: CollectionNode, removed: Readonly
   return ranges;
 }
 
-function merged(ranges: readonly Range[]): Range[] {
+function mergeRanges(ranges: readonly Range[]): Range[] {
   const result: Range[] = [];
   for (const range of [...ranges].sort((a, b) => a.start - b.start || a.end - b.end)) {
     const last = result.at(-1);
@@ -243,7 +243,7 @@ function endOf({ key, value }: Entry): number {
 }
 
 /** The start of the line after the entry and the comments that are indented deeper than it. */
-export function endWithComments(text: string, entry: Entry, column: number): number {
+export function findEndAfterComments(text: string, entry: Entry, column: number): number {
   let end = nextLine(text, endOf(entry));
   for (let line = end; line < text.length; line = nextLine(text, line)) {
     const content = text.slice(line, endOfLine(text, line));
@@ -261,7 +261,7 @@ function textWithout(text: string, from: number, to: number, entries: readonly E
   for (const entry of entries) {
     const lineStart = startOfLine(text, entry.start);
     if (lineStart > at) rest += text.slice(at, lineStart);
-    at = Math.max(at, endWithComments(text, entry, entry.start - lineStart));
+    at = Math.max(at, findEndAfterComments(text, entry, entry.start - lineStart));
   }
   return rest + text.slice(Math.min(at, to), to);
 }

@@ -15,14 +15,14 @@ const maxLength = 1_000;
 const maxAlternatives = 100;
 
 /** Why a glob matches nothing, whatever the path; completes "`GLOB` …". */
-export function globProblem(glob: string): string | undefined {
+export function checkGlob(glob: string): string | undefined {
   if (glob.length > maxLength) return `is longer than ${maxLength} characters`;
-  return alternativesOf(glob).length > maxAlternatives ? `has more than ${maxAlternatives} alternatives` : undefined;
+  return expandBraces(glob).length > maxAlternatives ? `has more than ${maxAlternatives} alternatives` : undefined;
 }
 
 export function parseGlob(glob: string): Glob {
-  if (globProblem(glob) !== undefined) return { test: () => false };
-  const alternatives = alternativesOf(glob).map((one) => one.replace(/(^|\/)\*\*$/, "$1**/*").split("/"));
+  if (checkGlob(glob) !== undefined) return { test: () => false };
+  const alternatives = expandBraces(glob).map((one) => one.replace(/(^|\/)\*\*$/, "$1**/*").split("/"));
   return {
     test(path) {
       const names = path.split("/");
@@ -32,7 +32,7 @@ export function parseGlob(glob: string): Glob {
 }
 
 /** The folder below which every match lies: the part before the first wildcard. */
-export function fixedFolder(glob: string): string {
+export function getGlobBase(glob: string): string {
   const wild = glob.search(/[*?{]/);
   return wild < 0 ? glob : glob.slice(0, glob.lastIndexOf("/", wild) + 1);
 }
@@ -68,7 +68,7 @@ interface Indexed<T> {
   readonly [index: number]: T;
 }
 
-function alternativesOf(glob: string): readonly string[] {
+function expandBraces(glob: string): readonly string[] {
   return isBalanced(glob) ? expand(glob) : [glob];
 }
 

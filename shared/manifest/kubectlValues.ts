@@ -9,7 +9,7 @@ import { partsOf } from "../typed/atPath.ts";
 import { evaluate } from "../yaml/evaluate.ts";
 import { YamlError, type YamlNode } from "../yaml/node.ts";
 import { looksLikeJson } from "../yaml/parseJson.ts";
-import { type DocumentTrees, readJsonStream, readTrees, separatorLine, splitDocuments } from "./documents.ts";
+import { type DocumentTrees, findSeparatorLine, readJsonStream, readTrees, splitDocuments } from "./documents.ts";
 
 export interface KubectlDocuments {
   /** The objects, with lists flattened and empty documents skipped. After an error, those that are still readable. */
@@ -18,14 +18,14 @@ export interface KubectlDocuments {
 }
 
 /** What kubectl reads from a file. */
-export function documentsAsKubectl(text: string): KubectlDocuments {
+export function readDocumentsAsKubectl(text: string): KubectlDocuments {
   const documents: Value[] = [];
   const errors: string[] = [];
   const add = (root: YamlNode): void => {
     try {
       const { value } = evaluate(root);
       if (value === null) return;
-      const { objects, error } = objectsOf(value);
+      const { objects, error } = listDocumentObjects(value);
       for (const object of objects) documents.push(object);
       if (error !== undefined) errors.push(error);
     } catch (error) {
@@ -33,7 +33,7 @@ export function documentsAsKubectl(text: string): KubectlDocuments {
       errors.push(error.message);
     }
   };
-  for (const { roots, error } of treesIn(text)) {
+  for (const { roots, error } of parseTrees(text)) {
     for (const root of roots) add(root);
     if (error !== undefined) errors.push(error.message);
   }
@@ -42,11 +42,11 @@ export function documentsAsKubectl(text: string): KubectlDocuments {
 }
 
 /** The objects of one document: itself, or the items of a list, which take kind and apiVersion from a typed list. */
-export function objectsOf(value: Value): { readonly objects: readonly Value[]; readonly error?: string } {
+export function listDocumentObjects(value: Value): { readonly objects: readonly Value[]; readonly error?: string } {
   if (!(value instanceof Map)) return { objects: [], error: "a document must be a map with apiVersion and kind" };
   const kind = stringAt(value, "kind") ?? "";
   const apiVersion = stringAt(value, "apiVersion") ?? "";
-  const wrong = metadataProblem(value);
+  const wrong = checkMetadata(value);
   const refusal =
     wrong !== undefined
       ? `${printPath(wrong.path)} must be ${wrong.wanted}`
@@ -61,7 +61,7 @@ export function objectsOf(value: Value): { readonly objects: readonly Value[]; r
   let error = refusal;
   if (items !== null && !Array.isArray(items)) return { objects, error: error ?? "items must be a list" };
   for (const item of (items ?? []) as readonly Value[]) {
-    const object = itemOf(item, kind.replace(/List$/, ""), apiVersion);
+    const object = inheritListType(item, kind.replace(/List$/, ""), apiVersion);
     if (object === undefined) error ??= "an item of a list must be a map with apiVersion and kind, and no list itself";
     else objects.push(object);
   }
@@ -69,7 +69,7 @@ export function objectsOf(value: Value): { readonly objects: readonly Value[]; r
 }
 
 /** A list item with the kind and apiVersion inherited from its list; undefined if it is not an object. */
-export function itemOf(item: Value, kind: string, apiVersion: string): Value | undefined {
+export function inheritListType(item: Value, kind: string, apiVersion: string): Value | undefined {
   if (item !== null && !(item instanceof Map)) return undefined;
   const itemKind = stringAt(item, "kind") ?? "";
   const itemVersion = stringAt(item, "apiVersion") ?? "";
@@ -83,7 +83,7 @@ export function itemOf(item: Value, kind: string, apiVersion: string): Value | u
  * A text that starts as JSON is read as a stream of JSON values. If the first or second value is invalid, the rest is YAML; after two
  * values there is no fallback to YAML.
  */
-function* treesIn(text: string): Generator<Pick<DocumentTrees, "roots" | "error">, void, undefined> {
+function* parseTrees(text: string): Generator<Pick<DocumentTrees, "roots" | "error">, void, undefined> {
   let rest = text;
   if (looksLikeJson(text)) {
     const json = readJsonStream(text);
@@ -95,7 +95,7 @@ function* treesIn(text: string): Generator<Pick<DocumentTrees, "roots" | "error"
   let pending = false;
   for (const { text: document } of splitDocuments(rest)) {
     const keeps: boolean = document.startsWith("---") && !pending;
-    pending = keeps || document.length > separatorLine(document).end;
+    pending = keeps || document.length > findSeparatorLine(document).end;
     yield readTrees(document, keeps);
   }
 }
@@ -110,8 +110,8 @@ interface MetadataProblem {
  * The first field for which kubectl refuses an object before it sends anything: it decodes apiVersion, kind and metadata into typed fields. Null
  * and unknown fields pass. Counterpart in Go: cli-runtime's metadataValidatingDecoder with metav1.ObjectMeta.
  */
-export function metadataProblem(object: Value): MetadataProblem | undefined {
-  return problemIn(object, objectShape, []);
+export function checkMetadata(object: Value): MetadataProblem | undefined {
+  return findShapeProblem(object, objectShape, []);
 }
 
 type Shape =
@@ -167,14 +167,14 @@ function fields(shapes: Readonly<Record<string, Shape>>): Shape {
   return { fields: new Map(Object.entries(shapes)) };
 }
 
-function problemIn(value: Value, shape: Shape, path: FieldPath): MetadataProblem | undefined {
+function findShapeProblem(value: Value, shape: Shape, path: FieldPath): MetadataProblem | undefined {
   if (value === null) return undefined;
   if ("is" in shape) return scalarFits(value, shape.is) ? undefined : { path, wanted: wantedWords[shape.is] };
   if ("itemsOf" in shape && !isList(value)) return { path, wanted: "a list" };
   if (!("itemsOf" in shape) && !isMap(value)) return { path, wanted: "a map" };
   for (const { element, value: part } of partsOf(value, undefined)) {
     const below = shapeBelow(shape, element);
-    const problem = below && problemIn(part, below, [...path, element]);
+    const problem = below && findShapeProblem(part, below, [...path, element]);
     if (problem !== undefined) return problem;
   }
   return undefined;

@@ -16,7 +16,7 @@ export interface LineIndex {
   lineText(line: number): string;
 }
 
-export function lineIndex(text: string): LineIndex {
+export function createLineIndex(text: string): LineIndex {
   const starts = lineStarts(text);
   const endOf = (line: number): number => {
     let end = starts[line + 1] ?? text.length;

@@ -31,7 +31,7 @@ export function locate({ source: { root } }: Source, path: FieldPath, type: Sche
   }
   const last = lastAsked.get(root);
   if (last !== undefined && last.type === type && equalPaths(last.path, path)) return last.found;
-  const places = waysTo(root, path, type).map((way) => locationOf(path, way));
+  const places = findOccurrences(root, path, type).map((way) => locationOf(path, way));
   const found = places.sort((a, b) => a.value.start - b.value.start).map((location, ordinal) => ({ ...location, ordinal }));
   lastAsked.set(root, { path, type, found });
   return found;
@@ -64,7 +64,7 @@ export function pathAt(object: Source, offset: number, type: SchemaType): PathAt
  * keys that are overridden are excluded.
  */
 export function usesAt(object: Source, offset: number, path: FieldPath, type: SchemaType): readonly FieldPath[] {
-  const anchored = anchoredAt(object.source.root, offset);
+  const anchored = findAnchoredNode(object.source.root, offset);
   const own = anchored && pathAt(object, anchored.start, type)?.path;
   if (anchored === undefined || own === undefined || own.length > path.length) return [];
   const below = path.slice(own.length);
@@ -91,7 +91,7 @@ export function scalarAt(object: Source, path: FieldPath, type: SchemaType): Wri
 
 /** The node at a path, undefined where the text does not hold it. */
 export function nodeAt({ source: { root } }: Source, path: FieldPath, type: SchemaType): WrittenNode | undefined {
-  const way = waysTo(root, path, type).find(({ effective }) => effective);
+  const way = findOccurrences(root, path, type).find(({ effective }) => effective);
   if (way === undefined && path.length > 0) return undefined;
   const written = way?.entry.value ?? root;
   const node = targetOf(written);
@@ -101,9 +101,9 @@ export function nodeAt({ source: { root } }: Source, path: FieldPath, type: Sche
 }
 
 /** One occurrence of a field in the YAML tree, linked to its ancestors. */
-export interface Way {
+export interface Occurrence {
   /** The occurrence of the parent. */
-  readonly before: Way | undefined;
+  readonly before: Occurrence | undefined;
   /** The map or list that writes the field, or into which `<<` merges it. */
   readonly container: CollectionNode;
   readonly entry: Entry;
@@ -114,17 +114,17 @@ export interface Way {
 }
 
 /** Finds all occurrences of a path; none for `[]`. All other path lookups build on this. */
-export function waysTo(root: YamlNode, path: FieldPath, type: SchemaType): readonly Way[] {
-  const found: Way[] = [];
-  const descend = (node: YamlNode, depth: number, at: SchemaType | undefined, before: Way | undefined): void => {
+export function findOccurrences(root: YamlNode, path: FieldPath, type: SchemaType): readonly Occurrence[] {
+  const found: Occurrence[] = [];
+  const descend = (node: YamlNode, depth: number, at: SchemaType | undefined, before: Occurrence | undefined): void => {
     const element = path[depth] as PathElement;
     const container = targetOf(node);
     if (container.kind === "scalar") return;
     const reached = before?.through ?? (node.kind === "alias" ? { kind: "alias", use: node } : undefined);
     const below = depth === path.length - 1 ? undefined : at && typeBelow(at, element);
-    for (const { entry, merge, effective } of writesOf(container, element, at)) {
+    for (const { entry, merge, effective } of findMatchingEntries(container, element, at)) {
       const through = reached ?? (merge && { kind: "merge", use: merge });
-      const way: Way = { before, container, entry, through, effective: effective && before?.effective !== false };
+      const way: Occurrence = { before, container, entry, through, effective: effective && before?.effective !== false };
       if (depth === path.length - 1) found.push(way);
       else descend(entry.value, depth + 1, below, way);
     }
@@ -134,7 +134,7 @@ export function waysTo(root: YamlNode, path: FieldPath, type: SchemaType): reado
 }
 
 /** A map or list entry that matches one path element. */
-interface Written {
+interface MatchedEntry {
   readonly entry: Entry;
   /** The `<<` entry that merges it in, if any. */
   readonly merge: Entry | undefined;
@@ -142,23 +142,23 @@ interface Written {
   readonly effective: boolean;
 }
 
-function writesOf(container: CollectionNode, element: PathElement, type: SchemaType | undefined): readonly Written[] {
-  if (container.kind === "map") return element.kind === "field" ? writesOfKey(container, element.name) : [];
+function findMatchingEntries(container: CollectionNode, element: PathElement, type: SchemaType | undefined): readonly MatchedEntry[] {
+  if (container.kind === "map") return element.kind === "field" ? findKeyEntries(container, element.name) : [];
   if (element.kind === "field") return [];
   return itemsAt(container, element, type).map((entry) => ({ entry, merge: undefined, effective: true }));
 }
 
 /** The entries that set a map key, in evaluation order. */
-export function writesOfKey(map: MapNode, name: string): readonly Written[] {
-  const found: Written[] = [];
-  for (const entry of entriesFor(map, name)) {
+export function findKeyEntries(map: MapNode, name: string): readonly MatchedEntry[] {
+  const found: MatchedEntry[] = [];
+  for (const entry of listCandidateEntries(map, name)) {
     if (entry.merge !== true) {
       if (entry.name === name) found.push({ entry, merge: undefined, effective: true });
       continue;
     }
     for (const source of mergeSources(entry)) {
       const target = targetOf(source);
-      if (target.kind === "map") for (const inner of writesOfKey(target, name)) found.push({ ...inner, merge: entry });
+      if (target.kind === "map") for (const inner of findKeyEntries(target, name)) found.push({ ...inner, merge: entry });
     }
   }
   if (found.length < 2) return found;
@@ -167,11 +167,11 @@ export function writesOfKey(map: MapNode, name: string): readonly Written[] {
 }
 
 /** The entries that may set the key. Large maps are indexed once. */
-function entriesFor(map: MapNode, name: string): readonly Entry[] {
+function listCandidateEntries(map: MapNode, name: string): readonly Entry[] {
   if (map.entries.length < 16 || map.value === undefined) return map.entries;
   let index = byName.get(map);
   if (index === undefined) {
-    index = map.entries.some(({ merge }) => merge === true) ? undefined : grouped(map.entries, (entry) => entry.name ?? "");
+    index = map.entries.some(({ merge }) => merge === true) ? undefined : groupByKey(map.entries, (entry) => entry.name ?? "");
     byName.set(map, index ?? null);
   }
   return index == null ? map.entries : (index.get(name) ?? []);
@@ -189,20 +189,20 @@ function itemsAt(list: ListNode, element: PathElement, type: SchemaType | undefi
   if (all.length < 16) return list.entries.filter((_, index) => isIt(all[index] as PathElement));
   let index = byElement.get(all);
   if (index === undefined) {
-    index = grouped([...all.entries()], ([, at]) => nameOf(at));
+    index = groupByKey([...all.entries()], ([, at]) => toLookupKey(at));
     byElement.set(all, index);
   }
-  const found = index.get(nameOf(element)) ?? [];
+  const found = index.get(toLookupKey(element)) ?? [];
   return found.filter(([, at]) => isIt(at)).map(([at]) => list.entries[at] as Entry);
 }
 
 /** A lookup key that is equal for equal path elements, including those from FieldsV1, whose numbers print differently. */
-function nameOf(element: PathElement): string {
+function toLookupKey(element: PathElement): string {
   if (element.kind === "key") return element.keys.map(({ name, value }) => `${name}=${printJson(value)}`).join();
   return element.kind === "value" ? printJson(element.value) : String(element.kind === "field" ? element.name : element.index);
 }
 
-function grouped<T>(all: readonly T[], keyOf: (one: T) => string): ReadonlyMap<string, readonly T[]> {
+function groupByKey<T>(all: readonly T[], keyOf: (one: T) => string): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
   for (const one of all) {
     const group = groups.get(keyOf(one));
@@ -217,7 +217,7 @@ const byName: WeakMap<MapNode, ReadonlyMap<string, readonly Entry[]> | null> = n
 const byElement: WeakMap<readonly PathElement[], ReadonlyMap<string, readonly (readonly [number, PathElement])[]>> = new WeakMap();
 const noItems: ValueList = [];
 
-function locationOf(path: FieldPath, { entry, through, effective }: Way): FieldLocation {
+function locationOf(path: FieldPath, { entry, through, effective }: Occurrence): FieldLocation {
   const own = rangeOfEntry(entry);
   if (through !== undefined) {
     const use = through.kind === "alias" ? rangeOf(through.use) : rangeOfEntry(through.use);
@@ -278,7 +278,7 @@ function pathInMerge({ value }: Entry, offset: number, path: FieldPath, type: Sc
 }
 
 /** The innermost node around an offset that an alias refers to. */
-function anchoredAt(root: YamlNode, offset: number): YamlNode | undefined {
+function findAnchoredNode(root: YamlNode, offset: number): YamlNode | undefined {
   let found: YamlNode | undefined;
   for (let node: YamlNode | undefined = root; node !== undefined; ) {
     if (node.uses.length > 0) found = node;

@@ -9,7 +9,7 @@ import { evaluate, type LostKey } from "../yaml/evaluate.ts";
 import { type MapNode, targetOf, YamlError, type YamlNode } from "../yaml/node.ts";
 import { isForTool } from "./couldBeManifest.ts";
 import { type DocumentTrees, readTrees } from "./documents.ts";
-import { itemOf, metadataProblem } from "./kubectlValues.ts";
+import { checkMetadata, inheritListType } from "./kubectlValues.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import { locate } from "./locate.ts";
 import type { Directives, ManifestDocument, ManifestObject, ManifestProblem, Range } from "./model.ts";
@@ -21,62 +21,62 @@ const maxLength = 3 * 1024 * 1024;
 export function parseDocument(text: string): ManifestDocument {
   if (text.length > maxLength) {
     const message = "documents over 3 MiB are not checked";
-    return { text, kind: "tooLarge", problems: [problem("too-large", message, lineRange(text, 0), "warning")], objects: [] };
+    return { text, kind: "tooLarge", problems: [createProblem("too-large", message, lineRange(text, 0), "warning")], objects: [] };
   }
   const read = readTrees(text);
   const wrongLine = read.error === undefined ? text.length : startOfLine(text, read.error.start);
-  if (read.sawTemplate || hasTemplateLine(text.slice(wrongLine))) return plain(text, "template");
-  if (read.error !== undefined) return plain(text, "broken", [syntaxProblem(text, read.error)]);
-  const problems: ManifestProblem[] = [...textAfterEnd(text, read)];
+  if (read.sawTemplate || hasTemplateLine(text.slice(wrongLine))) return createPlainDocument(text, "template");
+  if (read.error !== undefined) return createPlainDocument(text, "broken", [toSyntaxProblem(text, read.error)]);
+  const problems: ManifestProblem[] = [...findTextAfterEnd(text, read)];
   const roots: { readonly node: YamlNode; readonly value: Value }[] = [];
   try {
     for (const node of read.roots) {
       const { value, lostKeys } = evaluate(node);
       if (value !== null) roots.push({ node, value });
-      for (const key of lostKeys) problems.push({ code: "duplicate-key", ...lostKeyProblem(text, key) });
+      for (const key of lostKeys) problems.push({ code: "duplicate-key", ...describeLostKey(text, key) });
     }
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
-    return plain(text, "broken", [syntaxProblem(text, error)]);
+    return createPlainDocument(text, "broken", [toSyntaxProblem(text, error)]);
   }
-  if (roots.length === 0) return plain(text, "empty", problems);
-  if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops")))) return plain(text, "encrypted");
-  const objects = roots.flatMap(({ node, value }) => objectsIn(text, node, value));
-  if (objects.length === 0) return plain(text, "other", problems);
+  if (roots.length === 0) return createPlainDocument(text, "empty", problems);
+  if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops")))) return createPlainDocument(text, "encrypted");
+  const objects = roots.flatMap(({ node, value }) => listObjects(text, node, value));
+  if (objects.length === 0) return createPlainDocument(text, "other", problems);
   for (const { node, value } of roots) {
-    const wrong = metadataProblem(value);
+    const wrong = checkMetadata(value);
     const root = targetOf(node);
     if (wrong === undefined || root.kind !== "map") continue;
     const place = locate({ source: { text, root } }, wrong.path, deducedType).find(({ effective }) => effective);
     const { start, end } = place?.value ?? root;
-    problems.push(problem("bad-object", `${printPath(wrong.path).slice(1)} must be ${wrong.wanted}`, wordRange(text, start, end)));
+    problems.push(createProblem("bad-object", `${printPath(wrong.path).slice(1)} must be ${wrong.wanted}`, wordRange(text, start, end)));
   }
   return { text, kind: "objects", problems, objects };
 }
 
-function plain(text: string, kind: ManifestDocument["kind"], problems: readonly ManifestProblem[] = []): ManifestDocument {
+function createPlainDocument(text: string, kind: ManifestDocument["kind"], problems: readonly ManifestProblem[] = []): ManifestDocument {
   return { text, kind, problems, objects: [] };
 }
 
 /** The document's object, or the items of a list; those without a name are skipped. */
-function objectsIn(text: string, node: YamlNode, value: Value): ManifestObject[] {
+function listObjects(text: string, node: YamlNode, value: Value): ManifestObject[] {
   const kind = stringAt(value, "kind") ?? "";
   const apiVersion = stringAt(value, "apiVersion") ?? "";
   const root = targetOf(node);
   if (root.kind !== "map" || kind === "" || apiVersion === "" || isForTool(apiVersion, kind)) return [];
-  const directives = directivesOf(text);
+  const directives = parseDirectives(text);
   const items = root.entries.findLast((entry) => entry.name === "items");
-  if (items === undefined || !Array.isArray(valueAt(value, "items"))) return objectOf(text, root, value, directives);
+  if (items === undefined || !Array.isArray(valueAt(value, "items"))) return toManifestObject(text, root, value, directives);
   const list = targetOf(items.value);
   if (list.kind !== "list") return [];
   return list.entries.flatMap((entry, index) => {
-    const item = itemOf(list.value?.[index] ?? null, kind.replace(/List$/, ""), apiVersion);
+    const item = inheritListType(list.value?.[index] ?? null, kind.replace(/List$/, ""), apiVersion);
     const at = targetOf(entry.value);
-    return at.kind === "map" && item !== undefined ? objectOf(text, at, item, directives) : [];
+    return at.kind === "map" && item !== undefined ? toManifestObject(text, at, item, directives) : [];
   });
 }
 
-function objectOf(text: string, root: MapNode, value: Value, directives: Directives): ManifestObject[] {
+function toManifestObject(text: string, root: MapNode, value: Value, directives: Directives): ManifestObject[] {
   const name = stringAt(value, "metadata", "name") || undefined;
   const generateName = stringAt(value, "metadata", "generateName") || undefined;
   if (name === undefined && generateName === undefined) return [];
@@ -95,19 +95,19 @@ function objectOf(text: string, root: MapNode, value: Value, directives: Directi
   ];
 }
 
-function syntaxProblem(text: string, error: YamlError): ManifestProblem {
+function toSyntaxProblem(text: string, error: YamlError): ManifestProblem {
   const marker = error.code === "syntax" ? /^(?:<{7}|={7}|>{7})(?:[ \r\n]|$)/m.exec(text) : null;
-  if (marker !== null) return problem("syntax", "a merge conflict is not resolved here", lineRange(text, marker.index));
-  return problem(error.code, error.message, wordRange(text, error.start, error.end));
+  if (marker !== null) return createProblem("syntax", "a merge conflict is not resolved here", lineRange(text, marker.index));
+  return createProblem(error.code, error.message, wordRange(text, error.start, error.end));
 }
 
 /** kubectl reads one document between two separator lines, and drops what follows it. */
-function textAfterEnd(text: string, { end, json }: DocumentTrees): ManifestProblem[] {
+function findTextAfterEnd(text: string, { end, json }: DocumentTrees): ManifestProblem[] {
   if (json) return [];
   const rest = /(?<=^|\n)(?!(?:\.\.\.)?[ \t\r]*(?:#[^\n]*)?(?:\n|$)).+/.exec(text.slice(end).replace(/^[ \t]*#.*/, ""));
   if (rest === null) return [];
   const lost = text.slice(end).indexOf(rest[0]);
-  return [problem("text-after-document-end", "Ignored: the document ended before this text", lineRange(text, end + lost), "warning")];
+  return [createProblem("text-after-document-end", "Ignored: the document ended before this text", lineRange(text, end + lost), "warning")];
 }
 
 /**
@@ -122,7 +122,7 @@ function hasTemplateLine(text: string): boolean {
  * The comments at the head of a text that say who applies, `# field-manager: NAME`, `# apply-with: METHOD` and `# apply-partial: true`.
  * Those of a whole file hold for all its documents that have none of their own.
  */
-export function directivesOf(text: string): Directives {
+export function parseDirectives(text: string): Directives {
   const directives: { manager?: string; applyWith?: string; partial?: boolean } = {};
   for (const [written] of text.slice(text.startsWith("---") ? 3 : 0).matchAll(/[^\r\n]+/g)) {
     const line = written.trim();
@@ -135,7 +135,7 @@ export function directivesOf(text: string): Directives {
   return directives;
 }
 
-function problem(
+function createProblem(
   code: ManifestProblem["code"],
   message: string,
   range: Range,
@@ -144,7 +144,7 @@ function problem(
   return { code, severity, message, range };
 }
 
-export function lostKeyProblem(text: string, { entry, name }: LostKey): Omit<ManifestProblem, "code"> {
+export function describeLostKey(text: string, { entry, name }: LostKey): Omit<ManifestProblem, "code"> {
   const key = entry.key as YamlNode;
   const message = `Ignored: "${name}" is written again below`;
   return { severity: "warning", message, range: wordRange(text, key.start, key.end) };

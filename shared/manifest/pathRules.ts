@@ -9,12 +9,12 @@ import { deducedType } from "../schema/deduced.ts";
 import { evaluate } from "../yaml/evaluate.ts";
 import { type Entry, targetOf, YamlError, type YamlNode } from "../yaml/node.ts";
 import { readTrees } from "./documents.ts";
-import { endWithComments } from "./dropFields.ts";
-import { globProblem } from "./glob.ts";
+import { findEndAfterComments } from "./dropFields.ts";
+import { checkGlob } from "./glob.ts";
 import { startOfLine } from "./lineIndex.ts";
 import { locate } from "./locate.ts";
 import type { ManifestProblem, Range, TextEdit } from "./model.ts";
-import { lostKeyProblem, wordRange } from "./parseDocument.ts";
+import { describeLostKey, wordRange } from "./parseDocument.ts";
 import { printFlow } from "./printYaml.ts";
 
 /** The settings for files that match a path glob. */
@@ -74,7 +74,7 @@ export function readPathRules(text: string): PathRules {
     const [node] = roots;
     if (node === undefined) return { rules: [], problems: [] };
     const { value, lostKeys } = evaluate(node);
-    const lost = lostKeys.map((key) => lostKeyProblem(text, key));
+    const lost = lostKeys.map((key) => describeLostKey(text, key));
     if (value === null) return { rules: [], problems: lost };
     const root = targetOf(node);
     const reading = new Reading(text, root);
@@ -102,7 +102,7 @@ export type ChosenRule = Pick<PathRule, "path"> &
  */
 export function addRule(text: string, rule: ChosenRule): readonly TextEdit[] | undefined {
   const isBroken = readPathRules(text).problems.some(({ severity }) => severity === "error");
-  const edits = isBroken ? undefined : ruleEdits(text, rule);
+  const edits = isBroken ? undefined : buildRuleEdits(text, rule);
   if (edits === undefined) return undefined;
   const after = edits.reduceRight((old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end), text);
   const added = readPathRules(after).rules.at(-1);
@@ -111,7 +111,7 @@ export function addRule(text: string, rule: ChosenRule): readonly TextEdit[] | u
 }
 
 /** The edits that write the rule, in text order. */
-function ruleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | undefined {
+function buildRuleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | undefined {
   const newline = text.includes("\r\n") ? "\r\n" : "\n";
   const printed = Object.entries(rule).map(([key, value]) => `${key}: ${printFlow(value)}`);
   const item = (column: number): string => `${" ".repeat(column)}- ${printed.join(`${newline}${" ".repeat(column + 2)}`)}`;
@@ -135,14 +135,14 @@ function ruleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | undefi
     return insert(behindKey, `${newline}${item(0)}`, Math.max(list.end, behindKey));
   }
   if (list.kind === "list" && list.flow) return insert(last.value.end, `, {${printed.join(", ")}}`);
-  const same = sameRule(last, rule);
+  const same = updateLastRule(last, rule);
   if (same !== undefined) return same;
   const column = last.start - startOfLine(text, last.start);
-  return insertLines(endWithComments(text, last, column), item(column));
+  return insertLines(findEndAfterComments(text, last, column), item(column));
 }
 
 /** Updates the last rule in place if it has the same path and sets exactly these keys. */
-function sameRule({ value }: Entry, { path, ...chosen }: ChosenRule): readonly TextEdit[] | undefined {
+function updateLastRule({ value }: Entry, { path, ...chosen }: ChosenRule): readonly TextEdit[] | undefined {
   const said = new Map(
     value.kind === "map" ? value.entries.map(({ key, value: own }) => [key?.kind === "scalar" ? key.text : "", own]) : [],
   );
@@ -186,7 +186,7 @@ class Reading {
     for (const key of item.keys()) if (!knownKeys.has(key)) this.unknown([...at, ...fieldPath(key)], key);
     const path = this.word(at, item, "path");
     if (path === undefined) return item.has("path") ? undefined : this.wrong(at, "an item of paths needs the key path");
-    const unusable = globProblem(path);
+    const unusable = checkGlob(path);
     if (unusable !== undefined) return this.wrong([...at, ...fieldPath("path")], `path ${unusable}`);
     const applyWith = this.word(at, item, "applyWith");
     const way = ways.find((one) => one === applyWith);

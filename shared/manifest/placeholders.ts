@@ -9,7 +9,7 @@ import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { targetOf, type YamlNode } from "../yaml/node.ts";
-import { waysTo } from "./locate.ts";
+import { findOccurrences } from "./locate.ts";
 import type { ManifestObject } from "./model.ts";
 
 /** Whether a placeholder occurs at or below a path, or in one of its keys. */
@@ -17,7 +17,7 @@ export function touchesPlaceholder(object: ManifestObject, path: FieldPath, type
   if (!mayTouch(object.source)) return false;
   if (hasPlaceholderName(path)) return true;
   if (path.length === 0) return holdsPlaceholder(object);
-  return waysTo(object.source.root, path, type).some(({ entry }) => nodeHoldsPlaceholder(object, entry.value, entry.name));
+  return findOccurrences(object.source.root, path, type).some(({ entry }) => nodeHoldsPlaceholder(object, entry.value, entry.name));
 }
 
 /** Whether the value has a placeholder that could resolve to the live value, so that no difference can be reported. */

@@ -6,7 +6,7 @@
 import { evaluate } from "../yaml/evaluate.ts";
 import { YamlError } from "../yaml/node.ts";
 import { Scanner } from "../yaml/scanner.ts";
-import { readTrees, separatorLine } from "./documents.ts";
+import { findSeparatorLine, readTrees } from "./documents.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { Range } from "./model.ts";
 
@@ -23,12 +23,12 @@ const maxLength = 128 * 1024;
 /** Returns the recovered text, or undefined if recovery exceeds the limits. */
 export function recover(text: string): RecoveredText | undefined {
   if (text.length > maxLength) return undefined;
-  let reached: Attempt = { text, gaps: [], error: errorIn(text) };
+  let reached: Attempt = { text, gaps: [], error: findParseError(text) };
   for (let reads = 0; reached.error !== undefined; ) {
     let best: Attempt | undefined;
-    for (const gap of suspects(reached.text, reached.error.start)) {
+    for (const gap of listSuspectRanges(reached.text, reached.error.start)) {
       if (reads++ === maxReads) return undefined;
-      const next = without(reached, gap);
+      const next = parseWithout(reached, gap);
       if (best === undefined || endOf(next) > endOf(best)) best = next;
       if (next.error === undefined) break;
     }
@@ -42,10 +42,10 @@ interface Attempt extends RecoveredText {
   readonly error: YamlError | undefined;
 }
 
-function without({ text, gaps }: Attempt, gap: Range): Attempt {
+function parseWithout({ text, gaps }: Attempt, gap: Range): Attempt {
   const blank = text.slice(gap.start, gap.end).replace(/[^\r\n]/g, " ");
   const next = text.slice(0, gap.start) + blank + text.slice(gap.end);
-  return { text: next, gaps: [...gaps, gap], error: errorIn(next) };
+  return { text: next, gaps: [...gaps, gap], error: findParseError(next) };
 }
 
 /** How far the text could be read. */
@@ -53,7 +53,7 @@ function endOf({ text, error }: Attempt): number {
   return error?.start ?? text.length + 1;
 }
 
-function errorIn(text: string): YamlError | undefined {
+function findParseError(text: string): YamlError | undefined {
   const { roots, error } = readTrees(text);
   if (error !== undefined) return error;
   try {
@@ -69,26 +69,26 @@ function errorIn(text: string): YamlError | undefined {
  * Candidate ranges for a parse error, most likely first: an unclosed quote or bracket, the rest of its line, the value on the error's line,
  * that line, and the line above.
  */
-function suspects(text: string, error: number): readonly Range[] {
+function listSuspectRanges(text: string, error: number): readonly Range[] {
   const start = startOfLine(text, error);
   const line = text.slice(start, endOfLine(text, start));
   const key = /^[^"'#:]*:/.exec(line)?.[0].length ?? line.length;
   const above = text.slice(0, start).trimEnd().length - 1;
   const value = start + key + line.slice(key).search(/\S|$/);
-  const opened = [...openedBefore(text, start), ...(/["'[{]/.test(text.charAt(value)) ? [value] : [])];
+  const opened = [...findOpenDelimiters(text, start), ...(/["'[{]/.test(text.charAt(value)) ? [value] : [])];
   return [
     ...opened.flatMap((place) => [place + 1, endOfLine(text, place)].map((end) => ({ start: place, end }))),
     ...(opened.includes(value) || value === start + line.length ? [] : [{ start: value, end: start + line.length }]),
-    withBlock(text, start),
-    ...(above < 0 ? [] : [withBlock(text, startOfLine(text, above))]),
+    extendToBlock(text, start),
+    ...(above < 0 ? [] : [extendToBlock(text, startOfLine(text, above))]),
   ];
 }
 
 /** The offsets of the last multi-line quoted string and of the innermost bracket that is open at an offset. */
-function openedBefore(text: string, offset: number): readonly number[] {
+function findOpenDelimiters(text: string, offset: number): readonly number[] {
   const open: number[] = [];
   let quote: number | undefined;
-  const scanner = new Scanner(`${text}\n`, separatorLine(text).end);
+  const scanner = new Scanner(`${text}\n`, findSeparatorLine(text).end);
   try {
     for (let token = scanner.next(); token.kind !== "end" && token.start < offset; token = scanner.next()) {
       if (token.kind === "flowListStart" || token.kind === "flowMapStart") open.push(token.start);
@@ -103,7 +103,7 @@ function openedBefore(text: string, offset: number): readonly number[] {
 }
 
 /** The range of a line and its indented block, which would otherwise attach to another key. A surviving list item keeps its dash. */
-function withBlock(text: string, start: number): Range {
+function extendToBlock(text: string, start: number): Range {
   const line = text.slice(start, endOfLine(text, start));
   if (line.trim() === "") return { start, end: start + line.length };
   const [indentation = ""] = /^[ \t]*(?:- +)*/.exec(line) ?? [];

@@ -12,7 +12,7 @@ import { readTrees, splitDocuments } from "./documents.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { TextEdit } from "./model.ts";
 import { printYaml } from "./printYaml.ts";
-import { insertion, newlineOf, printInBrackets, printLines, rewriteList, type YamlText } from "./writeValues.ts";
+import { buildInsertion, detectNewline, printInBrackets, printLines, rewriteList, type YamlText } from "./writeValues.ts";
 
 /** Map keys and list indexes. The length of a list appends to it. */
 export type Keys = readonly (string | number)[];
@@ -74,16 +74,20 @@ function hasEntries(node: YamlNode): node is CollectionNode {
 }
 
 function fillEmpty({ text, root }: YamlSection, value: Value): TextEdit {
-  const lines = printYaml(value, { indent: 2, indentSeq: true }).replaceAll("\n", newlineOf(text));
+  const lines = printYaml(value, { indent: 2, indentSeq: true }).replaceAll("\n", detectNewline(text));
   if (root?.kind === "map") return { range: root, newText: lines.trimEnd() };
-  return { range: { start: text.length, end: text.length }, newText: text === "" || text.endsWith("\n") ? lines : newlineOf(text) + lines };
+  return {
+    range: { start: text.length, end: text.length },
+    newText: text === "" || text.endsWith("\n") ? lines : detectNewline(text) + lines,
+  };
 }
 
 function editIn(source: YamlText, parent: CollectionNode, [key, ...rest]: Keys, value: Value): TextEdit | undefined {
   if (key === undefined) return parent.kind === "list" && isList(value) ? rewriteList(source, parent, value) : undefined;
   const entry = typeof key === "number" ? parent.entries[key] : parent.entries.findLast(({ name }) => name === key);
   const nested = withValue(undefined, rest, value);
-  if (entry === undefined) return insertion(source, parent, [typeof key === "number" ? { kind: "index", index: key } : field(key)], nested);
+  if (entry === undefined)
+    return buildInsertion(source, parent, [typeof key === "number" ? { kind: "index", index: key } : field(key)], nested);
   return hasEntries(entry.value) ? editIn(source, entry.value, rest, value) : replaceEntry(source, parent, entry, nested);
 }
 

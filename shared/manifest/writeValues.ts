@@ -12,7 +12,7 @@ import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import type { CollectionNode, Entry, ListNode, YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
-import { endWithComments } from "./dropFields.ts";
+import { findEndAfterComments } from "./dropFields.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import { locate, nodeAt, scalarAt } from "./locate.ts";
 import type { ManifestObject, TextEdit } from "./model.ts";
@@ -20,7 +20,7 @@ import { parseDocument } from "./parseDocument.ts";
 import { isJsonText, printFlow, printFlowEntry, printYaml, type YamlLayout } from "./printYaml.ts";
 
 /** A value to write at a field path. */
-export interface Writing {
+export interface ValueWrite {
   readonly path: FieldPath;
   readonly value: Value;
   /** The path to verify afterwards, if different: changing a merge key changes the item's path. */
@@ -28,13 +28,17 @@ export interface Writing {
 }
 
 /** The edits that write the values; undefined where the text does not let them be written one by one. */
-export function writeValues(object: ManifestObject, writings: readonly Writing[], type: SchemaType): readonly TextEdit[] | undefined {
-  const edits = untriedEdits(object, writings, type);
-  return edits !== undefined && says(object, writings, edits, type) ? edits : undefined;
+export function writeValues(object: ManifestObject, writings: readonly ValueWrite[], type: SchemaType): readonly TextEdit[] | undefined {
+  const edits = buildUnverifiedEdits(object, writings, type);
+  return edits !== undefined && parsesToValues(object, writings, edits, type) ? edits : undefined;
 }
 
 /** Like `writeValues` but unverified, for composing larger edits. The caller must verify the combined edits with `says`. */
-export function untriedEdits(object: ManifestObject, writings: readonly Writing[], type: SchemaType): readonly TextEdit[] | undefined {
+export function buildUnverifiedEdits(
+  object: ManifestObject,
+  writings: readonly ValueWrite[],
+  type: SchemaType,
+): readonly TextEdit[] | undefined {
   if (object.hidesValues && writings.some(({ value }) => holdsHidden(value))) return undefined;
   const edits: TextEdit[] = [];
   for (const writing of writings) {
@@ -53,7 +57,7 @@ function holdsHidden(value: Value): boolean {
   return isMap(value) || isList(value) ? [...value.values()].some(holdsHidden) : typeof value === "string" && value.startsWith("\u0001");
 }
 
-function editFor(object: ManifestObject, { path, value }: Writing, type: SchemaType): TextEdit | undefined {
+function editFor(object: ManifestObject, { path, value }: ValueWrite, type: SchemaType): TextEdit | undefined {
   const written = scalarAt(object, path, type);
   if (written !== undefined) {
     const { node, shared } = written;
@@ -68,7 +72,7 @@ function editFor(object: ManifestObject, { path, value }: Writing, type: SchemaT
     return own?.kind === "list" && isList(value) ? rewriteList(object.source, own, value) : undefined;
   }
   const parent = collectionAt(object, path.slice(0, -1), type);
-  return parent === undefined ? undefined : insertion(object.source, parent, path, value);
+  return parent === undefined ? undefined : buildInsertion(object.source, parent, path, value);
 }
 
 /** Prints a value in the original quoting style, if that style can represent it. */
@@ -84,7 +88,7 @@ function collectionAt(object: ManifestObject, path: FieldPath, type: SchemaType)
 }
 
 /** The edit that appends an entry to a map or list. */
-export function insertion(source: YamlText, parent: CollectionNode, path: FieldPath, value: Value): TextEdit | undefined {
+export function buildInsertion(source: YamlText, parent: CollectionNode, path: FieldPath, value: Value): TextEdit | undefined {
   const { text } = source;
   const last = path.at(-1);
   const [first] = parent.entries;
@@ -94,7 +98,7 @@ export function insertion(source: YamlText, parent: CollectionNode, path: FieldP
   if (parent.flow) {
     const at = previous.comma === undefined ? previous.value.end : previous.comma;
     const line = text.slice(startOfLine(text, previous.start), previous.start);
-    const before = line.trim() === "" ? `,${newlineOf(text)}${line}` : ", ";
+    const before = line.trim() === "" ? `,${detectNewline(text)}${line}` : ", ";
     return {
       range: { start: at, end: at },
       newText: `${before}${printInBrackets(text, last.kind === "field" ? last.name : undefined, value)}`,
@@ -103,7 +107,7 @@ export function insertion(source: YamlText, parent: CollectionNode, path: FieldP
   const at = endOfLine(text, previous.value.end);
   const entry = last.kind === "field" ? new Map([[last.name, value]]) : [value];
   const indent = first.start - startOfLine(text, first.start);
-  return { range: { start: at, end: at }, newText: `${newlineOf(text)}${printLines(source, entry, indent)}` };
+  return { range: { start: at, end: at }, newText: `${detectNewline(text)}${printLines(source, entry, indent)}` };
 }
 
 export function printInBrackets(text: string, name: string | undefined, value: Value): string {
@@ -118,16 +122,16 @@ export interface YamlText {
 
 /** Prints a block at the given indentation, with the document's layout and line endings but no final newline. */
 export function printLines({ text, root }: YamlText, value: Value, indent: number): string {
-  const lines = printYaml(value, layoutOf(text, root)).replace(/\n$/, "").split("\n");
-  return lines.map((line) => (line === "" ? line : " ".repeat(indent) + line)).join(newlineOf(text));
+  const lines = printYaml(value, detectLayout(text, root)).replace(/\n$/, "").split("\n");
+  return lines.map((line) => (line === "" ? line : " ".repeat(indent) + line)).join(detectNewline(text));
 }
 
-export function newlineOf(text: string): string {
+export function detectNewline(text: string): string {
   return text.includes("\r\n") ? "\r\n" : "\n";
 }
 
 /** Detects the indentation from the document's first nested map and list. Defaults to kubectl's style. */
-function layoutOf(text: string, root: YamlNode): YamlLayout {
+function detectLayout(text: string, root: YamlNode): YamlLayout {
   const steps = new Map<string, number>();
   const column = ({ start }: Entry): number => start - startOfLine(text, start);
   const look = (node: YamlNode): void => {
@@ -145,7 +149,12 @@ function layoutOf(text: string, root: YamlNode): YamlLayout {
 }
 
 /** Whether the edited text parses to the intended values. */
-export function says(object: ManifestObject, writings: readonly Writing[], edits: readonly TextEdit[], type: SchemaType): boolean {
+export function parsesToValues(
+  object: ManifestObject,
+  writings: readonly ValueWrite[],
+  edits: readonly TextEdit[],
+  type: SchemaType,
+): boolean {
   const text = applyEdits(object.source.text, edits);
   const after = parseDocument(text).objects.find(
     ({ kind, name, namespace }) => kind === object.kind && name === object.name && namespace === object.namespace,
@@ -163,42 +172,47 @@ export function says(object: ManifestObject, writings: readonly Writing[], edits
  */
 export function rewriteList(source: YamlText, list: ListNode, items: ValueList): TextEdit | undefined {
   if (list.anchor !== undefined || list.tag !== undefined || list.entries.length === 0 || items.length === 0) return undefined;
-  return list.flow ? inBrackets(source.text, list, items) : onLines(source, list, items);
+  return list.flow ? rewriteFlowList(source.text, list, items) : rewriteBlockList(source, list, items);
 }
 
-function inBrackets(text: string, list: ListNode, items: ValueList): TextEdit | undefined {
+function rewriteFlowList(text: string, list: ListNode, items: ValueList): TextEdit | undefined {
   const [first, second] = list.entries;
   const last = list.entries.at(-1);
   if (first === undefined || last === undefined || /(^|\s)#/.test(text.slice(list.start, list.end))) return undefined;
   const between = second === undefined ? ", " : text.slice(first.value.end, second.start);
   const textOf = (entry: Entry): string => text.slice(entry.start, entry.value.end);
-  const newText = arranged(list, items, textOf, (item) => printInBrackets(text, undefined, item)).join(
+  const newText = arrangeItemTexts(list, items, textOf, (item) => printInBrackets(text, undefined, item)).join(
     /^\s*,\s*$/.test(between) ? between : ", ",
   );
   return { range: { start: first.start, end: last.value.end }, newText };
 }
 
 /** Rewrites a block-style list. */
-function onLines(source: YamlText, list: ListNode, items: ValueList): TextEdit | undefined {
+function rewriteBlockList(source: YamlText, list: ListNode, items: ValueList): TextEdit | undefined {
   const { text } = source;
   const start = startOfLine(text, list.entries[0]?.start ?? 0);
   const indent = (list.entries[0]?.start ?? 0) - start;
-  const newline = newlineOf(text);
+  const newline = detectNewline(text);
   if (text.slice(start, start + indent).trim() !== "") return undefined;
   const texts = new Map<Entry, string>();
   let end = start;
   for (const entry of list.entries) {
-    const own = endWithComments(text, entry, indent);
+    const own = findEndAfterComments(text, entry, indent);
     texts.set(entry, text.slice(end, own).replace(/\r?\n$/, ""));
     end = own;
   }
   const textOf = (entry: Entry): string => texts.get(entry) ?? "";
-  const lines = arranged(list, items, textOf, (item) => printLines(source, [item], indent)).join(newline);
+  const lines = arrangeItemTexts(list, items, textOf, (item) => printLines(source, [item], indent)).join(newline);
   return { range: { start, end }, newText: text.slice(start, end).endsWith("\n") ? `${lines}${newline}` : lines };
 }
 
 /** The text of each item in the new order, reusing each existing item's source at most once. */
-function arranged(list: ListNode, items: ValueList, textOf: (entry: Entry) => string, printed: (item: Value) => string): readonly string[] {
+function arrangeItemTexts(
+  list: ListNode,
+  items: ValueList,
+  textOf: (entry: Entry) => string,
+  printed: (item: Value) => string,
+): readonly string[] {
   const left = new Map<string, Entry[]>();
   for (const [at, entry] of list.entries.entries()) {
     const text = printJson(list.value?.[at] ?? null);

@@ -2,27 +2,27 @@
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManifestObject } from "../manifest/model.ts";
 import { ways } from "../manifest/pathRules.ts";
-import { forces, kubectlClientSide, wayOf } from "./managers.ts";
+import { forcesConflicts, getApplyMethod, kubectlClientSide } from "./managers.ts";
 import type { Applier, ApplyWith } from "./snapshot.ts";
 
 /** Chooses the applier that every prediction uses. This is cheap, so callers only need to cache `inferred` across edits. */
 export function chooseApplier(directives: ManifestObject["directives"], configured: ConfiguredApplier, inferred: Applier): Applier {
   const commented = directives.manager;
   const explicit = commented ?? configured.manager;
-  const configuredMethod = wayFrom(directives.applyWith) ?? configured.with;
-  const manager = explicit ?? usualName(configuredMethod, inferred.decided ? inferred.manager : undefined);
+  const configuredMethod = chooseApplyMethod(directives.applyWith) ?? configured.with;
+  const manager = explicit ?? getDefaultManager(configuredMethod, inferred.decided ? inferred.manager : undefined);
   if (manager === undefined) return inferred;
 
   const isFound = explicit === undefined && inferred.decided;
   const isCommented = commented !== undefined || (explicit === undefined && directives.applyWith !== undefined);
   const known = inferred.decided && inferred.manager === manager ? inferred.with : undefined;
-  const way = configuredMethod ?? known ?? wayOf(manager);
+  const way = configuredMethod ?? known ?? getApplyMethod(manager);
   const partial = directives.partial ?? configured.partial;
   return {
     decided: true,
     manager,
     with: way,
-    force: way === "server-side" && configured.force !== undefined ? configured.force : forces(manager, way),
+    force: way === "server-side" && configured.force !== undefined ? configured.force : forcesConflicts(manager, way),
     inferred: explicit === undefined,
     ...(partial !== undefined && { partial }),
     evidence: isFound ? inferred.evidence : isCommented ? "by the comment in this file" : configured.evidence,
@@ -33,7 +33,7 @@ export function chooseApplier(directives: ManifestObject["directives"], configur
  * The field manager name for an apply method; kubectl has one per method. A patch ignores ownership, so the default name is enough if none
  * is known. A server-side apply needs the real name.
  */
-function usualName(way: ApplyWith | undefined, found: string | undefined): string | undefined {
+function getDefaultManager(way: ApplyWith | undefined, found: string | undefined): string | undefined {
   if (found === kubectlClientSide && way === "server-side") return kubectlManager;
   if (way === "client-side") return found === undefined || found === kubectlManager ? kubectlClientSide : found;
   return found ?? (way === "helm3" ? "helm" : undefined);
@@ -50,6 +50,6 @@ export interface ConfiguredApplier {
   readonly evidence: string;
 }
 
-function wayFrom(text: string | undefined): ApplyWith | undefined {
+function chooseApplyMethod(text: string | undefined): ApplyWith | undefined {
   return ways.find((way) => way === text);
 }

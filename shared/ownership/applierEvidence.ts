@@ -22,8 +22,8 @@ import {
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { isHelmTrackingLabel, isMark, isTrackingLabel } from "./deployers.ts";
 import { isBackupTool, kubectlClientSide, mayApply, writesWholeObjects } from "./managers.ts";
-import { lastAppliedObject, recordedLeaves } from "./owners.ts";
-import { stringDataAsData } from "./secrets.ts";
+import { listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
+import { renameStringData } from "./secrets.ts";
 import type { KindInfo, LiveObject } from "./snapshot.ts";
 
 /** The inputs for inferring which field manager applies an object. */
@@ -43,23 +43,23 @@ export interface ApplierQuestion {
 export function gatherEvidence({ objects, kind }: ApplierQuestion, live: LiveObject): Evidence {
   const entries = live.managedFields.filter((entry) => entry.subresource === "");
   const asServerHasIt = secretNaming(objects, entries);
-  const file = asServerHasIt(recordedLeaves(objects, kind));
+  const file = asServerHasIt(listAppliedLeaves(objects, kind));
   const total = size(file);
   const loose = kind.schemaSource === "deduced";
   const overlap = (fields: FieldSet): Overlap => {
-    const inFile = heldBy(fields, file, loose);
+    const inFile = findOwnedLeaves(fields, file, loose);
     const unknown = loose ? recursiveDifference(fields, file) : difference(fields, file);
     const [all, others] = [size(fields), size(unknown)];
-    return { inFile, ofFile: ratio(size(inFile), total), knownToFile: ratio(all - others, all - marksIn(unknown).length) };
+    return { inFile, ofFile: ratio(size(inFile), total), knownToFile: ratio(all - others, all - findTrackingFields(unknown).length) };
   };
 
-  const held = entries.map((entry): Held => {
+  const held = entries.map((entry): EntryOverlap => {
     const fields = leaves(entry.fields);
-    return { entry, fields, marks: marksIn(fields), ...overlap(fields) };
+    return { entry, fields, marks: findTrackingFields(fields), ...overlap(fields) };
   });
   const appliers = held.filter(({ entry }) => mayApply(entry.manager));
-  const base = size(unionOf(appliers));
-  const lastApplied = lastAppliedObject(live);
+  const base = size(uniteOverlaps(appliers));
+  const lastApplied = readLastAppliedObject(live);
   const owner = entries.find(({ operation, fields }) => operation === "Update" && has(fields, lastAppliedPath));
   const release = held.findLast(({ marks }) => marks.some(isTrackingLabel));
   const candidates = appliers
@@ -68,10 +68,10 @@ export function gatherEvidence({ objects, kind }: ApplierQuestion, live: LiveObj
   return {
     total,
     candidates,
-    seen: ratio(size(unionOf(held)), total),
-    lastApplied: lastApplied === undefined ? undefined : overlap(asServerHasIt(recordedLeaves([lastApplied], kind))),
+    seen: ratio(size(uniteOverlaps(held)), total),
+    lastApplied: lastApplied === undefined ? undefined : overlap(asServerHasIt(listAppliedLeaves([lastApplied], kind))),
     lastAppliedOwner: owner && mayApply(owner.manager) ? owner.manager : kubectlClientSide,
-    creator: lastApplied === undefined ? creatorOf(held) : undefined,
+    creator: lastApplied === undefined ? findCreator(held) : undefined,
     restorer: held.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
     holders: countHolders(appliers),
     hasClientSideEntry: owner !== undefined,
@@ -80,30 +80,30 @@ export function gatherEvidence({ objects, kind }: ApplierQuestion, live: LiveObj
       entry: release.entry,
       helm: release.marks.some(isHelmTrackingLabel),
       knownToFile: release.marks.length === size(release.fields) ? 1 : release.knownToFile,
-      latest: owner === undefined || ageOf(release.entry) >= ageOf(owner),
+      latest: owner === undefined || getEntryTime(release.entry) >= getEntryTime(owner),
     },
   };
 }
 
 /** The leaves of the file that an entry holds; `loose`: or anything below them. */
-function heldBy(fields: FieldSet, file: FieldSet, loose: boolean): FieldSet {
+function findOwnedLeaves(fields: FieldSet, file: FieldSet, loose: boolean): FieldSet {
   if (!loose) return intersection(file, fields);
   return {
     members: file.members.filter((member) => hasMember(fields, member) || childAt(fields, member) !== undefined),
     children: file.children.flatMap(({ element, set }) => {
-      const below = heldBy(childAt(fields, element) ?? emptySet, set, loose);
+      const below = findOwnedLeaves(childAt(fields, element) ?? emptySet, set, loose);
       return isEmpty(below) ? [] : [{ element, set: below }];
     }),
   };
 }
 
 /** The file's fields that at least one of these overlaps contains. */
-export function unionOf(held: readonly Overlap[]): FieldSet {
+export function uniteOverlaps(held: readonly Overlap[]): FieldSet {
   return held.reduce((all, { inFile }) => union(all, inFile), emptySet);
 }
 
 /** Finds the tracking labels and annotations in a field set. */
-function marksIn(fields: FieldSet): readonly FieldPath[] {
+function findTrackingFields(fields: FieldSet): readonly FieldPath[] {
   const metadata = fieldPath("metadata");
   return [...pathsOf(setBelow(fields, metadata) ?? emptySet, metadata)].filter(isMark);
 }
@@ -119,14 +119,14 @@ export interface Evidence {
   /** Managers that own fields of the file and could be its applier, most likely first. */
   readonly holders: readonly { readonly manager: string; readonly fields: number }[];
   /** The entry of the kubectl command that created most of what the file says, if nobody has applied or replaced any of it since. */
-  readonly creator: Held | undefined;
+  readonly creator: EntryOverlap | undefined;
   /** The backup tool that restored the object, if any. A restore discards earlier managedFields entries. */
   readonly restorer: string | undefined;
   /** An Update entry owns the last-applied annotation. After a migration to server-side apply none does. */
   readonly hasClientSideEntry: boolean;
   readonly helmTrackingLabels: boolean;
   /** The entry that says which deployer applies the object now. */
-  readonly release: Release | undefined;
+  readonly release: TrackedEntry | undefined;
 }
 
 /** What an entry and the file set alike. */
@@ -139,7 +139,7 @@ export interface Overlap {
   readonly knownToFile: number;
 }
 
-interface Held extends Overlap {
+interface EntryOverlap extends Overlap {
   readonly entry: ManagedFieldsEntry;
   /** All owned leaf fields. */
   readonly fields: FieldSet;
@@ -148,14 +148,14 @@ interface Held extends Overlap {
 }
 
 /** An entry of somebody who may have applied the file. */
-export interface Candidate extends Held {
+export interface Candidate extends EntryOverlap {
   /** This candidate's share of the file's leaf fields that any possible applier owns. */
   readonly cover: number;
   readonly helm: boolean;
 }
 
 /** An entry with a deployer's marks. To let Helm adopt an object, people write them with kubectl. */
-interface Release {
+interface TrackedEntry {
   readonly entry: ManagedFieldsEntry;
   readonly helm: boolean;
   /** The share of the entry, marks apart, that the file sets; 1 where there is nothing else. */
@@ -179,13 +179,13 @@ function listScalars(value: Value, path: string): readonly string[] {
   return isMap(value) ? [...value].flatMap(([key, child]) => listScalars(child, `${path}.${key}`)) : [`${path}=${String(value)}`];
 }
 
-function creatorOf(held: readonly Held[]): Held | undefined {
+function findCreator(held: readonly EntryOverlap[]): EntryOverlap | undefined {
   const creator = held.find(({ entry, ofFile }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && ofFile >= 0.5);
   const isApplied = held.some(({ entry, inFile }) => entry.manager === "kubectl-replace" || (mayApply(entry.manager) && !isEmpty(inFile)));
   return isApplied ? undefined : creator;
 }
 
-function countHolders(held: readonly Held[]): { manager: string; fields: number }[] {
+function countHolders(held: readonly EntryOverlap[]): { manager: string; fields: number }[] {
   const counts = new Map<string, number>();
   for (const { entry, inFile } of held) counts.set(entry.manager, (counts.get(entry.manager) ?? 0) + size(inFile));
   return [...counts]
@@ -199,7 +199,7 @@ function secretNaming(objects: readonly Value[], entries: readonly ManagedFields
   const [stringData] = fieldPath("stringData") as [FieldPath[number]];
   const secret = objects.some((object) => valueAt(object, "kind") === "Secret");
   const owned = entries.some((entry) => childAt(entry.fields, stringData) !== undefined);
-  return secret && !owned ? stringDataAsData : (set) => set;
+  return secret && !owned ? renameStringData : (set) => set;
 }
 
 /** Whether the entry belongs to the object's controller: it owns an owner reference that the file lacks. */
@@ -219,7 +219,7 @@ function isControlledBy(entry: ManagedFieldsEntry, live: Value, objects: readonl
 }
 
 /** An entry without a timestamp came from sharing existing fields, so it counts as the newest. */
-export function ageOf({ time }: ManagedFieldsEntry): number {
+export function getEntryTime({ time }: ManagedFieldsEntry): number {
   return time === undefined ? Number.POSITIVE_INFINITY : Date.parse(time);
 }
 

@@ -3,11 +3,11 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
-import { type SpellingCause, spellingOf } from "./compareValues.ts";
+import { explainNotation, type SpellingCause } from "./compareValues.ts";
 import type { DefaultsOf } from "./defaults.ts";
 import { shortenPair } from "./differingText.ts";
 import { composeMessage, type Statement } from "./finding.ts";
-import { listed, plural, shortPath, shortValue } from "./words.ts";
+import { formatList, pluralize, shortenPath, shortenValue } from "./words.ts";
 
 /** A field's live value and its value in the manifest. */
 export interface Change {
@@ -17,26 +17,26 @@ export interface Change {
 }
 
 /** "live 5, file 3", or of a list or map which items differ; where both mean the same, that. */
-export function changeText(of: DefaultsOf, change: Change): string {
+export function describeChange(of: DefaultsOf, change: Change): string {
   const { live, sent } = change;
-  const same = sameMeaning(of, change);
+  const same = explainEquivalence(of, change);
   if (same !== undefined) return composeMessage({ verdict: "note", ...same });
-  const changes = partChanges(live, sent);
-  if (changes === undefined) return valuesText(live, sent);
+  const changes = compareParts(live, sent);
+  if (changes === undefined) return formatLiveAndFile(live, sent);
   const { lacks, adds, differs } = changes;
   const parts = [
-    ...(lacks.length > 0 ? [`is missing ${partsText(changes, lacks)}`] : []),
-    ...(adds.length > 0 ? [`adds ${partsText(changes, adds)}`] : []),
-    ...(differs.length > 0 ? [`changes ${partsText(changes, differs)}`] : []),
+    ...(lacks.length > 0 ? [`is missing ${describeParts(changes, lacks)}`] : []),
+    ...(adds.length > 0 ? [`adds ${describeParts(changes, adds)}`] : []),
+    ...(differs.length > 0 ? [`changes ${describeParts(changes, differs)}`] : []),
   ];
-  return parts.length === 0 ? "the file has the same items in another order" : `the file ${listed(parts)}`;
+  return parts.length === 0 ? "the file has the same items in another order" : `the file ${formatList(parts)}`;
 }
 
 /** Prints both values, shortening long strings to the part that differs: "live …:1.4.1, file …:1.5.0". */
-export function valuesText(live: Value | undefined, sent: Value | undefined): string {
+export function formatLiveAndFile(live: Value | undefined, sent: Value | undefined): string {
   const [before, now] =
     live === undefined || sent === undefined
-      ? [live, sent].map((value) => (value === undefined ? "none" : shortValue(value, 40)))
+      ? [live, sent].map((value) => (value === undefined ? "none" : shortenValue(value, 40)))
       : shortenPair(live, sent);
   return `live ${before}, file ${now}`;
 }
@@ -47,12 +47,13 @@ const maxPart = 40;
  * Explains why the API server treats two equivalent values (1024Mi and 1Gi) as different, and advises which to write. Returns undefined if
  * the values are not equivalent.
  */
-export function sameMeaning(of: DefaultsOf, { path, live, sent }: Change): Pick<Statement, "detail" | "advice"> | undefined {
-  const causes = live === undefined || sent === undefined ? undefined : spellingOf(of, path, live, sent);
+export function explainEquivalence(of: DefaultsOf, { path, live, sent }: Change): Pick<Statement, "detail" | "advice"> | undefined {
+  const causes = live === undefined || sent === undefined ? undefined : explainNotation(of, path, live, sent);
   if (causes === undefined || live === undefined || sent === undefined) return undefined;
-  const name = shortPath(path);
-  if (isList(live) || isMap(live)) return { detail: `${name} differs only in ${listed(causes.map((cause) => spellingsWithin[cause]))}` };
-  const [here, there] = causes.includes("numberOrText") ? [shortValue(sent), shortValue(live)] : [String(sent), String(live)];
+  const name = shortenPath(path);
+  if (isList(live) || isMap(live))
+    return { detail: `${name} differs only in ${formatList(causes.map((cause) => spellingsWithin[cause]))}` };
+  const [here, there] = causes.includes("numberOrText") ? [shortenValue(sent), shortenValue(live)] : [String(sent), String(live)];
   if (causes.includes("bytes")) return { detail: `${name} is the same base64 as in the cluster, with other line breaks` };
   return {
     detail: `${name} is ${here} here and ${there} in the cluster`,
@@ -85,8 +86,8 @@ export interface PartChanges {
 }
 
 /** Compares two lists or maps, ignoring missing server defaults. Returns undefined for other values. */
-export function partChanges(live: Value | undefined, sent: Value | undefined): PartChanges | undefined {
-  if (isList(live) && (isList(sent) || sent === null)) return itemChanges(live, sent ?? []);
+export function compareParts(live: Value | undefined, sent: Value | undefined): PartChanges | undefined {
+  if (isList(live) && (isList(sent) || sent === null)) return compareItems(live, sent ?? []);
   if (!isMap(live) || !(isMap(sent) || sent === null)) return undefined;
   const now = sent ?? new Map<string, Value>();
   const others = [...now].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
@@ -101,7 +102,7 @@ export function partChanges(live: Value | undefined, sent: Value | undefined): P
   };
 }
 
-function itemChanges(live: ValueList, sent: ValueList): PartChanges {
+function compareItems(live: ValueList, sent: ValueList): PartChanges {
   const added = [...sent];
   const lost: Value[] = [];
   const poorer: string[] = [];
@@ -109,59 +110,59 @@ function itemChanges(live: ValueList, sent: ValueList): PartChanges {
     const own = take(added, item);
     if (own === undefined) lost.push(item);
     else if (isMap(own) && isMap(item) && own.size < item.size)
-      poorer.push(`${itemName(item)} without ${listed([...item.keys()].filter((key) => !own.has(key)))}`);
+      poorer.push(`${nameItem(item)} without ${formatList([...item.keys()].filter((key) => !own.has(key)))}`);
   }
   const lacks: Value[] = [];
   const differs: string[] = [];
-  const byName = new Map(added.map((item) => [itemIdentity(item), item]));
+  const byName = new Map(added.map((item) => [identifyItem(item), item]));
   const changed = new Set<Value>();
   for (const item of lost) {
-    const own = byName.get(itemIdentity(item));
+    const own = byName.get(identifyItem(item));
     if (own === undefined || changed.has(own)) lacks.push(item);
     else {
       changed.add(own);
-      differs.push(typeof own === "string" ? shortenPair(item, own).join(" to ") : `${itemName(own)}${changedKeys(item, own)}`);
+      differs.push(typeof own === "string" ? shortenPair(item, own).join(" to ") : `${nameItem(own)}${describeChangedKeys(item, own)}`);
     }
   }
   return {
     noun: "item",
-    lacks: [...new Set(lacks.map(itemName))],
-    adds: [...new Set(added.filter((item) => !changed.has(item)).map(itemName))],
+    lacks: [...new Set(lacks.map(nameItem))],
+    adds: [...new Set(added.filter((item) => !changed.has(item)).map(nameItem))],
     // If there are other changes, assume that an item with fewer fields only lacks the server's defaults.
     differs: lost.length + added.length === 0 ? poorer : differs,
   };
 }
 
 /** Equal for two versions of one item of an atomic list, such as `--log=info` and `--log=debug`. */
-export function itemIdentity(item: Value): string {
-  return (typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined) ?? itemName(item);
+export function identifyItem(item: Value): string {
+  return (typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined) ?? nameItem(item);
 }
 
 /** A message suffix that names the changed keys: " in schema and served". */
-function changedKeys(live: Value, sent: Value): string {
+function describeChangedKeys(live: Value, sent: Value): string {
   if (!isMap(live) || !isMap(sent)) return "";
   const keys = [...sent].filter(([key, value]) => !isWithin(value, live.get(key) ?? null)).map(([key]) => key);
-  return keys.length === 0 ? "" : ` in ${listed(keys)}`;
+  return keys.length === 0 ? "" : ` in ${formatList(keys)}`;
 }
 
 /** `the item "dedicated"`, `the keys "a" and "b"`. Descriptions of several words stay unquoted. */
-export function partsText({ noun }: Pick<PartChanges, "noun">, names: readonly string[]): string {
-  return `the ${plural(names.length, noun, `${noun}s`)} ${listed(names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name)))}`;
+export function describeParts({ noun }: Pick<PartChanges, "noun">, names: readonly string[]): string {
+  return `the ${pluralize(names.length, noun, `${noun}s`)} ${formatList(names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name)))}`;
 }
 
 /** A list item's display name: its name or key, a rule's subject, or else its first value. */
-export function itemName(item: Value): string {
+export function nameItem(item: Value): string {
   const named = isMap(item) ? namingKeys.map((key) => item.get(key)).find((value) => value !== undefined) : item;
   const isNamed = isList(named) ? named.every((value) => typeof value === "string") : typeof named === "string";
-  const name = isNamed ? (isList(named) ? named : [named]).join(", ") : String(firstValue(item) ?? "");
-  return name.length <= maxPart && /^[\w./:, -]+$/.test(name) ? name : shortValue(item, maxPart);
+  const name = isNamed ? (isList(named) ? named : [named]).join(", ") : String(findFirstScalar(item) ?? "");
+  return name.length <= maxPart && /^[\w./:, -]+$/.test(name) ? name : shortenValue(item, maxPart);
 }
 
 /** The first text or number in a list or map, however deep. */
-function firstValue(value: Value): Value | undefined {
+function findFirstScalar(value: Value): Value | undefined {
   if (!isMap(value) && !isList(value)) return value;
   for (const part of value.values()) {
-    const found = firstValue(part);
+    const found = findFirstScalar(part);
     if (found !== undefined) return found;
   }
   return undefined;

@@ -6,48 +6,49 @@
  */
 
 import { namespaceField, setByServer } from "../apply/acceptedOutcome.ts";
-import { asStored, metadataAsStored } from "../apply/asStored.ts";
+import { normalizeAsStored, normalizeStoredMetadata } from "../apply/asStored.ts";
 import { maxAnnotationBytes } from "../apply/lastApplied.ts";
-import { withoutManagedFields, withReset } from "../apply/liveObject.ts";
+import { restoreResetFields, withoutManagedFields } from "../apply/liveObject.ts";
 import type { ApplyOutcome } from "../apply/model.ts";
 import { predictUpdate } from "../apply/predictUpdate.ts";
 import { withServerFields } from "../apply/serverFields.ts";
-import { jsonMergeApply, jsonMergeDiff, withoutNulls } from "../clientside/jsonMerge.ts";
-import { lastAppliedOf, refusalOfAnnotations, withLastApplied } from "../clientside/lastApplied.ts";
+import { applyJsonMergePatch, createJsonMergePatch, withoutNulls } from "../clientside/jsonMerge.ts";
+import { parseLastApplied, refuseOversizedAnnotations, withLastApplied } from "../clientside/lastApplied.ts";
 import type { Patched } from "../clientside/patching.ts";
-import { strategicApply } from "../clientside/strategicApply.ts";
-import { strategicDiff } from "../clientside/strategicDiff.ts";
+import { applyStrategicPatch } from "../clientside/strategicApply.ts";
+import { createStrategicPatch } from "../clientside/strategicDiff.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { leaves, pathsOf, setOfAll, union } from "../fieldpath/set.ts";
 import { isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import { extractItems, removeItems } from "../typed/remove.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
-import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
-import { isMarkOf, markerOf } from "./deployers.ts";
-import { copyFields, ignoredPaths } from "./ignoredFields.ts";
-import { knownManager, plainName } from "./managers.ts";
+import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
+import { getTrackingManager, isMarkOf } from "./deployers.ts";
+import { copyFields, listIgnoredPaths } from "./ignoredFields.ts";
+import { findKnownManager, nameManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { lastAppliedObject, ownRecord } from "./owners.ts";
-import { dropsUnknown, findValidationErrors, validationErrorPath } from "./schemaProblems.ts";
-import { sentObject, withMarks } from "./sentObject.ts";
+import { findOwnEntry, readLastAppliedObject } from "./owners.ts";
+import { dropsUnknownFields, findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
+import { addTrackingMetadata, getSentObject } from "./sentObject.ts";
 import type { Applier, LiveObject, Names, Snapshot } from "./snapshot.ts";
 
 /** Predicts the result of a client-side apply. It never conflicts, and no request is sent if the client cannot build the patch. */
 export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutcome {
   const { object, kind, applier } = snapshot;
   const before = asMap(withoutManagedFields(live.object));
-  const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
-  const patched = wholeObject(snapshot, live, before);
+  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
+  const patched = buildWrittenObject(snapshot, live, before);
   if ("problem" in patched) {
     const { message, undecided, path } = patched.problem;
     return undecided ? { verdict: "undecided", reasons: [message], conflicts: [] } : { verdict: "refused", code: 400, message, path };
   }
-  const unknown = dropsUnknown(snapshot) ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared") : [];
-  const fitting = unknown.length === 0 ? patched.value : removeItems(patched.value, setOfAll(unknown.map(validationErrorPath)), kind.type);
-  const stored = (isBuiltIn ? asStored : metadataAsStored)(fitting, before, kind.type);
+  const unknown = dropsUnknownFields(snapshot) ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared") : [];
+  const fitting =
+    unknown.length === 0 ? patched.value : removeItems(patched.value, setOfAll(unknown.map(getValidationErrorPath)), kind.type);
+  const stored = (isBuiltIn ? normalizeAsStored : normalizeStoredMetadata)(fitting, before, kind.type);
   // A cluster-scoped object gets no namespace, even if the file sets one.
-  const written = withReset(stored, before, union(union(setByServer, namespaceField), kind.resetFields));
+  const written = restoreResetFields(stored, before, union(union(setByServer, namespaceField), kind.resetFields));
   const after = withServerFields(written, before);
   const manager = applier.decided ? applier.manager : "";
   const managedFields = predictUpdate({ live, object: written, type: kind.type, manager, subresource: "", resetFields: kind.resetFields });
@@ -55,43 +56,43 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
 }
 
 /** The patched live object, or the manifest itself for a replace. */
-function wholeObject(snapshot: Snapshot, live: LiveObject, before: ValueMap): Patched {
+function buildWrittenObject(snapshot: Snapshot, live: LiveObject, before: ValueMap): Patched {
   const { object, kind, applier } = snapshot;
-  const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
+  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
   if (applier.decided && applier.with === "replace") {
-    const sent = withMarks(
-      sentObject(snapshot),
+    const sent = addTrackingMetadata(
+      getSentObject(snapshot),
       { manager: applier.manager, fields: fieldSetOf(before, kind.type) },
       before,
       snapshot.policy,
     );
     return { value: asMap(isBuiltIn ? sent : withoutNulls(sent)) };
   }
-  const patch = clientPatch(snapshot, live);
+  const patch = computeClientPatch(snapshot, live);
   if ("problem" in patch) return patch;
-  return isBuiltIn ? strategicApply(before, patch.value, kind.type) : { value: jsonMergeApply(before, patch.value) };
+  return isBuiltIn ? applyStrategicPatch(before, patch.value, kind.type) : { value: applyJsonMergePatch(before, patch.value) };
 }
 
 /** The patch that the client sends, empty where nothing differs; or why it can't make one. */
-export function clientPatch(snapshot: Snapshot, live: LiveObject): Patched {
+export function computeClientPatch(snapshot: Snapshot, live: LiveObject): Patched {
   const { object, kind, applier } = snapshot;
   const isHelm = applier.decided && applier.with === "helm3";
-  const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
+  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
   const current = asMap(withoutManagedFields(live.object));
-  const original = lastSent(snapshot) ?? new Map<string, Value>();
+  const original = readLastSent(snapshot) ?? new Map<string, Value>();
   // The stored release lacks the tracking labels that Helm adds to the request.
   const marked = isHelm ? current : original;
-  const before = { manager: applier.decided ? markerOf(applier) : "", fields: fieldSetOf(marked, kind.type) };
-  const sent = withMarks(sentObject(snapshot), before, marked, snapshot.policy);
+  const before = { manager: applier.decided ? getTrackingManager(applier) : "", fields: fieldSetOf(marked, kind.type) };
+  const sent = addTrackingMetadata(getSentObject(snapshot), before, marked, snapshot.policy);
   const modified = asMap(isHelm ? sent : withLastApplied(sent));
-  if (!isHelm && lastAppliedOf(live.object).problem !== undefined)
+  if (!isHelm && parseLastApplied(live.object).problem !== undefined)
     return { problem: { path: [], message: isBuiltIn ? "invalid JSON document" : "Invalid JSON Document" } };
-  if (isBuiltIn) return strategicDiff({ original, modified, current }, kind.type);
+  if (isBuiltIn) return createStrategicPatch({ original, modified, current }, kind.type);
   // For a custom resource, Helm 3 sends the diff between releases and ignores the live object.
-  if (isHelm && !snapshot.policy?.correctsDrift) return jsonMergeDiff({ original, modified, current: original });
+  if (isHelm && !snapshot.policy?.correctsDrift) return createJsonMergePatch({ original, modified, current: original });
   // Drift correction then resets the other fields, except those that it ignores.
-  const compared = isHelm ? asMap(copyFields(current, original, setOfAll(ignoredPaths(snapshot)), kind.type)) : current;
-  return jsonMergeDiff({ original, modified, current: compared });
+  const compared = isHelm ? asMap(copyFields(current, original, setOfAll(listIgnoredPaths(snapshot)), kind.type)) : current;
+  return createJsonMergePatch({ original, modified, current: compared });
 }
 
 /**
@@ -99,21 +100,21 @@ export function clientPatch(snapshot: Snapshot, live: LiveObject): Patched {
  * approximated by the current values of the fields that Helm owns, minus possible server defaults, so fields that other managers have since
  * taken are missing.
  */
-export const lastSent: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
+export const readLastSent: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
   const { applier, live, kind, object, released } = snapshot;
   if (!applier.decided || live.state !== "live") return undefined;
-  if (applier.with !== "helm3") return lastAppliedObject(live.live);
-  if (released !== undefined) return asMap(sentObject({ ...snapshot, object: { ...object, value: released } }));
-  const own = ownRecord(snapshot);
+  if (applier.with !== "helm3") return readLastAppliedObject(live.live);
+  if (released !== undefined) return asMap(getSentObject({ ...snapshot, object: { ...object, value: released } }));
+  const own = findOwnEntry(snapshot);
   if (own === undefined) return undefined;
   const sent = [...pathsOf(leaves(own.fields))].filter(
-    (path) => isMarkOf(markerOf(applier), path) || wasSentEmpty(snapshot, path) || comparedWithDefault(snapshot, path) === "other",
+    (path) => isMarkOf(getTrackingManager(applier), path) || wasSentEmpty(snapshot, path) || compareWithDefault(snapshot, path) === "other",
   );
   const there = withoutManagedFields(live.live.object);
   const found = asMap(extractItems(there, setOfAll(sent), kind.type, true));
-  if (bundledKind(object.apiVersion, object.kind) !== undefined) return found;
+  if (findBundledKind(object.apiVersion, object.kind) !== undefined) return found;
   const recorded = asMap(extractItems(there, leaves(own.fields), kind.type, true));
-  return asSentBefore(asMap(sentObject(snapshot)), { found, recorded, live: asMap(there) });
+  return asSentBefore(asMap(getSentObject(snapshot)), { found, recorded, live: asMap(there) });
 });
 
 /**
@@ -133,23 +134,23 @@ function asSentBefore(now: ValueMap, { found, recorded, live }: Record<"found" |
 }
 
 /** The server's error if the last-applied annotation exceeds the size limit, otherwise undefined. */
-export const longAnnotation: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
+export const checkAnnotationSize: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { applier, object } = snapshot;
   // JSON escapes a character to at most six characters.
   const isShort = (object.range.end - object.range.start) * 6 <= maxAnnotationBytes;
   if (isShort || !applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
-  return refusalOfAnnotations(withLastApplied(sentObject(snapshot)));
+  return refuseOversizedAnnotations(withLastApplied(getSentObject(snapshot)));
 });
 
 /** The name of the client that computes the patch: "kubectl apply", "Argo CD", "Helm 3". */
-export function clientName(applier: Applier, names: Pick<Names, "aliases">): string {
+export function nameClient(applier: Applier, names: Pick<Names, "aliases">): string {
   if (!applier.decided || applier.with === "helm3") return "Helm 3";
   const identity = { manager: applier.manager, operation: "Update", apiVersion: "", subresource: "" } as const;
-  return knownManager(identity)?.kind === "deployer" || applier.with === "replace" ? plainName(identity, names) : "kubectl apply";
+  return findKnownManager(identity)?.kind === "deployer" || applier.with === "replace" ? nameManager(identity, names) : "kubectl apply";
 }
 
 /** The option, or the replacement tool, that switches this client to server-side apply. */
-export function serverSideWay({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
+export function nameServerSideOption({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
   return policy?.advice?.serverSideOption ?? (applier.decided && applier.with === "helm3" ? "Helm 4" : "--server-side");
 }
 

@@ -1,30 +1,30 @@
 /**
  * Compares field values semantically and finds the first real difference. The API server compares literally, so it reports conflicts
  * between equivalent values.
- * Invariant: when unsure, `spellingOf` treats values as different and `firstDifference` as equal, so neither causes a false finding.
+ * Invariant: when unsure, `explainNotation` treats values as different and `findFirstDifference` as equal, so neither causes a false finding.
  */
 import { isSameQuantity } from "../apply/quantity.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { isBase64 } from "../schema/base64Fields.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { elementType, fieldType, resolve } from "../schema/resolve.ts";
 import { typeAtPath } from "../typed/atPath.ts";
 import { indexItems } from "../typed/listItem.ts";
 import { type DefaultsOf, withDefaults } from "./defaults.ts";
-import { hiddenBytes } from "./secrets.ts";
+import { readMaskedLength } from "./secrets.ts";
 
 /** Explains how two equivalent values differ in notation. Returns undefined if they are identical or not equivalent. */
-export function spellingOf(of: DefaultsOf, path: FieldPath, live: Value, sent: Value): readonly SpellingCause[] | undefined {
+export function explainNotation(of: DefaultsOf, path: FieldPath, live: Value, sent: Value): readonly SpellingCause[] | undefined {
   const type = typeAtPath(of.kind.type, path);
   if (type === undefined || of.kind.schemaSource === "deduced" || equalValues(live, sent)) return undefined;
-  const custom = bundledKind(of.object.apiVersion, of.object.kind) === undefined;
+  const custom = findBundledKind(of.object.apiVersion, of.object.kind) === undefined;
   const bytes = isBytesAt(of, path);
-  const found = causes(live, sent, type, { custom, bytes });
+  const found = listNotationCauses(live, sent, type, { custom, bytes });
   if (found !== undefined || (!isMap(sent) && !isList(sent))) return found;
-  const filled = causes(live, withDefaults(of, path, sent).value, type, { custom, bytes });
+  const filled = listNotationCauses(live, withDefaults(of, path, sent).value, type, { custom, bytes });
   return filled && ["defaults", ...filled];
 }
 
@@ -32,31 +32,35 @@ export function spellingOf(of: DefaultsOf, path: FieldPath, live: Value, sent: V
 export type SpellingCause = "numberOrText" | "amount" | "duration" | "bytes" | "defaults";
 
 /** Explains why the API server treats two equivalent scalars as different. */
-export function scalarSpelling(live: Value | undefined, sent: Value | undefined, type: SchemaType | undefined): SpellingCause | undefined {
+export function explainScalarNotation(
+  live: Value | undefined,
+  sent: Value | undefined,
+  type: SchemaType | undefined,
+): SpellingCause | undefined {
   if (live === undefined || sent === undefined || isList(live) || isList(sent) || isMap(live) || isMap(sent)) return undefined;
   if (type === undefined || resolve(type)?.scalar !== "untyped" || equalValues(live, sent)) return undefined;
   if (String(live) === String(sent)) return "numberOrText";
   return isSameQuantity(String(live), String(sent)) ? "amount" : undefined;
 }
 
-interface Place {
+interface ValueContext {
   /** True for a custom resource. No built-in kind is known to contain durations. */
   readonly custom: boolean;
   readonly bytes: boolean;
 }
 
 /** The distinct notation differences, or undefined if the values are not equivalent. */
-function causes(live: Value, sent: Value, type: SchemaType, place: Place): readonly SpellingCause[] | undefined {
+function listNotationCauses(live: Value, sent: Value, type: SchemaType, place: ValueContext): readonly SpellingCause[] | undefined {
   const found = new Set<SpellingCause>();
-  return meansSame(live, sent, type, place, found) ? [...found] : undefined;
+  return isEquivalent(live, sent, type, place, found) ? [...found] : undefined;
 }
 
-function meansSame(live: Value, sent: Value, type: SchemaType, place: Place, found: Set<SpellingCause>): boolean {
+function isEquivalent(live: Value, sent: Value, type: SchemaType, place: ValueContext, found: Set<SpellingCause>): boolean {
   if (equalValues(live, sent)) return true;
   if (isList(live) && isList(sent)) {
     const element = elementType(type);
     if (element === undefined || live.length !== sent.length) return false;
-    return live.every((item, index) => meansSame(item, sent[index] as Value, element, place, found));
+    return live.every((item, index) => isEquivalent(item, sent[index] as Value, element, place, found));
   }
   if (isMap(live) && isMap(sent)) {
     return (
@@ -64,19 +68,19 @@ function meansSame(live: Value, sent: Value, type: SchemaType, place: Place, fou
       [...live].every(([key, value]) => {
         const [own, below] = [sent.get(key), fieldType(type, key)];
         const bytes = place.bytes || isBase64(type.type.named, key);
-        return own !== undefined && below !== undefined && meansSame(value, own, below, { ...place, bytes }, found);
+        return own !== undefined && below !== undefined && isEquivalent(value, own, below, { ...place, bytes }, found);
       })
     );
   }
-  const cause = scalarSpelling(live, sent, type) ?? textSpelling(live, sent, place);
+  const cause = explainScalarNotation(live, sent, type) ?? textSpelling(live, sent, place);
   if (cause !== undefined) found.add(cause);
   return cause !== undefined;
 }
 
-function textSpelling(live: Value, sent: Value, { custom, bytes }: Place): SpellingCause | undefined {
+function textSpelling(live: Value, sent: Value, { custom, bytes }: ValueContext): SpellingCause | undefined {
   if (typeof live !== "string" || typeof sent !== "string") return undefined;
   if (bytes && live.replace(lineBreaks, "") === sent.replace(lineBreaks, "")) return "bytes";
-  const [a, b] = custom ? [nanoseconds(live), nanoseconds(sent)] : [undefined, undefined];
+  const [a, b] = custom ? [parseDuration(live), parseDuration(sent)] : [undefined, undefined];
   return a !== undefined && a === b ? "duration" : undefined;
 }
 
@@ -91,7 +95,7 @@ function isBytesAt({ kind }: DefaultsOf, path: FieldPath): boolean {
 }
 
 /** Parses a Go duration such as "1h30m"; returns undefined if it is invalid. */
-function nanoseconds(text: string): bigint | undefined {
+function parseDuration(text: string): bigint | undefined {
   let at = /^[+-]/.test(text) ? 1 : 0;
   if (at === text.length || text.length > longestDuration) return undefined;
   let sum = 0n;
@@ -121,7 +125,7 @@ const units: Readonly<Record<string, bigint>> = {
 };
 
 /** The first difference at or below a path. `inside`: the path is within an atomic value, so omitted map keys are removed. */
-export function firstDifference(path: FieldPath, sent: Value, live: Value, type: SchemaType, inside = false): Difference | undefined {
+export function findFirstDifference(path: FieldPath, sent: Value, live: Value, type: SchemaType, inside = false): Difference | undefined {
   if (isMap(sent) && isMap(live)) {
     const atomic = resolve(type)?.map?.relationship === "atomic";
     const whole = inside || atomic;
@@ -134,7 +138,7 @@ export function firstDifference(path: FieldPath, sent: Value, live: Value, type:
         if (!isEmpty(own)) return { path: [...path, field(key)], sent: own, live: null };
         continue;
       }
-      const difference = firstDifference([...path, field(key)], own, other, below, whole);
+      const difference = findFirstDifference([...path, field(key)], own, other, below, whole);
       if (difference !== undefined) return atomic ? { path, sent, live } : difference;
     }
     return undefined;
@@ -143,10 +147,10 @@ export function firstDifference(path: FieldPath, sent: Value, live: Value, type:
     const associative = resolve(type)?.list?.relationship === "associative";
     const whole = inside || !associative;
     if (whole && sent.length !== live.length) return { path, sent, live };
-    const all = pairs(path, sent, live, type);
+    const all = pairItems(path, sent, live, type);
     if (associative && all.length < sent.length) return { path, sent, live };
     for (const pair of all) {
-      const difference = firstDifference(pair.path, pair.sent, pair.live, pair.type, whole);
+      const difference = findFirstDifference(pair.path, pair.sent, pair.live, pair.type, whole);
       // A list of scalars is reported as one value.
       if (difference !== undefined) return whole && !isMap(pair.sent) ? { path, sent, live } : difference;
     }
@@ -163,7 +167,7 @@ export interface Difference {
 }
 
 /** Pairs the items of both lists by merge key, or else by index. */
-export function pairs(
+export function pairItems(
   path: FieldPath,
   sent: Value,
   live: Value,
@@ -185,7 +189,7 @@ export function pairs(
 }
 
 function areSameScalars(sent: Value, live: Value, type: SchemaType): boolean {
-  if (equalValues(sent, live) || scalarSpelling(live, sent, type) !== undefined) return true;
+  if (equalValues(sent, live) || explainScalarNotation(live, sent, type) !== undefined) return true;
   const [a, b] = [String(sent), String(live)];
   if (areSameBytes(a, b)) return true;
   if (resolve(type)?.scalar !== "untyped") return false;
@@ -195,7 +199,7 @@ function areSameScalars(sent: Value, live: Value, type: SchemaType): boolean {
 /** Whether two base64 strings, or masked tokens, differ only in line breaks. */
 function areSameBytes(a: string, b: string): boolean {
   const [left, right] = [a, b].map((text) => text.replace(/[\r\n]/g, ""));
-  return left !== undefined && left === right && (hiddenBytes(left) !== undefined || base64.test(left));
+  return left !== undefined && left === right && (readMaskedLength(left) !== undefined || base64.test(left));
 }
 
 const base64 = /^(?:[A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}(?:==|[A-Za-z0-9+/](?:=|[A-Za-z0-9+/]))$/;

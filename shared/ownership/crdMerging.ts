@@ -4,7 +4,7 @@
  */
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, maxDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { listed } from "./words.ts";
+import { formatList } from "./words.ts";
 
 /** One version of a CRD. */
 export interface DefinedVersion {
@@ -44,7 +44,7 @@ export function isDefinition({ apiVersion, kind }: { readonly apiVersion: string
 }
 
 /** The versions that a CRD lists. */
-export function definedVersions(crd: Value): readonly DefinedVersion[] {
+export function listCrdVersions(crd: Value): readonly DefinedVersion[] {
   const versions = valueAt(crd, "spec", "versions");
   return (isList(versions) ? versions : []).flatMap((version, index) => {
     const name = stringAt(version, "name");
@@ -56,12 +56,12 @@ export function definedVersions(crd: Value): readonly DefinedVersion[] {
 }
 
 /** Finds atomic lists that could merge by name. Lists already in the live CRD are skipped; `mergeChanges` covers those. */
-export function unmergedLists(version: DefinedVersion, live: DefinedVersion | undefined): readonly UnmergedList[] {
+export function findUnmergedLists(version: DefinedVersion, live: DefinedVersion | undefined): readonly UnmergedList[] {
   const found: UnmergedList[] = [];
   walk(version, live, (schema, other, place) => {
     if (isAtomic(other)) return false;
     if (typeOf(schema) !== "array" || schema.has(listType)) return !isAtomic(schema);
-    const nameField = nameOf(schema.get("items"));
+    const nameField = findKeyField(schema.get("items"));
     if (nameField !== undefined && (!isMap(other) || typeOf(other) !== "array")) found.push({ ...place, nameField });
     return false;
   });
@@ -74,7 +74,7 @@ export function mergeChanges(version: DefinedVersion, live: DefinedVersion): rea
   walk(version, live, (schema, other, place) => {
     if (!isMap(other) || typeOf(schema) !== typeOf(other)) return false;
     const what = typeOf(schema) === "array" ? "list" : "map";
-    const [before, now] = [mergingOf(other), mergingOf(schema)];
+    const [before, now] = [describeMerging(other), describeMerging(schema)];
     if (before === undefined || now === undefined) return false;
     if (before === now) return !isAtomic(schema);
     const becomes = isAtomic(schema) ? "atomic" : isAtomic(other) ? "granular" : "rekeyed";
@@ -118,21 +118,21 @@ function typeOf(schema: Value): string | undefined {
 }
 
 function isAtomic(schema: Value | undefined): boolean {
-  return mergingOf(schema) === "atomic";
+  return describeMerging(schema) === "atomic";
 }
 
 /** How a list or map merges; undefined for everything else. */
-function mergingOf(schema: Value | undefined): string | undefined {
+function describeMerging(schema: Value | undefined): string | undefined {
   const type = stringAt(schema, "type");
   if (type === "object") return stringAt(schema, mapType) ?? "granular";
   if (type !== "array") return undefined;
   const list = stringAt(schema, listType) ?? "atomic";
   const keys = valueAt(schema, listKeys);
-  return list === "map" ? `merged by ${listed((isList(keys) ? keys : []).map(String))}` : list === "set" ? "a set" : list;
+  return list === "map" ? `merged by ${formatList((isList(keys) ? keys : []).map(String))}` : list === "set" ? "a set" : list;
 }
 
 /** The required field that identifies an item. */
-function nameOf(items: Value | undefined): string | undefined {
+function findKeyField(items: Value | undefined): string | undefined {
   const required = valueAt(items, "required");
   if (stringAt(items, "type") !== "object" || !isList(required)) return undefined;
   return ["name", "key", "id"].find((name) => required.includes(name) && stringAt(items, "properties", name, "type") === "string");

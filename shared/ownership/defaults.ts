@@ -7,9 +7,9 @@ import { equalValues } from "../fieldpath/compare.ts";
 import { printJson } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, plainValue, type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import data from "../schema/defaults.json" with { type: "json" };
-import { goFieldsOf } from "../schema/goFields.ts";
+import { getGoFields } from "../schema/goFields.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { elementType, fieldType, resolve } from "../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
@@ -28,14 +28,14 @@ export interface DefaultsOf {
  * The default of the field at a path. `siblings`: the parent map after the apply, since some defaults depend on a sibling (imagePullPolicy
  * on the image's tag, rollingUpdate on the strategy's type).
  */
-export function defaultAt(of: DefaultsOf, path: FieldPath, siblings: ValueMap): Default {
+export function findDefault(of: DefaultsOf, path: FieldPath, siblings: ValueMap): Default {
   const last = path.at(-1);
   const parent = typeAtPath(of.kind.type, path.slice(0, -1));
   if (last === undefined || parent === undefined || of.kind.schemaSource === "deduced") return "unknown";
   // List items are never defaulted.
   if (last.kind !== "field") return "none";
   if (path.length === 1 && last.name === "status") return "unknown";
-  return fieldDefault(of, nameOf(parent, path.slice(0, -1), of.kind.type), parent, last.name, siblings);
+  return findFieldDefault(of, getTableKey(parent, path.slice(0, -1), of.kind.type), parent, last.name, siblings);
 }
 
 /**
@@ -51,16 +51,16 @@ export function withDefaults(
   const type = typeAtPath(of.kind.type, path);
   if (type === undefined || of.kind.schemaSource === "deduced") return { value, sure: false };
   const filler = { of, sure: true };
-  const filled = fill(filler, value, type, nameOf(type, path, of.kind.type), live);
+  const filled = fill(filler, value, type, getTableKey(type, path, of.kind.type), live);
   return { value: filled, sure: filler.sure };
 }
 
-interface Filler {
+interface Defaulter {
   readonly of: DefaultsOf;
   sure: boolean;
 }
 
-function fill(filler: Filler, value: Value, type: SchemaType, name: string, live?: Value, inside = false): Value {
+function fill(filler: Defaulter, value: Value, type: SchemaType, name: string, live?: Value, inside = false): Value {
   if (value === live) return value;
   const atom = resolve(type);
   const whole = inside || (isList(value) ? atom?.list : atom?.map)?.relationship === "atomic";
@@ -83,27 +83,27 @@ function fill(filler: Filler, value: Value, type: SchemaType, name: string, live
   }
   const tolerations = filled.get("tolerations");
   if (filler.of.object.kind === "Pod" && name === podSpec && isList(tolerations)) {
-    filled.set("tolerations", withUsualTolerations(filler.of, tolerations, before?.get("tolerations")));
+    filled.set("tolerations", addDefaultTolerations(filler.of, tolerations, before?.get("tolerations")));
   }
   if (before !== undefined && isSame(filled, before)) return before;
-  for (const key of candidates(filler.of, name, type)) {
+  for (const key of listDefaultableFields(filler.of, name, type)) {
     // Go cannot tell an empty string from an absent one unless the field is a pointer.
-    const isZero = value.get(key) === "" && isBuiltIn(filler.of) && goFieldsOf(type.type).written.get(key) === "";
+    const isZero = value.get(key) === "" && isBuiltIn(filler.of) && getGoFields(type.type).written.get(key) === "";
     if (value.has(key) && !isZero) continue;
-    const found = fieldDefault(filler.of, name, type, key, value);
+    const found = findFieldDefault(filler.of, name, type, key, value);
     const was = before?.get(key);
     if (found === "unknown") filler.sure = false;
     const filledIn = found === "unknown" ? (whole ? was : undefined) : found === "none" ? undefined : found.value;
     if (filledIn !== undefined) filled.set(key, was !== undefined && equalValues(filledIn, was) ? was : filledIn);
   }
-  if (isBuiltIn(filler.of)) for (const [key, empty] of goFieldsOf(type.type).written) if (!filled.has(key)) filled.set(key, empty);
+  if (isBuiltIn(filler.of)) for (const [key, empty] of getGoFields(type.type).written) if (!filled.has(key)) filled.set(key, empty);
   return before !== undefined && isSame(filled, before) ? before : filled;
 }
 
 const podSpec = "io.k8s.api.core.v1.PodSpec";
 
 /** Adds the default tolerations that a Pod lacks. Counterpart in Go: the admission plugin DefaultTolerationSeconds. */
-function withUsualTolerations(of: DefaultsOf, own: ValueList, live: Value | undefined): Value {
+function addDefaultTolerations(of: DefaultsOf, own: ValueList, live: Value | undefined): Value {
   const entry = kindEntry(of, podSpec).tolerations;
   const usual = entry !== undefined && entry !== "unknown" && "is" in entry ? plainValue(entry.is) : [];
   if (!isList(usual)) return own;
@@ -121,18 +121,18 @@ function isSame(map: ValueMap, other: ValueMap): boolean {
 }
 
 /** The fields that may get a default in a map of this type. */
-function candidates(of: DefaultsOf, name: string, type: SchemaType): Iterable<string> {
-  if (isBuiltIn(of)) return new Set([...Object.keys(own(table.types, name) ?? {}), ...Object.keys(kindEntry(of, name))]);
+function listDefaultableFields(of: DefaultsOf, name: string, type: SchemaType): Iterable<string> {
+  if (isBuiltIn(of)) return new Set([...Object.keys(getOwnProperty(table.types, name) ?? {}), ...Object.keys(kindEntry(of, name))]);
   return [...(resolve(type)?.map?.fields.values() ?? [])].filter((field) => field.default !== undefined).map((field) => field.name);
 }
 
-function fieldDefault(of: DefaultsOf, name: string, parent: SchemaType, key: string, siblings: ValueMap): Default {
-  if (!isBuiltIn(of)) return schemaDefault(of, parent, key);
+function findFieldDefault(of: DefaultsOf, name: string, parent: SchemaType, key: string, siblings: ValueMap): Default {
+  if (!isBuiltIn(of)) return findSchemaDefault(of, parent, key);
   const label = of.object.kind === "Namespace" ? nameLabel(of, name, key) : undefined;
   if (label !== undefined) return { value: label };
-  const entry = own(kindEntry(of, name), key) ?? own(own(table.types, name) ?? {}, key);
-  if (entry !== undefined) return decide(entry, siblings);
-  if (own(table.types, name) !== undefined) return "none";
+  const entry = getOwnProperty(kindEntry(of, name), key) ?? getOwnProperty(getOwnProperty(table.types, name) ?? {}, key);
+  if (entry !== undefined) return evaluateEntry(entry, siblings);
+  if (getOwnProperty(table.types, name) !== undefined) return "none";
   // A free-form map has no defaults beyond the table's. For a struct that is not in the table, they are unknown.
   return resolve(parent)?.map?.fields.size === 0 ? "none" : "unknown";
 }
@@ -146,13 +146,13 @@ function nameLabel({ object: { name: own } }: DefaultsOf, name: string, key: str
 }
 
 /** A custom resource's defaults come from its CRD. */
-function schemaDefault(of: DefaultsOf, parent: SchemaType, key: string): Default {
+function findSchemaDefault(of: DefaultsOf, parent: SchemaType, key: string): Default {
   const declared = resolve(parent)?.map?.fields.get(key);
   if (declared?.default === undefined || declared.default === null) return "none";
   return { value: fill({ of, sure: true }, declared.default, { schema: parent.schema, type: declared.type }, "") };
 }
 
-function decide(entry: Entry, siblings: ValueMap): Default {
+function evaluateEntry(entry: Entry, siblings: ValueMap): Default {
   if (entry === "unknown") return "unknown";
   if ("is" in entry) return { value: plainValue(entry.is) };
   if ("as" in entry) {
@@ -161,12 +161,14 @@ function decide(entry: Entry, siblings: ValueMap): Default {
   }
   if (!("by" in entry)) return "none";
   const sibling = siblings.get(entry.by);
-  const found = own(entry.cases, siblingFeature(entry.by, sibling)) ?? (sibling === undefined ? undefined : own(entry.cases, "present"));
-  return found === undefined ? "unknown" : decide(found, siblings);
+  const found =
+    getOwnProperty(entry.cases, classifySibling(entry.by, sibling)) ??
+    (sibling === undefined ? undefined : getOwnProperty(entry.cases, "present"));
+  return found === undefined ? "unknown" : evaluateEntry(found, siblings);
 }
 
 /** The aspect of a sibling field that a default can depend on: its presence, its value or its image tag. */
-export function siblingFeature(name: string, value: Value | undefined): string {
+export function classifySibling(name: string, value: Value | undefined): string {
   if (value === undefined || (isList(value) && value.length === 0)) return "absent";
   if (isList(value) || isMap(value)) return "present";
   if ((name === "image" || name === "reference") && typeof value === "string") return isLatest(value) ? "latest" : "pinned";
@@ -181,7 +183,7 @@ function isLatest(image: string): boolean {
 }
 
 /** The type's key in the defaults table: its name or, for an anonymous type, the parent struct's name plus the field. */
-function nameOf(type: SchemaType, path: FieldPath, root: SchemaType): string {
+function getTableKey(type: SchemaType, path: FieldPath, root: SchemaType): string {
   if (type.type.named !== undefined) return type.type.named;
   const last = path.at(-1);
   const parent = typeAtPath(root, path.slice(0, -1));
@@ -189,11 +191,11 @@ function nameOf(type: SchemaType, path: FieldPath, root: SchemaType): string {
 }
 
 function isBuiltIn({ object }: DefaultsOf): boolean {
-  return bundledKind(object.apiVersion, object.kind) !== undefined;
+  return findBundledKind(object.apiVersion, object.kind) !== undefined;
 }
 
 function kindEntry({ object }: DefaultsOf, name: string): Entries {
-  return own(own(table.kinds, `${object.apiVersion} ${object.kind}`) ?? {}, name) ?? {};
+  return getOwnProperty(getOwnProperty(table.kinds, `${object.apiVersion} ${object.kind}`) ?? {}, name) ?? {};
 }
 
 /** `is`: this value. `as`: a copy of a sibling. `by`: depends on a sibling's feature. Empty: no default. */
@@ -214,23 +216,23 @@ export interface DefaultsTable {
 
 const table = data as unknown as DefaultsTable;
 
-function own<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
+function getOwnProperty<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }
 
 /** The default that a live field would get if it were unset, given its current siblings. */
-export function defaultInPlace(snapshot: Snapshot, path: FieldPath): Default {
+export function findDefaultOfLiveField(snapshot: Snapshot, path: FieldPath): Default {
   const siblings = siblingsOf(snapshot, path);
-  return siblings === undefined ? "unknown" : defaultAt(snapshot, path, siblings);
+  return siblings === undefined ? "unknown" : findDefault(snapshot, path, siblings);
 }
 
 /** Compares the live value with the server's default; "unknown" if the default cannot be predicted. */
-export function comparedWithDefault(snapshot: Snapshot, path: FieldPath): "default" | "other" | "unknown" {
+export function compareWithDefault(snapshot: Snapshot, path: FieldPath): "default" | "other" | "unknown" {
   const { live, kind } = snapshot;
   if (live.state !== "live") return "unknown";
   const value = valueAtPath(live.live.object, path, kind.type);
   if (siblingsOf(snapshot, path) === undefined || value === undefined) return "other";
-  const known = defaultInPlace(snapshot, path);
+  const known = findDefaultOfLiveField(snapshot, path);
   if (known === "unknown") return "unknown";
   return known !== "none" && equalValues(known.value, value) ? "default" : "other";
 }

@@ -10,7 +10,7 @@ import { isApplyOf } from "./owners.ts";
 import type { DecidedApplier, LiveObject, Snapshot } from "./snapshot.ts";
 
 /** Explains that a hook runs once and leaves no live object to compare with. Undefined for other objects. */
-export function hookReason(manifest: Value): string | undefined {
+export function describeHook(manifest: Value): string | undefined {
   const hook = ["helm.sh/hook", "argocd.argoproj.io/hook"].find((key) => stringAt(manifest, "metadata", "annotations", key) !== undefined);
   return hook === undefined ? undefined : `a hook (${hook}), which runs once and is gone`;
 }
@@ -28,7 +28,7 @@ export function isAdopted({ applier, policy }: Pick<Snapshot, "applier" | "polic
 }
 
 /** The live object after the deployer has adopted other managers' fields; unchanged if it adopts none. */
-export function liveForApply(snapshot: Snapshot, live: LiveObject): LiveObject {
+export function getLiveAfterAdoption(snapshot: Snapshot, live: LiveObject): LiveObject {
   const { applier, object } = snapshot;
   const taken = live.managedFields.filter((record) => isAdopted(snapshot, record));
   const [first] = taken;
@@ -59,7 +59,7 @@ export function isMarkOf(manager: string, path: FieldPath, policy?: ApplyPolicy)
 }
 
 /** The manager name for looking up tracking labels. Programs that embed Helm 3 use their own name but Helm's labels. */
-export function markerOf({ manager, with: way }: DecidedApplier): string {
+export function getTrackingManager({ manager, with: way }: DecidedApplier): string {
   return way === "helm3" && !/helm/i.test(manager) ? "helm" : manager;
 }
 

@@ -1,7 +1,7 @@
 /** Shortens two values for a message. Invariant: values that differ are never shortened to the same text, unless they are hidden. */
 import type { Value } from "../fieldpath/value.ts";
-import { hiddenBytes } from "./secrets.ts";
-import { shortValue } from "./words.ts";
+import { readMaskedLength } from "./secrets.ts";
+import { shortenValue } from "./words.ts";
 
 /** Strings up to this length are shown whole. */
 const maxWhole = 16;
@@ -14,11 +14,11 @@ const maxPrinted = 1_000_000;
 
 /** Both values in about `max` characters each; of long ones the part that differs: "…:1.4.1" and "…:1.5.0". */
 export function shortenPair(first: Value, second: Value, max = 40): readonly [string, string] {
-  const short = [shortValue(first, max), shortValue(second, max)] as const;
+  const short = [shortenValue(first, max), shortenValue(second, max)] as const;
   if (typeof first !== "string" || typeof second !== "string") {
-    return short[0] === short[1] ? cutToDifference(shortValue(first, maxPrinted), shortValue(second, maxPrinted), max, false) : short;
+    return short[0] === short[1] ? cutToDifference(shortenValue(first, maxPrinted), shortenValue(second, maxPrinted), max, false) : short;
   }
-  const isHidden = hiddenBytes(first) !== undefined || hiddenBytes(second) !== undefined;
+  const isHidden = readMaskedLength(first) !== undefined || readMaskedLength(second) !== undefined;
   const fits = Math.max(first.length, second.length) <= maxWhole && short[0] !== short[1];
   return isHidden || fits ? short : cutToDifference(first, second, max, true);
 }

@@ -14,25 +14,25 @@ import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
 import { resolve } from "../schema/resolve.ts";
 import { existingPart, partsOf, typeAtPath, valueAtPath } from "../typed/atPath.ts";
-import { completenessOf, droppedPaths, sentBefore } from "./completeness.ts";
-import { comparedWithDefault, type Default, defaultAt } from "./defaults.ts";
+import { findPreviouslySent, getCompleteness, listDroppedPaths } from "./completeness.ts";
+import { compareWithDefault, type Default, findDefault } from "./defaults.ts";
 import { isAdopted } from "./deployers.ts";
-import { fieldsText, pathsText } from "./groupByAncestor.ts";
+import { describeFieldGroup, formatPaths } from "./groupByAncestor.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { isOwnButNotApply, ownRecord } from "./owners.ts";
-import { type FieldConflict, mended, overwrittenFields, predict, withoutFields } from "./predict.ts";
-import { findValidationErrors, misspelledFields, validationErrorPath } from "./schemaProblems.ts";
+import { findOwnEntry, isOwnButNotApply } from "./owners.ts";
+import { dropRefusedFields, type FieldConflict, listOverwrittenFields, predict, withoutFields } from "./predict.ts";
+import { findValidationErrors, getValidationErrorPath, listMisspelledFields } from "./schemaProblems.ts";
 import { withStringData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { isRequired } from "./withoutField.ts";
-import { plural, shortPath, shortValue, whoSet } from "./words.ts";
+import { nameOwners, pluralize, shortenPath, shortenValue } from "./words.ts";
 
 /** The fields that the apply stops managing. Memoized. */
-export const droppedFields: (snapshot: Snapshot) => Dropped = memoize(findDropped);
+export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(findDropped);
 
 /** Fields that the manifest no longer has, grouped by outcome. */
-export interface Dropped {
+export interface DroppedFields {
   readonly removed: readonly RemovedField[];
   readonly kept: readonly KeptField[];
   readonly copied: readonly CopiedField[];
@@ -62,29 +62,29 @@ export interface CopiedField {
   readonly from: string;
 }
 
-const nothing: Dropped = { removed: [], kept: [], copied: [] };
+const nothing: DroppedFields = { removed: [], kept: [], copied: [] };
 
-function findDropped(snapshot: Snapshot): Dropped {
+function findDropped(snapshot: Snapshot): DroppedFields {
   const { applier, kind, live, object } = snapshot;
   if (snapshot.duplicates !== undefined) return nothing;
   if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return nothing;
-  const own = sentBefore(snapshot);
-  const dropped = [...(own === undefined ? [] : droppedPaths(snapshot, own)), ...findTakenOverPaths(snapshot)];
+  const own = findPreviouslySent(snapshot);
+  const dropped = [...(own === undefined ? [] : listDroppedPaths(snapshot, own)), ...findTakenOverPaths(snapshot)];
   // A misspelled or duplicated field does not count as removed.
   const repeated = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
-  const present = [...misspelledFields(snapshot), ...repeated.map(validationErrorPath)];
+  const present = [...listMisspelledFields(snapshot), ...repeated.map(getValidationErrorPath)];
   const paths = dropped.filter((path) => !present.some((field) => isAtOrBelow(path, field)));
   if (paths.length === 0 || isPartial(snapshot)) return nothing;
-  const accepted = objectAfter(snapshot);
+  const accepted = predictObjectAfter(snapshot);
   if (accepted === undefined) return nothing;
-  const [after, record] = [withStringData(accepted), ownRecord(snapshot)];
+  const [after, record] = [withStringData(accepted), findOwnEntry(snapshot)];
 
   const removed = new Map<string, RemovedField>();
   const kept = new Map<string, KeptField>();
   const copied: CopiedField[] = [];
   for (const path of paths) {
-    const gone = shortestAbsent(after, path, snapshot);
-    const left = shortestAbsent(object.value, path, snapshot) ?? path;
+    const gone = findShortestAbsentPath(after, path, snapshot);
+    const left = findShortestAbsentPath(object.value, path, snapshot) ?? path;
     // A list that loses all its items may still be in the file, with different items.
     const at = gone === undefined || gone.length < left.length ? left : gone;
     const value = valueAtPath(live.live.object, at, kind.type);
@@ -94,10 +94,10 @@ function findDropped(snapshot: Snapshot): Dropped {
       live.live.managedFields.filter((entry) => entry !== record && hasAtOrBelow(entry.fields, place) && !isAdopted(snapshot, entry));
     const others = othersAt(at);
     if (gone !== undefined) {
-      const becomes = becomesOf(snapshot, after, at);
+      const becomes = findReplacingDefault(snapshot, after, at);
       // The default may depend on a placeholder that is substituted later.
       if (becomes !== "none" && touchesPlaceholder(object, at.slice(0, -1), kind.type)) continue;
-      const lost = typeof becomes === "string" ? undefined : keysBeyond(becomes.value, value);
+      const lost = typeof becomes === "string" ? undefined : listKeysBeyondDefault(becomes.value, value);
       if (lost !== undefined) {
         for (const [key, was] of lost) {
           const place = [...at, field(key)];
@@ -114,7 +114,7 @@ function findDropped(snapshot: Snapshot): Dropped {
 
 /** Whether the field manager sends, or may send, more than the manifest. */
 export function isPartial(snapshot: Snapshot): boolean {
-  return completenessOf(snapshot) !== "complete";
+  return getCompleteness(snapshot) !== "complete";
 }
 
 /**
@@ -129,15 +129,15 @@ function findTakenOverPaths(snapshot: Snapshot): readonly FieldPath[] {
     isOwnButNotApply(snapshot, entry);
   return (live.state === "live" ? live.live.managedFields : [])
     .filter((entry) => entry.apiVersion === object.apiVersion && isAdopted(snapshot, entry) && !hasOwnRule(entry))
-    .flatMap((entry) => droppedPaths(snapshot, entry))
-    .filter((path) => comparedWithDefault(snapshot, path) === "other");
+    .flatMap((entry) => listDroppedPaths(snapshot, entry))
+    .filter((path) => compareWithDefault(snapshot, path) === "other");
 }
 
 /**
  * The entries that a map has in addition to its default, such as a namespace's labels other than the name label. Undefined if the map is
  * not a superset of the default.
  */
-function keysBeyond(usual: Value, live: Value): readonly (readonly [string, Value])[] | undefined {
+function listKeysBeyondDefault(usual: Value, live: Value): readonly (readonly [string, Value])[] | undefined {
   if (!isMap(usual) || !isMap(live) || live.size <= usual.size) return undefined;
   const isKept = [...usual].every(([key, value]) => live.has(key) && equalValues(live.get(key) ?? null, value));
   return isKept ? [...live].filter(([key]) => !usual.has(key)) : undefined;
@@ -147,15 +147,15 @@ function keysBeyond(usual: Value, live: Value): readonly (readonly [string, Valu
  * The replicas field that Helm 3 may reset when its last release is unavailable. Scaling has taken the field out of Helm's managedFields
  * entry, so only the release could show whether Helm set it.
  */
-export const perhapsReset: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
+export const findPossibleResets: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
   const { applier, kind, live, released } = snapshot;
   if (!applier.decided || applier.with !== "helm3" || released !== undefined || live.state !== "live") return [];
   if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
   return live.live.managedFields.flatMap((entry) => {
     if (entry.subresource !== "scale") return [];
-    return droppedPaths(snapshot, entry).flatMap((path) => {
+    return listDroppedPaths(snapshot, entry).flatMap((path) => {
       const value = valueAtPath(live.live.object, path, kind.type);
-      const becomes = becomesOf(snapshot, live.live.object, path);
+      const becomes = findReplacingDefault(snapshot, live.live.object, path);
       if (value === undefined || typeof becomes === "string" || equalValues(becomes.value, value)) return [];
       return [{ path, live: value, becomes, others: [entry] }];
     });
@@ -163,11 +163,11 @@ export const perhapsReset: (snapshot: Snapshot) => readonly RemovedField[] = mem
 });
 
 /** The object after the apply, ignoring conflicts and rejected fields, which do not affect what is removed or missing. */
-export function objectAfter(snapshot: Snapshot): Value | undefined {
+export function predictObjectAfter(snapshot: Snapshot): Value | undefined {
   const { verdict, forced, result } = predict(snapshot);
   if (verdict === "refused") {
-    const next = mended(snapshot);
-    return next === undefined || predict(next).verdict === "refused" ? undefined : objectAfter(next);
+    const next = dropRefusedFields(snapshot);
+    return next === undefined || predict(next).verdict === "refused" ? undefined : predictObjectAfter(next);
   }
   if (verdict !== "conflict" || forced === undefined) return result?.object;
   const outcome = forced();
@@ -190,36 +190,36 @@ export function staysWithout(snapshot: Snapshot, { path, live }: Pick<FieldConfl
 /** The live object after applying the manifest without the fields that other managers set. */
 const withoutOthersFields: (snapshot: Snapshot) => Value | undefined = memoize((snapshot) => {
   const { object, kind } = snapshot;
-  const others = [...predict(snapshot).conflicts, ...overwrittenFields(snapshot)].map(({ path }) => path);
+  const others = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].map(({ path }) => path);
   const value = withoutFields(object.value, others, kind.type);
-  return objectAfter({ ...snapshot, object: { ...object, value } });
+  return predictObjectAfter({ ...snapshot, object: { ...object, value } });
 });
 
-function becomesOf({ object, kind }: Snapshot, after: Value, path: FieldPath): Default {
+function findReplacingDefault({ object, kind }: Snapshot, after: Value, path: FieldPath): Default {
   const siblings = path.length === 1 ? after : valueAtPath(after, path.slice(0, -1), kind.type);
-  return isMap(siblings) ? defaultAt({ object, kind }, path, siblings) : "none";
+  return isMap(siblings) ? findDefault({ object, kind }, path, siblings) : "none";
 }
 
-function shortestAbsent(value: Value, path: FieldPath, { kind }: Snapshot): FieldPath | undefined {
+function findShortestAbsentPath(value: Value, path: FieldPath, { kind }: Snapshot): FieldPath | undefined {
   const existing = existingPart(value, path, kind.type);
   return existing.length === path.length ? undefined : path.slice(0, existing.length + 1);
 }
 
 /** What an apply does to the fields, in words: "cut replicas from 5 to 1, the default", "delete a and b". The worst comes first. `ending` conjugates the verbs. */
-export function removalTexts(snapshot: Snapshot, fields: readonly RemovedField[], ending: "" | "s" = ""): readonly string[] {
+export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedField[], ending: "" | "s" = ""): readonly string[] {
   const reset = fields.flatMap(({ path, live, becomes }) => {
     if (typeof becomes === "string") return [];
     const verb = typeof live === "number" && typeof becomes.value === "number" && becomes.value < live ? "cut" : "reset";
-    return [`${verb}${ending} ${shortPath(path)} from ${shortValue(live, 40)} to ${shortValue(becomes.value, 40)}, the default`];
+    return [`${verb}${ending} ${shortenPath(path)} from ${shortenValue(live, 40)} to ${shortenValue(becomes.value, 40)}, the default`];
   });
   const emptied = fields.flatMap(({ path, live, becomes, others }) => {
     if (becomes !== "none" || others.length === 0) return [];
-    const who = whoSet(snapshot, others);
+    const who = nameOwners(snapshot, others);
     const isWhole = !isMap(live) && !isList(live);
     return [
       isWhole
-        ? `delete${ending} ${fieldsText([{ path }], live)}, which ${who} set`
-        : `delete${ending} ${shortPath(path)}, including fields owned by ${who}`,
+        ? `delete${ending} ${describeFieldGroup([{ path }], live)}, which ${who} set`
+        : `delete${ending} ${shortenPath(path)}, including fields owned by ${who}`,
     ];
   });
   const deleted = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
@@ -228,10 +228,12 @@ export function removalTexts(snapshot: Snapshot, fields: readonly RemovedField[]
   return [
     ...reset,
     ...emptied,
-    ...(first === undefined ? [] : [`delete${ending} ${deleted.length === 1 ? fieldsText(deleted, first.live) : pathsText(deleted)}`]),
+    ...(first === undefined
+      ? []
+      : [`delete${ending} ${deleted.length === 1 ? describeFieldGroup(deleted, first.live) : formatPaths(deleted)}`]),
     ...(unknown.length === 0
       ? []
-      : [`delete${ending} ${pathsText(unknown)} or reset${ending} ${plural(unknown.length, "it", "them")} to a default`]),
+      : [`delete${ending} ${formatPaths(unknown)} or reset${ending} ${pluralize(unknown.length, "it", "them")} to a default`]),
   ];
 }
 
@@ -248,18 +250,18 @@ interface MovedItem {
 }
 
 /** The moved items of a snapshot; computed once. */
-export const movedItems: (snapshot: Snapshot) => readonly MovedItem[] = memoize(findMoved);
+export const findMovedItems: (snapshot: Snapshot) => readonly MovedItem[] = memoize(findMoved);
 
 /** The dropped fields, excluding list items that only changed their key. */
-export function droppedForGood(snapshot: Snapshot): Dropped {
-  const { removed, kept, copied } = droppedFields(snapshot);
-  const moved = movedItems(snapshot);
+export function findDroppedExceptMoved(snapshot: Snapshot): DroppedFields {
+  const { removed, kept, copied } = findDroppedFields(snapshot);
+  const moved = findMovedItems(snapshot);
   const stays = ({ path }: { readonly path: FieldPath }): boolean => !moved.some(({ from }) => equalPaths(from, path));
   return moved.length === 0 ? { removed, kept, copied } : { removed: removed.filter(stays), kept: kept.filter(stays), copied };
 }
 
 function findMoved(snapshot: Snapshot): readonly MovedItem[] {
-  const { removed, kept } = droppedFields(snapshot);
+  const { removed, kept } = findDroppedFields(snapshot);
   const old = [
     ...removed.map(({ path, live, others }) => ({ from: path, old: live, keepers: [], losers: others })),
     ...kept.map(({ path, live, keepers }) => ({ from: path, old: live, keepers, losers: [] })),
@@ -272,7 +274,7 @@ function findMoved(snapshot: Snapshot): readonly MovedItem[] {
   return [...byList.values()].flatMap((items) => {
     const [first] = items;
     if (first === undefined) return [];
-    return newItems(snapshot, first.from.slice(0, -1)).flatMap(({ path, value, keys }) => {
+    return listNewItems(snapshot, first.from.slice(0, -1)).flatMap(({ path, value, keys }) => {
       const alike = items.filter(({ old: candidate }) => isAlike(candidate, value, keys));
       return alike.length === 1 ? alike.map((item) => ({ ...item, to: path, now: value })) : [];
     });
@@ -280,7 +282,10 @@ function findMoved(snapshot: Snapshot): readonly MovedItem[] {
 }
 
 /** The items that the manifest's list has and the live one lacks. */
-function newItems({ object, kind, live }: Snapshot, at: FieldPath): readonly { path: FieldPath; value: Value; keys: readonly string[] }[] {
+function listNewItems(
+  { object, kind, live }: Snapshot,
+  at: FieldPath,
+): readonly { path: FieldPath; value: Value; keys: readonly string[] }[] {
   const type = typeAtPath(kind.type, at);
   const before = live.state === "live" ? live.live.object : undefined;
   const keys = (type && resolve(type)?.list?.keys) ?? [];

@@ -9,15 +9,15 @@ import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isMap, type ValueMap } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
-import { changedPlaces } from "./changedPlaces.ts";
+import { listChangedFields } from "./changedFields.ts";
 import { memoize } from "./memoize.ts";
-import { ownersAt } from "./owners.ts";
+import { findOwners } from "./owners.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 import { type ExclusionRule, exclusionRules } from "./validation/exclusions.ts";
 import { getStructName, isUnset } from "./validation/model.ts";
 
 /** The mutually exclusive field pairs that the apply would produce, in manifest order. Memoized. */
-export const exclusionsOf: (snapshot: Snapshot) => readonly Exclusion[] = memoize(findExcluded);
+export const findExclusions: (snapshot: Snapshot) => readonly Exclusion[] = memoize(findExcluded);
 
 /** A manifest field and an incompatible live field that the apply does not remove. */
 interface Exclusion {
@@ -31,20 +31,28 @@ function findExcluded(snapshot: Snapshot): readonly Exclusion[] {
   const { object, kind, live } = snapshot;
   if (live.state !== "live") return [];
   const { live: current } = live;
-  return changedPlaces(snapshot).flatMap(({ path, type, after }) => {
+  return listChangedFields(snapshot).flatMap(({ path, type, after }) => {
     const rule = exclusionRules.get(getStructName(type));
     const sent = rule === undefined ? undefined : valueAtPath(object.value, path, kind.type);
     if (rule === undefined || !isMap(sent) || !isMap(after)) return [];
-    return broken(path, sent, after, rule).map((pair) => ({ ...pair, keepers: keepersOf(current, pair.stays, kind.type) }));
+    return findViolatedPairs(path, sent, after, rule).map((pair) => ({
+      ...pair,
+      keepers: listRemainingOwners(current, pair.stays, kind.type),
+    }));
   });
 }
 
-function keepersOf(live: LiveObject, path: FieldPath, type: SchemaType): readonly ManagedFieldsEntry[] {
-  const { owners, below } = ownersAt(live, path, type);
+function listRemainingOwners(live: LiveObject, path: FieldPath, type: SchemaType): readonly ManagedFieldsEntry[] {
+  const { owners, below } = findOwners(live, path, type);
   return [...new Set([...owners, ...below.map(({ owner }) => owner)].map(({ entry }) => entry))];
 }
 
-function broken(path: FieldPath, sent: ValueMap, after: ValueMap, rule: ExclusionRule): readonly Pick<Exclusion, "path" | "stays">[] {
+function findViolatedPairs(
+  path: FieldPath,
+  sent: ValueMap,
+  after: ValueMap,
+  rule: ExclusionRule,
+): readonly Pick<Exclusion, "path" | "stays">[] {
   const isSent = (name: string): boolean => !isUnset(sent.get(name));
   const staying = (name: string): boolean => !isSent(name) && !isUnset(after.get(name));
   const at = (name: string): FieldPath => [...path, field(name)];

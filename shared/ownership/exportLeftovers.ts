@@ -9,14 +9,14 @@ import { isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Finds all server-set fields, including harmless ones, because they are cleaned up together. */
-export function exportLeftovers({ object, kind }: Pick<Snapshot, "object" | "kind">): readonly FieldPath[] {
+export function findServerSetFields({ object, kind }: Pick<Snapshot, "object" | "kind">): readonly FieldPath[] {
   const status = has(kind.resetFields, fieldPath("status")) || isEmptyMap(valueAt(object.value, "status")) ? [["status"]] : [];
   const names = [...metadataFields.map((name) => ["metadata", name]), ...annotations, ...templateTimes, ...status];
   return names.filter((path) => valueAt(object.value, ...path) !== undefined).map((path) => fieldPath(...path));
 }
 
 /** Finds `creationTimestamp: null` in templates. Generators emit it, and the applier then owns the field. */
-export function nullTemplateTimes({ object }: Pick<Snapshot, "object">): readonly FieldPath[] {
+export function findNullTemplateTimestamps({ object }: Pick<Snapshot, "object">): readonly FieldPath[] {
   return templateTimes.filter((path) => valueAt(object.value, ...path) === null).map((path) => fieldPath(...path));
 }
 

@@ -26,17 +26,17 @@ const ignoredFields = memoize((snapshot: Snapshot): readonly IgnoredField[] => {
   return policy.ignore.rules.flatMap((rule) => findPaths(snapshot, rule).map((path) => ({ path, because: rule.because, isApplied })));
 });
 
-export function ignoredPaths(snapshot: Snapshot): readonly FieldPath[] {
+export function listIgnoredPaths(snapshot: Snapshot): readonly FieldPath[] {
   return ignoredFields(snapshot).map(({ path }) => path);
 }
 
 /** The ignored field at or above a path. */
-export function ignoredAt(snapshot: Snapshot, path: FieldPath): IgnoredField | undefined {
+export function findIgnoredField(snapshot: Snapshot, path: FieldPath): IgnoredField | undefined {
   return [...ignoredFields(snapshot), ...keptLists(snapshot)].find((ignored) => isAtOrBelow(path, ignored.path));
 }
 
 /** The manifest as the deployer sends it: with the live values of what it ignores. */
-export const withoutIgnored: (snapshot: Snapshot) => Value = memoize((snapshot) =>
+export const restoreIgnoredValues: (snapshot: Snapshot) => Value = memoize((snapshot) =>
   withLiveValues(snapshot, [...ignoredFields(snapshot), ...keptLists(snapshot)]),
 );
 
@@ -64,7 +64,7 @@ export function findBlockedLists(snapshot: Snapshot): readonly { readonly path: 
   const { live, kind, object } = snapshot;
   if (live.state !== "live" || keptLists(snapshot).length === 0) return [];
   const intended = withLiveValues(snapshot, ignoredFields(snapshot));
-  const written = ignoredPaths(snapshot).filter((path) => valueAtPath(object.value, path, kind.type) !== undefined);
+  const written = listIgnoredPaths(snapshot).filter((path) => valueAtPath(object.value, path, kind.type) !== undefined);
   return keptLists(snapshot)
     .filter(({ path }) => !isContained(valueAtPath(intended, path, kind.type), valueAtPath(live.live.object, path, kind.type)))
     .map(({ path }) => ({ path, hasIgnoredField: written.some((ignored) => isAtOrBelow(ignored, path)) }));

@@ -5,29 +5,29 @@
  * keeps or defaults it, as in volumeClaimTemplates. An equivalent quantity is not a change.
  */
 
-import { asStored } from "../apply/asStored.ts";
+import { normalizeAsStored } from "../apply/asStored.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { has, pathsOf } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import data from "../schema/immutable.json" with { type: "json" };
 import type { ImmutableRule, SchemaType } from "../schema/model.ts";
 import { fieldType, resolve } from "../schema/resolve.ts";
 import { typeBelow, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { indexItems } from "../typed/listItem.ts";
-import { type Difference, firstDifference, isEmpty, pairs } from "./compareValues.ts";
+import { type Difference, findFirstDifference, isEmpty, pairItems } from "./compareValues.ts";
 import { type DefaultsOf, withDefaults } from "./defaults.ts";
-import { droppedFields, isPartial, objectAfter } from "./droppedFields.ts";
-import { withoutIgnored } from "./ignoredFields.ts";
+import { findDroppedFields, isPartial, predictObjectAfter } from "./droppedFields.ts";
+import { restoreIgnoredValues } from "./ignoredFields.ts";
 import { findLostValues } from "./lostValues.ts";
 import { memoize } from "./memoize.ts";
-import { atomicAncestor } from "./owners.ts";
+import { findAtomicAncestor } from "./owners.ts";
 import { predict } from "./predict.ts";
-import { hiddenAsData } from "./secrets.ts";
+import { convertMaskedStringData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** All changes to immutable fields. Memoized. */
@@ -35,40 +35,41 @@ export const findImmutableChanges: (snapshot: Snapshot) => readonly ImmutableCha
   if (snapshot.live.state !== "live") return [];
   const { object, policy } = snapshot;
   // A dry run of the unchanged manifest fails on ignored fields too.
-  const validated = policy?.ignore?.preservedBy === "json-patch" ? object.value : withoutIgnored(snapshot);
-  const written = { ...snapshot, object: { ...object, value: hiddenAsData(validated) }, live: snapshot.live.live.object };
-  const removed = droppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
-    const frozen = becomes === "unknown" ? undefined : (immutableByTable(written, path) ?? immutableByRule(written, path));
-    return frozen === undefined ? [] : [{ ...frozen, path, live, sent: undefined }];
+  const validated = policy?.ignore?.preservedBy === "json-patch" ? object.value : restoreIgnoredValues(snapshot);
+  const written = { ...snapshot, object: { ...object, value: convertMaskedStringData(validated) }, live: snapshot.live.live.object };
+  const removed = findDroppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
+    const constraint = becomes === "unknown" ? undefined : (findTableConstraint(written, path) ?? findRuleConstraint(written, path));
+    return constraint === undefined ? [] : [{ ...constraint, path, live, sent: undefined }];
   });
-  const changed = takingEffect(written, [...changedByTable(written), ...changedByRule(written)]);
-  const found = [...changed.map((change) => asWritten(change, object.value)), ...removed];
-  for (const lost of findLostImmutables(snapshot, written)) if (!found.some(({ frozen }) => frozen === lost.frozen)) found.push(lost);
+  const changed = keepEffectiveChanges(written, [...findTableViolations(written), ...findRuleViolations(written)]);
+  const found = [...changed.map((change) => mapToStringData(change, object.value)), ...removed];
+  for (const lost of findLostImmutables(snapshot, written))
+    if (!found.some(({ immutablePath }) => immutablePath === lost.immutablePath)) found.push(lost);
   return found;
 });
 
 /** Immutable values that the manifest empties, or leaves out of an atomic field. */
-function findLostImmutables(snapshot: Snapshot, written: Written): readonly ImmutableChange[] {
+function findLostImmutables(snapshot: Snapshot, written: WriteComparison): readonly ImmutableChange[] {
   const { object, kind, applier, duplicates } = snapshot;
   // Admission fills in much of a Pod again, and `droppedFields` covers what a replacement loses.
   if (object.kind === "Pod" || !applier.decided || applier.with === "replace" || duplicates !== undefined) return [];
-  const after = predict(snapshot).verdict === "refused" ? undefined : objectAfter(snapshot);
+  const after = predict(snapshot).verdict === "refused" ? undefined : predictObjectAfter(snapshot);
   if (after === undefined) return [];
-  return findLostValues(snapshot, hiddenAsData(after), written.live).flatMap((lost) => {
-    const frozen = immutableByTable(written, lost.path) ?? immutableByRule(written, lost.path);
-    if (frozen === undefined || touchesPlaceholder(object, lost.path.slice(0, -1), kind.type)) return [];
+  return findLostValues(snapshot, convertMaskedStringData(after), written.live).flatMap((lost) => {
+    const constraint = findTableConstraint(written, lost.path) ?? findRuleConstraint(written, lost.path);
+    if (constraint === undefined || touchesPlaceholder(object, lost.path.slice(0, -1), kind.type)) return [];
     // The rest of a partial manifest may send what this one leaves out.
-    const isSent = valueAtPath(object.value, atomicAncestor(kind.type, lost.path) ?? lost.path, kind.type) !== undefined;
-    return isSent || !isPartial(snapshot) ? [{ ...frozen, ...lost }] : [];
+    const isSent = valueAtPath(object.value, findAtomicAncestor(kind.type, lost.path) ?? lost.path, kind.type) !== undefined;
+    return isSent || !isPartial(snapshot) ? [{ ...constraint, ...lost }] : [];
   });
 }
 
 /** Filters out changes that the server drops or overwrites before storing the object. */
-function takingEffect(written: Written & DefaultsOf, changes: readonly ImmutableChange[]): readonly ImmutableChange[] {
+function keepEffectiveChanges(written: WriteComparison & DefaultsOf, changes: readonly ImmutableChange[]): readonly ImmutableChange[] {
   const { object, kind } = written;
   if (changes.length === 0) return [];
-  const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
-  const stored = isBuiltIn ? asStored(object.value, null, kind.type) : object.value;
+  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
+  const stored = isBuiltIn ? normalizeAsStored(object.value, null, kind.type) : object.value;
   const defaulted = withDefaults(written, [], stored).value;
   return changes.filter(({ path, live }) => {
     const after = valueAtPath(stored, path, kind.type);
@@ -89,33 +90,34 @@ export interface ImmutableChange extends Immutability {
 /** An immutability constraint. */
 export interface Immutability {
   /** The root of the immutable subtree: `.spec.template`. */
-  readonly frozen: string;
+  readonly immutablePath: string;
   /** The server's error text, as far as it is known. */
   readonly reason: string;
   /** True if a CRD rule declares the constraint, false if it was observed on a real server. */
-  readonly byDefinition: boolean;
+  readonly isFromCrd: boolean;
 }
 
 /** A manifest or fully written object, and the live object to compare it with. */
-export interface Written {
+export interface WriteComparison {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "value">;
   readonly kind: Pick<Snapshot["kind"], "type" | "resetFields">;
   readonly live: Value;
 }
 
 /** The first immutable field that a full-object write changes. */
-export function immutableInAtomic(written: Written): ImmutableChange | undefined {
-  const [changed] = [...changedByTable(written), ...changedByRule(written)];
+export function findImmutableInAtomic(written: WriteComparison): ImmutableChange | undefined {
+  const [changed] = [...findTableViolations(written), ...findRuleViolations(written)];
   if (changed !== undefined) return changed;
   for (const path of pathsOf(compare(written.live, written.object.value, written.kind.type).removed)) {
-    const frozen = immutableByTable(written, path) ?? immutableByRule(written, path);
-    if (frozen !== undefined) return { ...frozen, path, live: valueAtPath(written.live, path, written.kind.type) ?? null, sent: undefined };
+    const constraint = findTableConstraint(written, path) ?? findRuleConstraint(written, path);
+    if (constraint !== undefined)
+      return { ...constraint, path, live: valueAtPath(written.live, path, written.kind.type) ?? null, sent: undefined };
   }
   return undefined;
 }
 
 /** Maps a change in a Secret's data back to the manifest's stringData. */
-function asWritten(change: ImmutableChange, manifest: Value): ImmutableChange {
+function mapToStringData(change: ImmutableChange, manifest: Value): ImmutableChange {
   const [data, key, ...more] = change.path;
   const isData = data?.kind === "field" && data.name === "data" && key?.kind === "field";
   if (!isData || valueAt(manifest, "stringData", key.name) === undefined) return change;
@@ -123,15 +125,15 @@ function asWritten(change: ImmutableChange, manifest: Value): ImmutableChange {
 }
 
 /** Finds changes to the fields in the immutability table. */
-function changedByTable({ object, live, kind }: Written): readonly ImmutableChange[] {
-  return entriesOf(object, live).flatMap((entry) =>
+function findTableViolations({ object, live, kind }: WriteComparison): readonly ImmutableChange[] {
+  return listTableEntries(object, live).flatMap((entry) =>
     changesAt(entry, entry.steps, [], object.value, live, kind.type).map((change) => ({ ...change, ...entry })),
   );
 }
 
 /** The table entry that forbids removing a field: for the field itself, an ancestor, or a list whose items cannot be removed. */
-function immutableByTable({ object, live }: Written, path: FieldPath): Immutability | undefined {
-  return entriesOf(object, live).find(({ steps }) => {
+function findTableConstraint({ object, live }: WriteComparison, path: FieldPath): Immutability | undefined {
+  return listTableEntries(object, live).find(({ steps }) => {
     if (steps.at(-1) === "[]" && steps.length !== path.length) return false;
     return steps.every((step, i) => {
       const element = path[i];
@@ -147,14 +149,19 @@ interface Entry extends Immutability {
 const table = data.kinds as Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
 /** The table's entries for a kind: those for all its objects, and those for objects in the state of the live one. */
-function entriesOf({ apiVersion, kind }: Written["object"], live: Value): readonly Entry[] {
+function listTableEntries({ apiVersion, kind }: WriteComparison["object"], live: Value): readonly Entry[] {
   const name = `${apiVersion} ${kind}`;
   const states = Object.keys(table).filter((key) => key === name || key.startsWith(`${name} `));
   const own = states
     .filter((state) => isInState(live, state.slice(name.length + 1)))
     .flatMap((state) => Object.entries(table[state] ?? {}));
   return own.flatMap(([reason, paths]) =>
-    paths.map((path) => ({ frozen: path.replace(/\[\]$/, ""), reason, byDefinition: false, steps: path.match(/\.[^.[]+|\[\]/g) ?? [] })),
+    paths.map((path) => ({
+      immutablePath: path.replace(/\[\]$/, ""),
+      reason,
+      isFromCrd: false,
+      steps: path.match(/\.[^.[]+|\[\]/g) ?? [],
+    })),
   );
 }
 
@@ -176,19 +183,19 @@ function changesAt(
 ): readonly Difference[] {
   const [step, ...rest] = steps;
   if (step === undefined) {
-    const difference = firstDifference(at, sent, live, type);
+    const difference = findFirstDifference(at, sent, live, type);
     return difference === undefined ? [] : [difference];
   }
-  if (step === "[]" && rest.length === 0) return newItems(at, sent, live, type);
+  if (step === "[]" && rest.length === 0) return findAddedItems(at, sent, live, type);
   if (step === "[]")
-    return pairs(at, sent, live, type).flatMap((pair) => changesAt(entry, rest, pair.path, pair.sent, pair.live, pair.type));
+    return pairItems(at, sent, live, type).flatMap((pair) => changesAt(entry, rest, pair.path, pair.sent, pair.live, pair.type));
   const name = step.slice(1);
   const [own, other, below] = [valueAt(sent, name), valueAt(live, name), fieldType(type, name)];
   if (own === undefined || own === null || below === undefined) return [];
   const path = [...at, field(name)];
   if (other !== undefined) return changesAt(entry, rest, path, own, other, below);
   // Most immutable fields can be set once if absent. A Pod allows only the changes that the server lists.
-  const isFixedWhenAbsent = entry.reason.startsWith("pod updates") || fixedWhenAbsent.includes(entry.frozen);
+  const isFixedWhenAbsent = entry.reason.startsWith("pod updates") || fixedWhenAbsent.includes(entry.immutablePath);
   return rest.length === 0 && isFixedWhenAbsent && !isEmpty(own) ? [{ path, sent: own, live: null }] : [];
 }
 
@@ -199,7 +206,7 @@ const fixedWhenAbsent = [
 ];
 
 /** Finds items added to a list whose membership is immutable. */
-function newItems(at: FieldPath, sent: Value, live: Value, type: SchemaType): readonly Difference[] {
+function findAddedItems(at: FieldPath, sent: Value, live: Value, type: SchemaType): readonly Difference[] {
   const list = resolve(type)?.list;
   if (!isList(sent) || !isList(live) || list === undefined) return [];
   if (list.relationship !== "associative") return sent.length === live.length ? [] : [{ path: at, sent, live }];
@@ -219,30 +226,30 @@ function newItems(at: FieldPath, sent: Value, live: Value, type: SchemaType): re
  * Finds changes that the CRD's transition rules forbid. A rule runs only if the server has an old value to compare with, so not in unkeyed
  * lists, and not when the whole value is added or removed.
  */
-function changedByRule({ object, kind, live }: Written): readonly ImmutableChange[] {
+function findRuleViolations({ object, kind, live }: WriteComparison): readonly ImmutableChange[] {
   const found: ImmutableChange[] = [];
-  if (bundledKind(object.apiVersion, object.kind) !== undefined) return found;
+  if (findBundledKind(object.apiVersion, object.kind) !== undefined) return found;
   const visit = (path: FieldPath, sent: Value | undefined, old: Value | undefined, type: SchemaType | undefined): void => {
     if (sent === undefined || sent === null || old === undefined || type === undefined || has(kind.resetFields, path)) return;
     for (const rule of type.type.frozen ?? []) {
       const difference = differenceAt(path, rule.at, sent, old, type);
-      if (difference !== undefined) found.push({ ...difference, ...immutableBy(path, rule) });
+      if (difference !== undefined) found.push({ ...difference, ...toImmutability(path, rule) });
     }
     if (isMap(sent) && isMap(old)) for (const [key, below] of sent) visit([...path, field(key)], below, old.get(key), fieldType(type, key));
     else if (isList(sent) && isList(old) && isKeyed(type))
-      for (const pair of pairs(path, sent, old, type)) visit(pair.path, pair.sent, pair.live, pair.type);
+      for (const pair of pairItems(path, sent, old, type)) visit(pair.path, pair.sent, pair.live, pair.type);
   };
   visit([], object.value, live, kind.type);
   return found;
 }
 
 /** The CRD rule that forbids removing a field, if any. */
-function immutableByRule({ kind }: Written, path: FieldPath): Immutability | undefined {
+function findRuleConstraint({ kind }: WriteComparison, path: FieldPath): Immutability | undefined {
   let type: SchemaType | undefined = kind.type;
   for (let length = 0; type !== undefined && length < path.length; length++) {
     const below = path.slice(length);
     const rule = type.type.frozen?.find(({ at }) => at.every((name, i) => isField(below[i], name)));
-    if (rule !== undefined) return immutableBy(path.slice(0, length), rule);
+    if (rule !== undefined) return toImmutability(path.slice(0, length), rule);
     type = typeBelow(type, path[length] as FieldPath[number]);
   }
   return undefined;
@@ -252,11 +259,11 @@ function differenceAt(path: FieldPath, at: readonly string[], sent: Value, live:
   const [own, old] = [valueAt(sent, ...at), valueAt(live, ...at)];
   const below = at.reduce<SchemaType | undefined>((outer, name) => outer && fieldType(outer, name), type);
   if (own === undefined || own === null || old === undefined || below === undefined) return undefined;
-  return firstDifference([...path, ...fieldPath(...at)], own, old, below);
+  return findFirstDifference([...path, ...fieldPath(...at)], own, old, below);
 }
 
-function immutableBy(path: FieldPath, { at, message }: ImmutableRule): Immutability {
-  return { frozen: printPath([...path, ...fieldPath(...at)]), reason: message ?? "its CRD says so", byDefinition: true };
+function toImmutability(path: FieldPath, { at, message }: ImmutableRule): Immutability {
+  return { immutablePath: printPath([...path, ...fieldPath(...at)]), reason: message ?? "its CRD says so", isFromCrd: true };
 }
 
 /** Whether the type is a list with merge keys. */

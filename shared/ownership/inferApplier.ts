@@ -7,31 +7,31 @@ import { kubectlManager } from "../apply/lastApplied.ts";
 import { difference, type FieldSet, isEmpty, size } from "../fieldpath/set.ts";
 import {
   type ApplierQuestion,
-  ageOf,
   type Candidate,
   type Evidence,
   gatherEvidence,
+  getEntryTime,
   type Overlap,
   resemblesLive,
-  unionOf,
+  uniteOverlaps,
 } from "./applierEvidence.ts";
 import { isTrackingLabel } from "./deployers.ts";
 import type { Vote } from "./folderVotes.ts";
-import { forces, kubectlClientSide, mayApply, plainName } from "./managers.ts";
+import { forcesConflicts, kubectlClientSide, mayApply, nameManager } from "./managers.ts";
 import type { Applier, ApplyWith, DecidedApplier, LiveObject } from "./snapshot.ts";
-import { counted } from "./words.ts";
+import { formatCount } from "./words.ts";
 
 /** Who applies, as far as the live object's entry proves it. */
 export function inferApplier(
   question: ApplierQuestion & { readonly live: LiveObject | undefined; readonly vote: Vote | undefined },
 ): Applier {
-  if (question.objects.length === 0) return undecided("nothing to compare");
-  if (question.live === undefined) return voted(question.vote) ?? undecided("there is no live object that could tell");
+  if (question.objects.length === 0) return createUndecided("nothing to compare");
+  if (question.live === undefined) return findVotedApplier(question.vote) ?? createUndecided("there is no live object that could tell");
   const facts = gatherEvidence(question, question.live);
   const { object } = question.live;
   const isDoubtful = question.isNamespaceAssumed === true && question.live.managedFields.length > 0 && hasLittleOverlap(facts);
   if (isDoubtful && !question.objects.some((one) => resemblesLive(one, object))) {
-    return undecided(
+    return createUndecided(
       "the file names no namespace, and the live object of this name has almost nothing in common with it: set the namespace",
       facts,
     );
@@ -47,25 +47,25 @@ function hasLittleOverlap({ total, seen, candidates, creator, lastApplied }: Evi
 function inferFromOverlap(facts: Evidence): Applier | undefined {
   const { candidates, lastApplied, total } = facts;
   if (total === 0) return undefined;
-  const ofFile = (set: FieldSet): string => `${size(set)} of this file's ${counted(total, "field")}`;
-  const applier = chooseApply(candidates.filter((candidate) => candidate.entry.operation === "Apply" && fits(candidate)));
+  const ofFile = (set: FieldSet): string => `${size(set)} of this file's ${formatCount(total, "field")}`;
+  const applier = chooseApply(candidates.filter((candidate) => candidate.entry.operation === "Apply" && matchesFile(candidate)));
   if (applier !== undefined) {
     const method = switchedToHelm3(applier, facts) ? "helm3" : "server-side";
-    return decided(applier.entry.manager, method, `it set ${ofFile(applier.inFile)} in the cluster`);
+    return createDecided(applier.entry.manager, method, `it set ${ofFile(applier.inFile)} in the cluster`);
   }
-  const released = byRelease(facts);
+  const released = inferFromRelease(facts);
   if (released !== undefined) return released;
   if (lastApplied !== undefined && lastApplied.ofFile >= 0.5 && isRecognized(lastApplied)) {
-    return decided(facts.lastAppliedOwner, "client-side", `kubectl's last-applied annotation has ${ofFile(lastApplied.inFile)}`);
+    return createDecided(facts.lastAppliedOwner, "client-side", `kubectl's last-applied annotation has ${ofFile(lastApplied.inFile)}`);
   }
   // An export has more than was sent: the server's defaults, which the Update entry owns too.
   const updates = candidates.filter(({ entry }) => entry.operation === "Update");
   const exported = updates.find(({ entry, cover }) => entry.manager === facts.lastAppliedOwner && cover >= 0.8);
   if (lastApplied !== undefined && lastApplied.knownToFile >= 0.8 && exported !== undefined) {
-    return decided(facts.lastAppliedOwner, "client-side", `it set ${ofFile(exported.inFile)} in the cluster`);
+    return createDecided(facts.lastAppliedOwner, "client-side", `it set ${ofFile(exported.inFile)} in the cluster`);
   }
-  const helm = best(updates.filter((candidate) => candidate.helm && candidate.cover >= 0.5));
-  return helm && decided(helm.entry.manager, "helm3", `it set ${ofFile(helm.inFile)} in the cluster, with Helm's labels`);
+  const helm = pickCandidate(updates.filter((candidate) => candidate.helm && candidate.cover >= 0.5));
+  return helm && createDecided(helm.entry.manager, "helm3", `it set ${ofFile(helm.inFile)} in the cluster, with Helm's labels`);
 }
 
 /** For a file that resembles no earlier apply: the only tool that ever applied the object, else the folder's applier. */
@@ -74,14 +74,14 @@ function inferFromTools(facts: Evidence, vote: Vote | undefined): Applier {
   const tools = creator === undefined ? listTools(facts) : [];
   const [only, second] = tools;
   if (only !== undefined && second === undefined) return only;
-  if (vote?.isClear) return byVote(vote);
-  if (total === 0) return undecided("the file says no more than the object's name", facts);
+  if (vote?.isClear) return inferFromVote(vote);
+  if (total === 0) return createUndecided("the file says no more than the object's name", facts);
   const reason = restorer === undefined ? "no manager set enough of its fields" : `"${restorer}" restored the object, which hides who does`;
-  const kubectl = [decided(kubectlManager, "server-side", reason), decided(kubectlClientSide, "client-side", reason)];
+  const kubectl = [createDecided(kubectlManager, "server-side", reason), createDecided(kubectlClientSide, "client-side", reason)];
   return {
-    ...undecided(reason, facts, true),
+    ...createUndecided(reason, facts, true),
     ...(tools.length <= maxPossible && { possible: tools.length > 0 ? tools : kubectl }),
-    ...(creator && { createdBy: plainName(creator.entry, { aliases: {} }) }),
+    ...(creator && { createdBy: nameManager(creator.entry, { aliases: {} }) }),
   };
 }
 
@@ -98,11 +98,11 @@ function listTools(facts: Evidence): readonly DecidedApplier[] {
   }
   const isMigrated = methods.has(facts.lastAppliedOwner) || methods.has(kubectlManager) || (methods.size > 0 && !facts.hasClientSideEntry);
   if (facts.lastApplied !== undefined && !isMigrated) methods.set(facts.lastAppliedOwner, "client-side");
-  return [...methods].map(([manager, method]) => decided(manager, method, "no other tool has applied the object"));
+  return [...methods].map(([manager, method]) => createDecided(manager, method, "no other tool has applied the object"));
 }
 
 /** Whether an Apply entry could come from this file: it has most of the file's owned fields, or few fields outside the file. */
-function fits(candidate: Candidate): boolean {
+function matchesFile(candidate: Candidate): boolean {
   const { cover, knownToFile } = candidate;
   return isRecognized(candidate) && (cover >= 0.8 || (cover >= 0.5 && knownToFile >= 0.8));
 }
@@ -117,23 +117,23 @@ function isRecognized({ inFile, ofFile, knownToFile }: Overlap): boolean {
 
 /** Breaks a tie: prefers the candidate with exclusive fields, then the only one with tracking labels, then the newest. */
 function chooseApply(fitting: readonly Candidate[]): Candidate | undefined {
-  const first = best(fitting);
+  const first = pickCandidate(fitting);
   if (first === undefined) return undefined;
   const others = fitting.filter((candidate) => candidate !== first);
-  if (!isEmpty(difference(first.inFile, unionOf(others)))) return first;
+  if (!isEmpty(difference(first.inFile, uniteOverlaps(others)))) return first;
   const equal = fitting.filter((candidate) => candidate.cover === first.cover);
   const marked = equal.filter((candidate) => candidate.marks.some(isTrackingLabel));
   if (marked.length === 1) return marked[0];
-  return equal.reduce((newest, candidate) => (ageOf(candidate.entry) > ageOf(newest.entry) ? candidate : newest));
+  return equal.reduce((newest, candidate) => (getEntryTime(candidate.entry) > getEntryTime(newest.entry) ? candidate : newest));
 }
 
 /** Infers the applier from Helm's tracking labels, which remain even if other managers took all of the file's fields. */
-function byRelease({ release }: Evidence): Applier | undefined {
+function inferFromRelease({ release }: Evidence): Applier | undefined {
   if (release === undefined || !release.latest || release.knownToFile < 0.8) return undefined;
   const { entry, helm } = release;
   const { manager, operation } = entry;
   const releasedBy = (name: string, method: ApplyWith): DecidedApplier =>
-    decided(name, method, `the object is marked as part of a release of ${name}`);
+    createDecided(name, method, `the object is marked as part of a release of ${name}`);
   if (operation === "Apply" && mayApply(manager)) return releasedBy(manager, "server-side");
   if (!helm) return undefined;
   return mayApply(manager) ? releasedBy(manager, "helm3") : { ...releasedBy("helm", "server-side"), isMethodAssumed: true };
@@ -145,38 +145,41 @@ function switchedToHelm3(applier: Candidate, facts: Evidence): boolean {
     facts.helmTrackingLabels &&
     facts.candidates.some(
       ({ entry, inFile }) =>
-        entry.operation === "Update" && entry.manager === applier.entry.manager && !isEmpty(inFile) && ageOf(entry) > ageOf(applier.entry),
+        entry.operation === "Update" &&
+        entry.manager === applier.entry.manager &&
+        !isEmpty(inFile) &&
+        getEntryTime(entry) > getEntryTime(applier.entry),
     )
   );
 }
 
-function best(candidates: readonly Candidate[]): Candidate | undefined {
+function pickCandidate(candidates: readonly Candidate[]): Candidate | undefined {
   return [...candidates].sort((a, b) => b.cover - a.cover)[0];
 }
 
-function decided(manager: string, method: ApplyWith, evidence: string): DecidedApplier {
-  return { decided: true, manager, with: method, force: forces(manager, method), inferred: true, evidence: `because ${evidence}` };
+function createDecided(manager: string, method: ApplyWith, evidence: string): DecidedApplier {
+  return { decided: true, manager, with: method, force: forcesConflicts(manager, method), inferred: true, evidence: `because ${evidence}` };
 }
 
-function voted(vote: Vote | undefined): Applier | undefined {
-  return vote?.isClear ? byVote(vote) : undefined;
+function findVotedApplier(vote: Vote | undefined): Applier | undefined {
+  return vote?.isClear ? inferFromVote(vote) : undefined;
 }
 
-function byVote(vote: Vote): Applier {
-  return decided(vote.manager, vote.with, `it applies ${vote.agreeing} of the ${counted(vote.of, "object")} in this folder`);
+function inferFromVote(vote: Vote): Applier {
+  return createDecided(vote.manager, vote.with, `it applies ${vote.agreeing} of the ${formatCount(vote.of, "object")} in this folder`);
 }
 
 /**
  * The applier for a first apply: the folder's most common tool, or else kubectl. A new object has no other owners to conflict with.
  * `createdBy`: the command that created the object, which users typically follow with a plain `kubectl apply`.
  */
-export function applierOfNew(vote: Vote | undefined, createdBy?: string): Applier {
-  if (vote !== undefined) return byVote(vote);
+export function inferFirstApplier(vote: Vote | undefined, createdBy?: string): Applier {
+  if (vote !== undefined) return inferFromVote(vote);
   if (createdBy !== undefined)
-    return decided(kubectlClientSide, "client-side", `it was made with ${createdBy}, and nothing has applied it yet`);
-  return { ...decided("kubectl", "server-side", ""), evidence: "because the object is new, and nothing says otherwise" };
+    return createDecided(kubectlClientSide, "client-side", `it was made with ${createdBy}, and nothing has applied it yet`);
+  return { ...createDecided("kubectl", "server-side", ""), evidence: "because the object is new, and nothing says otherwise" };
 }
 
-function undecided(evidence: string, facts?: Evidence, ask = false): Applier {
+function createUndecided(evidence: string, facts?: Evidence, ask = false): Applier {
   return { decided: false, ask, candidates: facts?.holders ?? [], evidence };
 }

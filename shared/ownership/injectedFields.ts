@@ -8,7 +8,7 @@ import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { partsOf, typeAtPath } from "../typed/atPath.ts";
-import { knownManager } from "./managers.ts";
+import { findKnownManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -29,7 +29,7 @@ interface FilledField extends InjectedField {
 }
 
 /** The placeholders of built-in kinds. */
-export function placeholdersOf(snapshot: Snapshot): readonly InjectedField[] {
+export function findInjectedPlaceholders(snapshot: Snapshot): readonly InjectedField[] {
   return [...filledFields(snapshot).values()].filter(({ placeholder }) => placeholder);
 }
 
@@ -39,7 +39,7 @@ export function placeholdersOf(snapshot: Snapshot): readonly InjectedField[] {
  */
 export function isFilledAnyway(snapshot: Snapshot, path: FieldPath, owners: readonly ManagerIdentity[]): boolean {
   const found = filledFields(snapshot).get(printPath(path));
-  return found !== undefined && (found.empty || found.asked || owners.some((owner) => knownManager(owner)?.kind === "injector"));
+  return found !== undefined && (found.empty || found.asked || owners.some((owner) => findKnownManager(owner)?.kind === "injector"));
 }
 
 /** The injected fields, keyed by printed path. */

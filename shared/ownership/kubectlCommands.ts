@@ -21,14 +21,14 @@ export interface LiveTarget extends CommandTarget {
 }
 
 /** Returns undefined if no command is safe: the object's current state is unknown, or it was saved without its uid. */
-export function liveTarget({ live }: Pick<Snapshot, "live">): LiveTarget | undefined {
+export function toLiveTarget({ live }: Pick<Snapshot, "live">): LiveTarget | undefined {
   if (live.state !== "live" || live.stale !== undefined || live.live.problems.length > 0) return undefined;
   if (live.source.from === "file" && uidOf(live.live) === undefined) return undefined;
   return { live: live.live, source: live.source, namespace: stringAt(live.live.object, "metadata", "namespace") };
 }
 
 /** The common target of a file's objects, or undefined if one command cannot cover them all. */
-export function fileTarget(objects: readonly Pick<Snapshot, "live">[]): CommandTarget | undefined {
+export function toFileTarget(objects: readonly Pick<Snapshot, "live">[]): CommandTarget | undefined {
   const sources = objects.map(({ live }) =>
     (live.state === "live" || live.state === "absent") && live.source.from === "cluster" ? live.source : undefined,
   );
@@ -42,14 +42,14 @@ export function fileTarget(objects: readonly Pick<Snapshot, "live">[]): CommandT
 }
 
 /** Builds a kubectl command line, or returns undefined if it contains unsafe characters. */
-export function kubectl({ source, namespace }: CommandTarget, args: readonly string[]): string | undefined {
+export function composeKubectl({ source, namespace }: CommandTarget, args: readonly string[]): string | undefined {
   const { kubeconfig, context } = source.from === "cluster" ? source : {};
   const place = [
     ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
     ...(context === undefined ? [] : [`--context=${context}`]),
     ...(namespace === undefined ? [] : [`--namespace=${namespace}`]),
   ];
-  return commandLine(["kubectl", ...args, ...place]);
+  return composeCommandLine(["kubectl", ...args, ...place]);
 }
 
 /** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
@@ -58,20 +58,20 @@ export function applyCommand(
   { manager, force, source }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", string] },
 ): string | undefined {
   const name = manager === kubectlManager ? [] : [`--field-manager=${manager}`];
-  return kubectl(target, ["apply", "--server-side", ...(force ? ["--force-conflicts"] : []), ...name, ...source]);
+  return composeKubectl(target, ["apply", "--server-side", ...(force ? ["--force-conflicts"] : []), ...name, ...source]);
 }
 
 /** Any program's command line. */
-export function commandLine(words: readonly string[]): string | undefined {
+export function composeCommandLine(words: readonly string[]): string | undefined {
   const line = words.map(quoted).join(" ");
   return unsafe.test(line) ? undefined : `${line}\n`;
 }
 
 /** The command that patches the live object, where each operation of the JSON patch succeeds. */
-export function patchCommand(target: LiveTarget, operations: readonly Value[]): string | undefined {
+export function composePatchCommand(target: LiveTarget, operations: readonly Value[]): string | undefined {
   const uid = target.source.from === "file" ? uidOf(target.live) : undefined;
-  const patch = uid === undefined ? operations : [operation("test", ["metadata", "uid"], uid), ...operations];
-  return kubectl(target, ["patch", resourceArgument(target), "--type=json", "-p", printJson(patch)]);
+  const patch = uid === undefined ? operations : [createPatchOperation("test", ["metadata", "uid"], uid), ...operations];
+  return composeKubectl(target, ["patch", formatResourceArgument(target), "--type=json", "-p", printJson(patch)]);
 }
 
 function uidOf({ object }: LiveObject): string | undefined {
@@ -79,13 +79,13 @@ function uidOf({ object }: LiveObject): string | undefined {
 }
 
 /** An operation of a JSON patch (RFC 6902). `steps`: the path to the value, as map keys and list indexes. */
-export function operation(op: "test" | "replace" | "remove", steps: readonly (string | number)[], value?: Value): Value {
+export function createPatchOperation(op: "test" | "replace" | "remove", steps: readonly (string | number)[], value?: Value): Value {
   const path = steps.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
   return new Map<string, Value>([["op", op], ["path", path], ...(value === undefined ? [] : [["value", value] as const])]);
 }
 
 /** The object's name as kubectl's commands take it: "configmap/web", "Deployment.v1.apps/web". */
-export function resourceArgument({ live }: Pick<LiveTarget, "live">): string {
+export function formatResourceArgument({ live }: Pick<LiveTarget, "live">): string {
   const [kind = "", apiVersion = "", name = ""] = [["kind"], ["apiVersion"], ["metadata", "name"]].map((path) =>
     stringAt(live.object, ...path),
   );

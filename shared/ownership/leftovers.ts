@@ -13,13 +13,13 @@ import { has, hasAtOrBelow, leaves, pathsOf, recursiveDifference } from "../fiel
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
-import { lastSent } from "./clientSideApply.ts";
-import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
+import { readLastSent } from "./clientSideApply.ts";
+import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isAdopted, isMarkOf } from "./deployers.ts";
 import { isPartial } from "./droppedFields.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { isApplyOf, isOwnButNotApply, lastAppliedObject, ownRecord, recordedLeaves } from "./owners.ts";
+import { findOwnEntry, isApplyOf, isOwnButNotApply, listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
 import { withStringData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -33,7 +33,7 @@ export interface Leftover {
 }
 
 /** The leftovers of a live object; none where they are not known. */
-export const leftoversOf: (snapshot: Snapshot) => readonly Leftover[] = memoize(find);
+export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoize(find);
 
 function find(snapshot: Snapshot): readonly Leftover[] {
   const { applier, kind, live, object } = snapshot;
@@ -53,10 +53,10 @@ function find(snapshot: Snapshot): readonly Leftover[] {
   if (former.length === 0) return [];
   // The server converts stringData to data.
   const manifest = withStringData(object.value);
-  const sent = [manifest, ...(applier.with === "server-side" ? [] : [lastSent(snapshot) ?? null])];
-  const now = recordedLeaves(sent, kind);
-  const sentBefore = lastAppliedObject(live.live);
-  const own = ownRecord(snapshot);
+  const sent = [manifest, ...(applier.with === "server-side" ? [] : [readLastSent(snapshot) ?? null])];
+  const now = listAppliedLeaves(sent, kind);
+  const sentBefore = readLastAppliedObject(live.live);
+  const own = findOwnEntry(snapshot);
   const found = new Map<string, Leftover>();
   for (const by of former) {
     for (const leaf of pathsOf(leaves(recursiveDifference(by.fields, kind.resetFields)))) {
@@ -65,8 +65,8 @@ function find(snapshot: Snapshot): readonly Leftover[] {
       if (isClientSide && (sentBefore === undefined || valueAtPath(sentBefore, leaf, kind.type) === undefined)) continue;
       const others = entries.filter((entry) => !former.includes(entry) && entry !== own && !isApplyOf(applier.manager, entry));
       // A possible server default is not a leftover.
-      if (others.some((entry) => has(entry.fields, leaf)) || comparedWithDefault(snapshot, leaf) !== "other") continue;
-      const path = wholeOf(manifest, leaf, kind.type, others);
+      if (others.some((entry) => has(entry.fields, leaf)) || compareWithDefault(snapshot, leaf) !== "other") continue;
+      const path = findOmittedAncestor(manifest, leaf, kind.type, others);
       const value = valueAtPath(live.live.object, path, kind.type);
       if (value !== undefined) found.set(printPath(path), { path, live: value, by, clientSide: isClientSide });
     }
@@ -75,7 +75,7 @@ function find(snapshot: Snapshot): readonly Leftover[] {
 }
 
 /** The enclosing item or map that the manifest omits entirely and in which no other manager owns a field. */
-function wholeOf(manifest: Value, leaf: FieldPath, type: SchemaType, others: readonly ManagedFieldsEntry[]): FieldPath {
+function findOmittedAncestor(manifest: Value, leaf: FieldPath, type: SchemaType, others: readonly ManagedFieldsEntry[]): FieldPath {
   for (let length = 1; length < leaf.length; length++) {
     const path = leaf.slice(0, length);
     if (valueAtPath(manifest, path, type) === undefined && !others.some((entry) => hasAtOrBelow(entry.fields, path))) return path;

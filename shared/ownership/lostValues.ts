@@ -3,8 +3,8 @@ import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { fieldType } from "../schema/resolve.ts";
-import { firstDifference, isEmpty, pairs } from "./compareValues.ts";
-import { type DefaultsOf, defaultAt, withDefaults } from "./defaults.ts";
+import { findFirstDifference, isEmpty, pairItems } from "./compareValues.ts";
+import { type DefaultsOf, findDefault, withDefaults } from "./defaults.ts";
 
 export interface LostValue {
   readonly path: FieldPath;
@@ -23,8 +23,8 @@ function* compareValue(of: DefaultsOf, path: FieldPath, after: Value, live: Valu
   if (isMap(after) && isMap(live)) yield* compareMap(of, path, after, live, type);
   else if (isList(after) && isList(live)) {
     if (after.length < live.length) yield { path, live, sent: after };
-    else for (const pair of pairs(path, after, live, type)) yield* compareValue(of, pair.path, pair.sent, pair.live, pair.type);
-  } else if (firstDifference(path, after, live, type) !== undefined) yield { path, live, sent: after };
+    else for (const pair of pairItems(path, after, live, type)) yield* compareValue(of, pair.path, pair.sent, pair.live, pair.type);
+  } else if (findFirstDifference(path, after, live, type) !== undefined) yield { path, live, sent: after };
 }
 
 function* compareMap(of: DefaultsOf, path: FieldPath, after: ValueMap, live: ValueMap, type: SchemaType): Generator<LostValue> {
@@ -32,7 +32,7 @@ function* compareMap(of: DefaultsOf, path: FieldPath, after: ValueMap, live: Val
     const [at, now, below] = [[...path, field(key)], after.get(key) ?? null, fieldType(type, key)];
     if (isBlank(before) || below === undefined) continue;
     if (now !== null) yield* compareValue(of, at, now, before, below);
-    else if (defaultAt(of, at, after) === "none") yield { path: at, live: before, sent: undefined };
+    else if (findDefault(of, at, after) === "none") yield { path: at, live: before, sent: undefined };
   }
 }
 

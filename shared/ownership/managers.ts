@@ -15,65 +15,65 @@ export interface KnownManager {
 }
 
 /** Looks up a field manager; returns undefined if it is unknown. */
-export function knownManager(owner: ManagerIdentity): KnownManager | undefined {
-  const row = rowOf(owner);
+export function findKnownManager(owner: ManagerIdentity): KnownManager | undefined {
+  const row = findRow(owner);
   return row?.is === undefined ? undefined : { returns: kinds[row.kind].returns, kind: row.kind };
 }
 
 /** A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are quoted. */
-export function plainName(owner: ManagerIdentity, { aliases }: Pick<Names, "aliases">): string {
-  const alias = Object.keys(aliases).find((name) => matcherOf(name)(owner.manager));
-  const row = rowOf(owner);
+export function nameManager(owner: ManagerIdentity, { aliases }: Pick<Names, "aliases">): string {
+  const alias = Object.keys(aliases).find((name) => createMatcher(name)(owner.manager));
+  const row = findRow(owner);
   const known = alias === undefined ? row?.is : aliases[alias];
   return known?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
 }
 
 /** Whether the user configured this manager name as one of their own. */
 export function isUs(manager: string, us: Names["us"]): boolean {
-  return us.some((name) => matcherOf(name)(manager));
+  return us.some((name) => createMatcher(name)(manager));
 }
 
 /** Whether this manager could be a tool that applies manifests. */
 export function mayApply(manager: string): boolean {
-  const row = applierRow(manager);
+  const row = findApplierRow(manager);
   return row === undefined || (row.applies ?? kinds[row.kind].applies);
 }
 
 /** Whether the manager is a command, dashboard or script that edits live objects and applies no manifests. */
 export function isManualClient(manager: string): boolean {
-  const kind = applierRow(manager)?.kind;
+  const kind = findApplierRow(manager)?.kind;
   return (kind === "hand" || kind === "library") && !mayApply(manager);
 }
 
 /** Whether the manager writes whole objects instead of editing fields. */
 export function writesWholeObjects(manager: string): boolean {
-  return applierRow(manager)?.writesWhole === true;
+  return findApplierRow(manager)?.writesWhole === true;
 }
 
 /** Whether the manager recreates objects from a backup. */
 export function isBackupTool(manager: string): boolean {
-  return applierRow(manager)?.restores === true;
+  return findApplierRow(manager)?.restores === true;
 }
 
 /** The apply method that a manager's name implies. */
-export function wayOf(manager: string): Exclude<ApplyWith, "replace"> {
-  return applierRow(manager)?.with ?? "server-side";
+export function getApplyMethod(manager: string): Exclude<ApplyWith, "replace"> {
+  return findApplierRow(manager)?.with ?? "server-side";
 }
 
 /** Whether the manager forces conflicts. Null for apply methods that have no conflicts. */
-export function forces(manager: string, way: ApplyWith): boolean | null {
-  return way === "server-side" ? applierRow(manager)?.forces === true : null;
+export function forcesConflicts(manager: string, way: ApplyWith): boolean | null {
+  return way === "server-side" ? findApplierRow(manager)?.forces === true : null;
 }
 
 /**
  * How to make a tool force conflicts under its own manager name. kubectl uses apply flags; for other tools, `text` is the setting or flag
  * to add.
  */
-export type Forcing = { readonly by: "kubectl" } | { readonly by: "helm" | "pulumi" | "terraform"; readonly text: string };
+export type ForceMethod = { readonly by: "kubectl" } | { readonly by: "helm" | "pulumi" | "terraform"; readonly text: string };
 
 /** How to force conflicts with this manager. Undefined if it always forces (Flux, Argo CD) or the option is unknown. */
-export function forcingOf(manager: string): Forcing | undefined {
-  const row = applierRow(manager);
+export function getForceMethod(manager: string): ForceMethod | undefined {
+  const row = findApplierRow(manager);
   return row?.is === undefined ? { by: "kubectl" } : row.forcing;
 }
 
@@ -105,7 +105,7 @@ const kinds = {
   nobody: { applies: false, returns: "no" },
 } as const;
 
-interface Row {
+interface ManagerRow {
   /** The name, or a part of it: `pulumi-*`, `*injector*`. */
   readonly name: string;
   readonly operation?: ManagerIdentity["operation"];
@@ -120,16 +120,16 @@ interface Row {
   /** Overrides conflicts by itself. */
   readonly forces?: true;
   /** The option that makes it force conflicts. */
-  readonly forcing?: Forcing;
+  readonly forcing?: ForceMethod;
   /** Writes whole objects, so it edits no field. */
   readonly writesWhole?: true;
   /** Recreates objects from a backup. */
   readonly restores?: true;
 }
 
-const terraform: Forcing = { by: "terraform", text: "field_manager {\n  force_conflicts = true\n}" };
+const terraform: ForceMethod = { by: "terraform", text: "field_manager {\n  force_conflicts = true\n}" };
 /** If the release was last applied client-side, Helm accepts --force-conflicts only with --server-side=true. */
-const helm: Forcing = { by: "helm", text: "--server-side=true --force-conflicts" };
+const helm: ForceMethod = { by: "helm", text: "--server-side=true --force-conflicts" };
 
 const autoscaler = "the autoscaler";
 const script = 'some "*" script or UI';
@@ -137,7 +137,7 @@ const restore = 'a restore by "*"';
 const recorded = '"*"';
 
 /** The first matching row wins. */
-const table: readonly Row[] = [
+const table: readonly ManagerRow[] = [
   { name: "kubectl", subresource: "scale", kind: "hand", is: "kubectl scale" },
   { name: "kubectl", operation: "Apply", kind: "release", is: "kubectl apply", forcing: { by: "kubectl" } },
   { name: "kubectl", kind: "hand", is: "kubectl" },
@@ -220,23 +220,23 @@ const table: readonly Row[] = [
 ];
 
 /** Indexed by name because the same few are looked up repeatedly. Exact names take precedence over patterns. */
-const exactRows = new Map<string, readonly Row[]>();
+const exactRows = new Map<string, readonly ManagerRow[]>();
 for (const row of table) if (!row.name.includes("*")) exactRows.set(row.name, [...(exactRows.get(row.name) ?? []), row]);
-const patternRows = table.filter(({ name }) => name.includes("*")).map((row) => ({ row, fits: matcherOf(row.name) }));
+const patternRows = table.filter(({ name }) => name.includes("*")).map((row) => ({ row, fits: createMatcher(row.name) }));
 
-function rowOf({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): Row | undefined {
-  const isMeant = (row: Row): boolean =>
+function findRow({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): ManagerRow | undefined {
+  const isMeant = (row: ManagerRow): boolean =>
     (row.subresource === undefined || row.subresource === subresource) && (row.operation === undefined || row.operation === operation);
   return exactRows.get(manager)?.find(isMeant) ?? patternRows.find(({ row, fits }) => fits(manager) && isMeant(row))?.row;
 }
 
 /** The row for a manager's Apply operations. */
-function applierRow(manager: string): Row | undefined {
-  return rowOf({ manager, operation: "Apply", subresource: "" });
+function findApplierRow(manager: string): ManagerRow | undefined {
+  return findRow({ manager, operation: "Apply", subresource: "" });
 }
 
 /** Builds a matcher for a manager name pattern, which may begin or end with `*`. */
-function matcherOf(pattern: string): (name: string) => boolean {
+function createMatcher(pattern: string): (name: string) => boolean {
   if (!pattern.includes("*")) return (name) => name === pattern;
   const part = pattern.replaceAll("*", "");
   if (!pattern.startsWith("*")) return (name) => name.startsWith(part);

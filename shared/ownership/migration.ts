@@ -5,7 +5,7 @@
  * Counterparts in Go: the code around the apply in kubectl's `apply --server-side`, Helm 4, Flux's library and Argo CD's sync.
  */
 import { upgradeManagedFields } from "../apply/csaUpgrade.ts";
-import { identityText } from "../apply/identity.ts";
+import { serializeIdentity } from "../apply/identity.ts";
 import { kubectlManager, lastAppliedAnnotation, lastAppliedPath } from "../apply/lastApplied.ts";
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import { decodeManagedFields, encodeManagedFields } from "../apply/managedFields.ts";
@@ -21,24 +21,24 @@ import { mergeValid } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import { withDefaults } from "./defaults.ts";
-import { liveForApply } from "./deployers.ts";
-import { droppedFields, type RemovedField } from "./droppedFields.ts";
-import { pathsText } from "./groupByAncestor.ts";
-import { argo, flux, forces, forcingOf, kubectlClientSide } from "./managers.ts";
+import { getLiveAfterAdoption } from "./deployers.ts";
+import { findDroppedFields, type RemovedField } from "./droppedFields.ts";
+import { formatPaths } from "./groupByAncestor.ts";
+import { argo, flux, forcesConflicts, getForceMethod, kubectlClientSide } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { outcomeOf, refusedFields } from "./outcome.ts";
-import { lastAppliedObject, recordedLeaves } from "./owners.ts";
+import { getOutcome, listRefusedFields } from "./outcome.ts";
+import { listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
 import { type FieldConflict, predict } from "./predict.ts";
 import { withStringData } from "./secrets.ts";
 import type { Applier, LiveAnswer, LiveObject, Snapshot } from "./snapshot.ts";
-import { staleText, whoIsNotKnown } from "./words.ts";
+import { describeStaleness, describeUnknownApplier } from "./words.ts";
 
-type Decided = Applier & { readonly decided: true };
+type DecidedApplier = Applier & { readonly decided: true };
 
 /** The effect of the migration on one object. */
 export interface Migration {
   /** The applier after the migration. */
-  readonly applier: Decided;
+  readonly applier: DecidedApplier;
   /** The conflicts of an unforced apply. The other properties assume that it is forced. */
   readonly conflicts: readonly FieldConflict[];
   /** The managedFields entries that the applier takes over. */
@@ -52,8 +52,8 @@ export interface Migration {
 
 /** Whether all conflicts are with entries being migrated, so that forcing takes nothing from other managers. */
 export function conflictsWithItselfOnly({ conflicts, taken }: Migration): boolean {
-  const own = new Set(taken.map(identityText));
-  return conflicts.length > 0 && conflicts.every(({ managers }) => managers.every((manager) => own.has(identityText(manager))));
+  const own = new Set(taken.map(serializeIdentity));
+  return conflicts.length > 0 && conflicts.every(({ managers }) => managers.every((manager) => own.has(serializeIdentity(manager))));
 }
 
 /** Why the migration cannot be predicted, or why the API server rejects it. A rejection is certain and takes precedence. */
@@ -63,15 +63,15 @@ export interface NoMigration {
 }
 
 /** Predicts the migration; undefined if nothing is left to migrate. Memoized. */
-export const migrationOf: (snapshot: Snapshot) => Migration | NoMigration | undefined = memoize((snapshot) => {
+export const predictMigration: (snapshot: Snapshot) => Migration | NoMigration | undefined = memoize((snapshot) => {
   const { applier, duplicates, kind, live, object } = snapshot;
   if (live.state !== "live" || !isAppliedClientSide(live.live)) return undefined;
-  const stale = staleText(live, snapshot.now);
+  const stale = describeStaleness(live, snapshot.now);
   if (stale !== undefined) return { problem: stale };
   if (duplicates !== undefined) return { problem: "the manifests name it more than once" };
   if (kind.schemaSource === "deduced") return { problem: `no schema is known for ${object.apiVersion} ${object.kind}` };
-  const next = nextApplier(snapshot, live.live);
-  return next === undefined ? { problem: whoIsNotKnown(applier) } : foretell(snapshot, live, next);
+  const next = chooseServerSideApplier(snapshot, live.live);
+  return next === undefined ? { problem: describeUnknownApplier(applier) } : simulateMigration(snapshot, live, next);
 });
 
 /**
@@ -87,7 +87,7 @@ export function isAppliedClientSide({ object, managedFields }: LiveObject): bool
 const helm: readonly string[] = ["helm", "helm-controller"];
 
 /** The server-side equivalent of the current applier. An object that kubectl applied is assumed to stay with kubectl. */
-function nextApplier({ applier }: Snapshot, { managedFields }: LiveObject): Decided | undefined {
+function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveObject): DecidedApplier | undefined {
   if (!applier.decided) {
     const { evidence, ask } = applier;
     const isKubectls = ask && (managedFields.length === 0 || managedFields.some(isAnnotator));
@@ -95,7 +95,7 @@ function nextApplier({ applier }: Snapshot, { managedFields }: LiveObject): Deci
   }
   if (applier.with === "server-side") return applier;
   const manager = serverSideNames[applier.manager] ?? applier.manager;
-  return { ...applier, manager, with: "server-side", force: forces(manager, "server-side") };
+  return { ...applier, manager, with: "server-side", force: forcesConflicts(manager, "server-side") };
 }
 
 const serverSideNames: Readonly<Record<string, string>> = {
@@ -103,12 +103,12 @@ const serverSideNames: Readonly<Record<string, string>> = {
   "argocd-application-controller": argo,
 };
 
-function foretell(
+function simulateMigration(
   snapshot: Snapshot,
   answer: Extract<LiveAnswer, { readonly state: "live" }>,
-  applier: Decided,
-): ReturnType<typeof migrationOf> {
-  const steps = stepsOf(applier);
+  applier: DecidedApplier,
+): ReturnType<typeof predictMigration> {
+  const steps = listSteps(applier);
   if (steps === undefined) return { problem: `how ${applier.manager} treats older managedFields entries is not known` };
   const applies: Snapshot[] = [];
   const taken: ManagedFieldsEntry[] = [];
@@ -116,20 +116,22 @@ function foretell(
   for (const step of steps) {
     // Predict without force to find the conflicts.
     const at: Snapshot = { ...snapshot, applier: { ...applier, force: false, partial: false }, live: { ...answer, live } };
-    const next = step === "apply" ? afterApply(at, live, applies.length > 0) : step(live, { ...at, applier });
+    const next = step === "apply" ? simulateApply(at, live, applies.length > 0) : step(live, { ...at, applier });
     if ("problem" in next) return next;
     if (step === "apply") applies.push(at);
     else
       taken.push(
-        ...live.managedFields.filter((record) => !next.managedFields.some((other) => identityText(other) === identityText(record))),
+        ...live.managedFields.filter(
+          (record) => !next.managedFields.some((other) => serializeIdentity(other) === serializeIdentity(record)),
+        ),
       );
     live = next;
   }
   const { kind, object } = snapshot;
-  const gone = applies.flatMap((at) => droppedFields(at).removed);
+  const gone = applies.flatMap((at) => findDroppedFields(at).removed);
   const refilled = gone.filter((field) => isFilledInAgain(answer.live, field, kind.type));
-  const after = withLive(live.object, answer.live.object, refilled, kind.type);
-  const sent = recordedLeaves([withStringData(object.value)], kind);
+  const after = restoreLiveValues(live.object, answer.live.object, refilled, kind.type);
+  const sent = listAppliedLeaves([withStringData(object.value)], kind);
   const { modified, added } = compare(withoutManagedFields(answer.live.object), after, kind.type);
   return {
     applier,
@@ -143,12 +145,12 @@ function foretell(
 
 /** Whether the field looks like a server default of unknown value: no known apply sent it, so the server will set it again. */
 function isFilledInAgain(live: LiveObject, { path, becomes }: RemovedField, type: SchemaType): boolean {
-  const sentBefore = becomes === "unknown" ? lastAppliedObject(live) : null;
+  const sentBefore = becomes === "unknown" ? readLastAppliedObject(live) : null;
   return becomes === "unknown" && (sentBefore === undefined || valueAtPath(sentBefore, path, type) === undefined);
 }
 
 /** Restores these fields to their live values. */
-function withLive(object: Value, live: Value, fields: readonly RemovedField[], type: SchemaType): Value {
+function restoreLiveValues(object: Value, live: Value, fields: readonly RemovedField[], type: SchemaType): Value {
   if (fields.length === 0) return object;
   const kept = [...pathsOf(fieldSetOf(live, type))].filter((path) => fields.some((field) => isAtOrBelow(path, field.path)));
   return mergeValid(extractItems(live, setOfAll(kept), type, true), object, type);
@@ -158,27 +160,32 @@ function withLive(object: Value, live: Value, fields: readonly RemovedField[], t
 type Step = "apply" | ((live: LiveObject, at: Snapshot) => LiveObject);
 
 /** A tool's migration steps in order; undefined if it is not known to migrate entries. */
-function stepsOf({ manager }: Decided): readonly Step[] | undefined {
+function listSteps({ manager }: DecidedApplier): readonly Step[] | undefined {
   const takeOver =
     (namesIn: (live: LiveObject) => readonly string[]): Step =>
     (live) =>
-      withUpdatesOf(live, namesIn(live), manager);
-  const byKubectl: readonly Step[] = ["apply", ...(manager === kubectlManager ? [keepAnnotation] : []), takeOver(annotatorsOf), "apply"];
-  if (manager === flux) return [(live, at) => liveForApply(at, live), "apply"];
+      mergeUpdateEntries(live, namesIn(live), manager);
+  const byKubectl: readonly Step[] = [
+    "apply",
+    ...(manager === kubectlManager ? [keepAnnotation] : []),
+    takeOver(listAnnotationOwners),
+    "apply",
+  ];
+  if (manager === flux) return [(live, at) => getLiveAfterAdoption(at, live), "apply"];
   if (helm.includes(manager)) return [takeOver(() => [manager]), "apply"];
   if (manager === argo) return [takeOver(() => [kubectlClientSide]), ...byKubectl];
-  return forcingOf(manager)?.by === "kubectl" ? byKubectl : undefined;
+  return getForceMethod(manager)?.by === "kubectl" ? byKubectl : undefined;
 }
 
 /** Merges the client-side managers' Update entries into the server-side manager's Apply entry. */
-function withUpdatesOf(live: LiveObject, clientSideManagers: readonly string[], serverSideManager: string): LiveObject {
+function mergeUpdateEntries(live: LiveObject, clientSideManagers: readonly string[], serverSideManager: string): LiveObject {
   const recorded = encodeManagedFields(live.managedFields);
   const { entries = [] } = upgradeManagedFields(recorded, { clientSideManagers, serverSideManager, subresource: "" });
   return { ...live, managedFields: decodeManagedFields(new Map([["metadata", new Map([["managedFields", entries]])]])).entries };
 }
 
 /** The managers whose Update entries own the last-applied annotation. */
-function annotatorsOf({ managedFields }: LiveObject): readonly string[] {
+function listAnnotationOwners({ managedFields }: LiveObject): readonly string[] {
   return [...new Set(managedFields.filter(isAnnotator).map(({ manager }) => manager))].sort(compareNames);
 }
 
@@ -207,11 +214,11 @@ function lastAppliedIn(object: Value): string | undefined {
 }
 
 /** The object after an apply, forced if necessary, or why it fails. `isAgain`: kubectl only warns if its second apply is rejected. */
-function afterApply(at: Snapshot, live: LiveObject, isAgain: boolean): LiveObject | NoMigration {
-  const { verdict, serverMessage, uncertain } = outcomeOf(at);
+function simulateApply(at: Snapshot, live: LiveObject, isAgain: boolean): LiveObject | NoMigration {
+  const { verdict, serverMessage, uncertain } = getOutcome(at);
   if (verdict === "refused") {
-    const fields = refusedFields(at).map((path) => ({ path }));
-    const why = serverMessage ?? (fields.length === 0 ? "the API server refuses it" : `${pathsText(fields)} can't change`);
+    const fields = listRefusedFields(at).map((path) => ({ path }));
+    const why = serverMessage ?? (fields.length === 0 ? "the API server refuses it" : `${formatPaths(fields)} can't change`);
     return { problem: isAgain ? `every later apply will fail: ${why}` : `the apply will fail: ${why}`, isRefused: true };
   }
   const { forced, result } = predict(at);

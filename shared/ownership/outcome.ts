@@ -1,31 +1,31 @@
 /** The final outcome of an apply: the merge result, unless the API server rejects the merged object. */
 
-import { staleObject } from "../apply/refusals.ts";
+import { refuseStaleObject } from "../apply/refusals.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
-import { metadataProblem } from "../manifest/kubectlValues.ts";
+import { checkMetadata } from "../manifest/kubectlValues.ts";
 import { mayBecomeLive, touchesPlaceholder } from "../manifest/placeholders.ts";
-import { exclusionsOf } from "./excludedFields.ts";
+import { findExclusions } from "./excludedFields.ts";
 import { findImmutableChanges } from "./immutable.ts";
-import { invalidFields, invalidMessage } from "./invalidFields.ts";
+import { findInvalidFields, formatValidationError } from "./invalidFields.ts";
 import { memoize } from "./memoize.ts";
-import { snapshotsByPossibleApplier } from "./possibleAppliers.ts";
-import { type Prediction, predict, refusedPlaces } from "./predict.ts";
+import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "./missingIgnoredFields.ts";
+import { listSnapshotsPerApplier } from "./possibleAppliers.ts";
+import { listRefusedPaths, type Prediction, predict } from "./predict.ts";
 import { findOwnershipErrors } from "./releaseOwnership.ts";
-import { findFatalValidationErrors, isServerSide, schemaCertainty } from "./schemaProblems.ts";
+import { findFatalValidationErrors, getSchemaCertainty, isServerSide } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { clearsResourceVersion, findLateFinalizers, findRemovedStoredVersions } from "./stateRefusals.ts";
-import { failsForUnkept, unkeptFields } from "./unkeptFields.ts";
 import { qualifyOutcome } from "./unknownInputs.ts";
 import { findUnpatchedFields, needsLastRelease } from "./unpatchedFields.ts";
 
 /** The verdict shared by hovers, the status bar, diagnostics and the CLI, so that they agree. */
 export type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
-export const outcomeOf: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
+export const getOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
   const caveat = findVersionCaveat(snapshot);
   if (caveat !== undefined) return { verdict: "undecided", serverMessage: undefined, uncertain: [caveat] };
-  return qualifyOutcome(snapshot, computeOutcome(snapshot), () => [...refusedFields(snapshot), ...refusedPlaces(snapshot)]);
+  return qualifyOutcome(snapshot, computeOutcome(snapshot), () => [...listRefusedFields(snapshot), ...listRefusedPaths(snapshot)]);
 });
 
 /** Says so where the apply fails only with some versions of the deployer. */
@@ -40,19 +40,19 @@ const computeOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
   if (findOwnershipErrors(snapshot).length > 0) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
-  const possible = snapshotsByPossibleApplier(snapshot).map(outcomeOf);
+  const possible = listSnapshotsPerApplier(snapshot).map(getOutcome);
   if (possible[0] !== undefined && possible.every(({ verdict }) => verdict === "conflict" || verdict === "refused")) {
     return { verdict: possible[0].verdict, serverMessage: undefined, uncertain: [] };
   }
-  const refused = refusedFields(snapshot);
+  const refused = listRefusedFields(snapshot);
   if (refused.length === 0)
     return isRefusedAnyway(snapshot)
       ? { verdict: "refused", serverMessage: undefined, uncertain: [] }
       : qualifyByPolicy(snapshot, prediction);
-  const invalid = invalidFields(snapshot);
+  const invalid = findInvalidFields(snapshot);
   return {
     verdict: "refused",
-    serverMessage: invalid.length === refused.length ? invalidMessage(snapshot, invalid) : undefined,
+    serverMessage: invalid.length === refused.length ? formatValidationError(snapshot, invalid) : undefined,
     uncertain: [],
   };
 });
@@ -91,15 +91,15 @@ export function isRecreated(snapshot: Snapshot): boolean {
 function isRefusedAnyway(snapshot: Snapshot): boolean {
   const { live, object, kind } = snapshot;
   if (live.state === "live" && live.stale === undefined) {
-    if (staleObject({ live: live.live, config: object.value, resetFields: kind.resetFields }) !== undefined) return true;
+    if (refuseStaleObject({ live: live.live, config: object.value, resetFields: kind.resetFields }) !== undefined) return true;
     if (isServerSide(snapshot) && live.live.problems.length > 0) return true;
   }
   if (isServerSide(snapshot) && isList(valueAt(object.value, "metadata", "managedFields"))) return true;
   if (clearsResourceVersion(snapshot)) return true;
   if (findRemovedStoredVersions(snapshot).length > 0 || findLateFinalizers(snapshot).length > 0) return true;
-  if (isOfOtherNamespace(snapshot) || isOfNoKind(snapshot) || metadataProblem(snapshot.object.value) !== undefined) return true;
+  if (isOfOtherNamespace(snapshot) || isOfNoKind(snapshot) || checkMetadata(snapshot.object.value) !== undefined) return true;
   return findFatalValidationErrors(snapshot).some(
-    (validationError) => schemaCertainty(snapshot, validationError.kind).severity === "error",
+    (validationError) => getSchemaCertainty(snapshot, validationError.kind).severity === "error",
   );
 }
 
@@ -116,14 +116,14 @@ export function isOfNoKind({ live, definesKind = false }: Snapshot): boolean {
 }
 
 /** The rejected fields: immutable ones that change (unless the object is recreated), mutually exclusive ones and invalid ones. */
-export const refusedFields: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
+export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
   const { object, kind, live, applier, policy } = snapshot;
   if (!applier.decided || (live.state === "live" && live.stale !== undefined)) return [];
-  const frozen =
+  const immutable =
     live.state !== "live" || policy?.recreation !== undefined || isPartlyModelled(snapshot) ? [] : findImmutableChanges(snapshot);
   return [
-    ...(failsForUnkept(snapshot) ? unkeptFields(snapshot) : []),
-    ...frozen.filter((change) => !mayBecomeLive(object, change.path, kind.type, change.live)),
-    ...[...exclusionsOf(snapshot), ...invalidFields(snapshot)].filter(({ path }) => !touchesPlaceholder(object, path, kind.type)),
+    ...(failsOnMissingIgnoredFields(snapshot) ? findMissingIgnoredFields(snapshot) : []),
+    ...immutable.filter((change) => !mayBecomeLive(object, change.path, kind.type, change.live)),
+    ...[...findExclusions(snapshot), ...findInvalidFields(snapshot)].filter(({ path }) => !touchesPlaceholder(object, path, kind.type)),
   ].map(({ path }) => path);
 });

@@ -6,7 +6,7 @@
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
-import { lastAppliedOf } from "../clientside/lastApplied.ts";
+import { parseLastApplied } from "../clientside/lastApplied.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { emptySet, type FieldSet, has, leaves, recursiveDifference, setBelow, size, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
@@ -19,7 +19,7 @@ import { memoize } from "./memoize.ts";
 import type { KindInfo, LiveObject, Snapshot } from "./snapshot.ts";
 
 /** The owners of a path of the live object, according to managedFields. */
-export function ownersAt(live: LiveObject, path: FieldPath, type: SchemaType): Owners {
+export function findOwners(live: LiveObject, path: FieldPath, type: SchemaType): Owners {
   const version = stringAt(live.object, "apiVersion");
   const asOwner = (entry: ManagedFieldsEntry): Owner => ({ entry, sure: entry.apiVersion === version });
   const holders = (at: FieldPath) => live.managedFields.filter((entry) => has(entry.fields, at)).map(asOwner);
@@ -28,7 +28,7 @@ export function ownersAt(live: LiveObject, path: FieldPath, type: SchemaType): O
     .map((entry) => ({ owner: asOwner(entry), fields: countBelow(entry.fields, path) }))
     .filter(({ fields }) => fields > 0)
     .sort((a, b) => b.fields - a.fields);
-  const atomic = atomicAncestor(type, path);
+  const atomic = findAtomicAncestor(type, path);
   if (atomic !== undefined) {
     const owners = holders(atomic);
     return { kind: owners.length === 0 ? "none" : "inherited", at: atomic, owners, below };
@@ -60,7 +60,7 @@ function countBelow(fields: FieldSet, path: FieldPath): number {
 }
 
 /** The outermost atomic ancestor of a path, if any. */
-export function atomicAncestor(root: SchemaType, path: FieldPath): FieldPath | undefined {
+export function findAtomicAncestor(root: SchemaType, path: FieldPath): FieldPath | undefined {
   let type: SchemaType | undefined = root;
   for (const [i, element] of path.entries()) {
     if (type === undefined) return undefined;
@@ -92,7 +92,7 @@ export function isApplyOf(manager: string, entry: ManagerIdentity): boolean {
 }
 
 /** The applier's managedFields entry at the manifest's apiVersion. A client-side entry also includes server defaults. */
-export function ownRecord({ applier, live, object }: Pick<Snapshot, "applier" | "live" | "object">): ManagedFieldsEntry | undefined {
+export function findOwnEntry({ applier, live, object }: Pick<Snapshot, "applier" | "live" | "object">): ManagedFieldsEntry | undefined {
   if (!applier.decided || live.state !== "live") return undefined;
   const operation = applier.with === "server-side" ? "Apply" : "Update";
   return live.live.managedFields.find(
@@ -123,10 +123,10 @@ export function isSelfConflict(snapshot: Pick<Snapshot, "applier" | "names">, ma
 }
 
 /** The leaf fields that applying these objects would own, excluding identity fields and those that the endpoint resets. */
-export function recordedLeaves(objects: readonly Value[], kind: Pick<KindInfo, "type" | "resetFields">): FieldSet {
+export function listAppliedLeaves(objects: readonly Value[], kind: Pick<KindInfo, "type" | "resetFields">): FieldSet {
   const all = objects.map((object) => fieldSetOf(object, kind.type)).reduce(union, emptySet);
   return leaves(stripMeta(recursiveDifference(all, kind.resetFields)));
 }
 
 /** The object as the last client-side apply sent it, by the annotation that such an apply leaves; undefined where none did. */
-export const lastAppliedObject: (live: LiveObject) => ValueMap | undefined = memoize(({ object }) => lastAppliedOf(object).value);
+export const readLastAppliedObject: (live: LiveObject) => ValueMap | undefined = memoize(({ object }) => parseLastApplied(object).value);

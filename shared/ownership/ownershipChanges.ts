@@ -3,14 +3,14 @@
  * value; dropping a field does not transfer it.
  * Invariant: the history has a bounded size.
  */
-import { identityText } from "../apply/identity.ts";
+import { serializeIdentity } from "../apply/identity.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { difference, emptySet, type FieldSet, intersection, isEmpty, leaves, pathsOf } from "../fieldpath/set.ts";
 import type { LiveObject, OwnershipChange } from "./snapshot.ts";
 
 /** Updates the ownership history with a newer version of the object. */
-export function ownershipChangesAfter(
+export function updateOwnershipHistory(
   known: readonly OwnershipChange[],
   before: LiveObject,
   after: LiveObject,
@@ -48,8 +48,9 @@ interface Gain {
 /** The fields that each owner lost and gained. */
 function changesOf(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): readonly Gain[] {
   const owners = new Map<string, { who: ManagedFieldsEntry; was: FieldSet; is: FieldSet }>();
-  for (const who of before) owners.set(identityText(who), { who, was: who.fields, is: emptySet });
-  for (const who of after) owners.set(identityText(who), { who, was: owners.get(identityText(who))?.was ?? emptySet, is: who.fields });
+  for (const who of before) owners.set(serializeIdentity(who), { who, was: who.fields, is: emptySet });
+  for (const who of after)
+    owners.set(serializeIdentity(who), { who, was: owners.get(serializeIdentity(who))?.was ?? emptySet, is: who.fields });
   return [...owners.values()].map(({ who: { fields: _, ...who }, was, is }) => ({
     who,
     lost: difference(was, is),
@@ -58,5 +59,5 @@ function changesOf(before: readonly ManagedFieldsEntry[], after: readonly Manage
 }
 
 function isSame(a: OwnershipChange["between"][number], b: OwnershipChange["between"][number]): boolean {
-  return identityText(a) === identityText(b);
+  return serializeIdentity(a) === serializeIdentity(b);
 }

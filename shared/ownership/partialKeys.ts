@@ -19,7 +19,7 @@ export interface PartialKey {
 }
 
 /** Finds the manifest's list items that have an incomplete merge key. */
-export function partialKeys({ object, kind, live }: Pick<Snapshot, "object" | "kind" | "live">): readonly PartialKey[] {
+export function findPartialKeys({ object, kind, live }: Pick<Snapshot, "object" | "kind" | "live">): readonly PartialKey[] {
   const found: PartialKey[] = [];
   const current = currentObject(live);
   const visit = (value: Value, type: SchemaType | undefined, path: FieldPath): void => {

@@ -2,7 +2,7 @@ import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** One snapshot for each applier that comes into question. Empty where the applier is known, or could be anybody. */
-export const snapshotsByPossibleApplier: (snapshot: Snapshot) => readonly Snapshot[] = memoize((snapshot) =>
+export const listSnapshotsPerApplier: (snapshot: Snapshot) => readonly Snapshot[] = memoize((snapshot) =>
   snapshot.applier.decided
     ? []
     : (snapshot.applier.possible ?? []).map((applier, index) => ({ ...snapshot, applier, policy: snapshot.possiblePolicies?.[index] })),

@@ -15,23 +15,23 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { has, leaves, pathsOf, setOfAll } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { holdsPlaceholder, mayBecomeLive, touchesPlaceholder } from "../manifest/placeholders.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { existingPart, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { removeItems } from "../typed/remove.ts";
-import { applyClientSide, clientName, longAnnotation } from "./clientSideApply.ts";
-import { spellingOf } from "./compareValues.ts";
+import { applyClientSide, checkAnnotationSize, nameClient } from "./clientSideApply.ts";
+import { explainNotation } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
-import { liveForApply } from "./deployers.ts";
-import { plainName } from "./managers.ts";
+import { getLiveAfterAdoption } from "./deployers.ts";
+import { nameManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { isOwnEntry, isSelfConflict } from "./owners.ts";
-import { findFatalValidationErrors, unfitPlaceholders, validationErrorPath } from "./schemaProblems.ts";
-import { hiddenAsData } from "./secrets.ts";
-import { deployedObject, namespaceIn, sentObject } from "./sentObject.ts";
+import { findFatalValidationErrors, findMistypedPlaceholders, getValidationErrorPath } from "./schemaProblems.ts";
+import { convertMaskedStringData } from "./secrets.ts";
+import { getDeployedObject, getSentObject, resolveNamespace } from "./sentObject.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
-import { shortPath, staleText } from "./words.ts";
+import { describeStaleness, shortenPath } from "./words.ts";
 
 export const differsInPlaceholders = "it differs from the live object only in values that are set at apply time";
 
@@ -64,16 +64,17 @@ export interface FieldConflict {
 /** The prediction of a snapshot; computed once. */
 export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) => {
   const prediction = predictAsDeployed(snapshot);
-  if (prediction.verdict === "refused") return { ...prediction, conflicts: conflictsBeside(mended(snapshot), refusedPlaces(snapshot)) };
-  const unfit = prediction.verdict === "undecided" ? unfitPlaceholders(snapshot) : [];
-  const conflicts = conflictsBeside(without(snapshot, unfit), unfit);
+  if (prediction.verdict === "refused")
+    return { ...prediction, conflicts: findRemainingConflicts(dropRefusedFields(snapshot), listRefusedPaths(snapshot)) };
+  const unfit = prediction.verdict === "undecided" ? findMistypedPlaceholders(snapshot) : [];
+  const conflicts = findRemainingConflicts(dropFromSnapshot(snapshot, unfit), unfit);
   return conflicts.length === 0 ? prediction : { ...prediction, verdict: "conflict", conflicts };
 });
 
-const predictAsDeployed = memoize((snapshot: Snapshot): Prediction => compute(snapshot, deployedObject(snapshot), liveForApply));
+const predictAsDeployed = memoize((snapshot: Snapshot): Prediction => compute(snapshot, getDeployedObject(snapshot), getLiveAfterAdoption));
 
 /** Treats an object saved without managedFields as having none in the cluster either. */
-export function asUnrecorded(snapshot: Snapshot): Snapshot {
+export function assumeNoManagedFields(snapshot: Snapshot): Snapshot {
   const { live } = snapshot;
   return live.state === "ownersUnknown"
     ? { ...snapshot, live: { ...live, state: "live", live: { ...live.live, managedFields: [] } } }
@@ -82,23 +83,23 @@ export function asUnrecorded(snapshot: Snapshot): Snapshot {
 
 /** Predicts the request alone, without Flux's preparatory steps, for comparison with a dry run. */
 export const predictRequest: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
-  compute(snapshot, sentObject(snapshot), (_, live) => live),
+  compute(snapshot, getSentObject(snapshot), (_, live) => live),
 );
 
 function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snapshot, live: LiveObject) => LiveObject): Prediction {
   const { applier, kind, live } = snapshot;
-  if (live.state === "ownersUnknown") return undecided("the saved object has no managedFields");
-  if (live.state !== "live" && live.state !== "absent") return undecided("there is no live object to compare with");
-  const stale = staleText(live, snapshot.now);
-  if (stale !== undefined) return undecided(stale);
-  if (!applier.decided && applier.isExempt) return answer("unchanged");
-  if (!applier.decided) return created(snapshot, undecided("the tool that applies this file is not known"));
+  if (live.state === "ownersUnknown") return createUndecided("the saved object has no managedFields");
+  if (live.state !== "live" && live.state !== "absent") return createUndecided("there is no live object to compare with");
+  const stale = describeStaleness(live, snapshot.now);
+  if (stale !== undefined) return createUndecided(stale);
+  if (!applier.decided && applier.isExempt) return createPrediction("unchanged");
+  if (!applier.decided) return predictCreation(snapshot, createUndecided("the tool that applies this file is not known"));
   const isPatch = applier.with !== "server-side";
-  const tooLong = isPatch ? longAnnotation(snapshot) : undefined;
-  if (tooLong !== undefined) return { ...answer("refused"), serverMessage: tooLong };
+  const tooLong = isPatch ? checkAnnotationSize(snapshot) : undefined;
+  if (tooLong !== undefined) return { ...createPrediction("refused"), serverMessage: tooLong };
   // Omit the server's message, which would quote the whole patch.
-  if (isPatch && findFatalValidationErrors(snapshot).length > 0) return answer("refused");
-  if (isPatch && live.state === "absent") return created(snapshot, answer("creates"));
+  if (isPatch && findFatalValidationErrors(snapshot).length > 0) return createPrediction("refused");
+  if (isPatch && live.state === "absent") return predictCreation(snapshot, createPrediction("creates"));
 
   const outcome =
     isPatch && live.state === "live"
@@ -115,46 +116,46 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
         });
   switch (outcome.verdict) {
     case "accepted": {
-      const result = { ...outcome, object: hiddenAsData(outcome.object) };
+      const result = { ...outcome, object: convertMaskedStringData(outcome.object) };
       const uncertain = unknownSchema(snapshot);
-      if (outcome.created) return created(snapshot, { ...answer("creates"), result, uncertain });
-      if (outcome.unchanged || isFilledInAgain(snapshot, result)) return { ...answer("unchanged"), result, uncertain };
-      if (!isFilledInLater(snapshot, result)) return { ...answer("changes"), result, uncertain };
+      if (outcome.created) return predictCreation(snapshot, { ...createPrediction("creates"), result, uncertain });
+      if (outcome.unchanged || isFilledInAgain(snapshot, result)) return { ...createPrediction("unchanged"), result, uncertain };
+      if (!isFilledInLater(snapshot, result)) return { ...createPrediction("changes"), result, uncertain };
       return {
-        ...answer("undecided"),
+        ...createPrediction("undecided"),
         result,
         uncertain: [...uncertain, differsInPlaceholders],
       };
     }
     case "refused":
       if (outcome.path !== undefined && touchesPlaceholder(snapshot.object, outcome.path, kind.type)) {
-        return undecided(`${shortPath(outcome.path)} is only known at apply time`);
+        return createUndecided(`${shortenPath(outcome.path)} is only known at apply time`);
       }
       return {
-        ...answer("refused"),
+        ...createPrediction("refused"),
         serverMessage: outcome.message,
         forbiddenNull: outcome.isNull && outcome.path,
         uncertain: unknownSchema(snapshot),
       };
     case "conflict":
-      return { ...conflicting(snapshot, outcome.conflicts, outcome.message, []), forced: outcome.forced };
+      return { ...predictConflict(snapshot, outcome.conflicts, outcome.message, []), forced: outcome.forced };
     case "undecided":
-      return conflicting(snapshot, outcome.conflicts, undefined, outcome.reasons);
+      return predictConflict(snapshot, outcome.conflicts, undefined, outcome.reasons);
   }
 }
 
 /** Admission comes last: nothing is created in a namespace that is missing or terminating. Counterpart in Go: NamespaceLifecycle. */
-function created(snapshot: Snapshot, prediction: Prediction): Prediction {
+function predictCreation(snapshot: Snapshot, prediction: Prediction): Prediction {
   const { namespaceTrouble, live, object } = snapshot;
-  const namespace = live.state === "absent" ? namespaceIn(live.source) : undefined;
+  const namespace = live.state === "absent" ? resolveNamespace(live.source) : undefined;
   if (namespaceTrouble === undefined || namespace === undefined) return prediction;
   const group = object.apiVersion.includes("/") ? `.${object.apiVersion.split("/")[0]}` : "";
-  const resource = bundledKind(object.apiVersion, object.kind)?.resource;
+  const resource = findBundledKind(object.apiVersion, object.kind)?.resource;
   const going =
     resource &&
     `${resource}${group} "${object.name}" is forbidden: unable to create new content in namespace ${namespace} because it is being terminated`;
   const serverMessage = namespaceTrouble === "missing" ? `namespaces "${namespace}" not found` : going;
-  return { ...answer("refused"), serverMessage };
+  return { ...createPrediction("refused"), serverMessage };
 }
 
 /**
@@ -185,7 +186,7 @@ function isFilledInLater(snapshot: Snapshot, { object }: NonNullable<Prediction[
 }
 
 /** The conflicts that appear once these fields are fixed or substituted. Until then the server fails before it checks ownership. */
-function conflictsBeside(next: Snapshot | undefined, unfit: readonly FieldPath[]): readonly FieldConflict[] {
+function findRemainingConflicts(next: Snapshot | undefined, unfit: readonly FieldPath[]): readonly FieldConflict[] {
   if (next === undefined) return [];
   const { conflicts } = predictAsDeployed(next);
   // An atomic list or map cannot be compared until all of it is valid.
@@ -196,9 +197,11 @@ function conflictsBeside(next: Snapshot | undefined, unfit: readonly FieldPath[]
  * The snapshot without the fields for which the server refuses the object before it compares owners. Undefined where there are none, or nothing
  * else is left.
  */
-export const mended: (snapshot: Snapshot) => Snapshot | undefined = memoize((snapshot) => without(snapshot, refusedPlaces(snapshot)));
+export const dropRefusedFields: (snapshot: Snapshot) => Snapshot | undefined = memoize((snapshot) =>
+  dropFromSnapshot(snapshot, listRefusedPaths(snapshot)),
+);
 
-function without(snapshot: Snapshot, places: readonly FieldPath[]): Snapshot | undefined {
+function dropFromSnapshot(snapshot: Snapshot, places: readonly FieldPath[]): Snapshot | undefined {
   const value = places.length === 0 ? null : withoutFields(snapshot.object.value, places.map(widenToItem), snapshot.kind.type);
   return value === null ? undefined : { ...snapshot, object: { ...snapshot.object, value } };
 }
@@ -209,11 +212,11 @@ export function widenToItem(path: FieldPath): FieldPath {
 }
 
 /** The fields that violate the schema or that only the server may write. */
-export function refusedPlaces(snapshot: Snapshot): readonly FieldPath[] {
+export function listRefusedPaths(snapshot: Snapshot): readonly FieldPath[] {
   const own = ["managedFields", "resourceVersion", "uid"].filter(
     (name) => (valueAt(snapshot.object.value, "metadata", name) ?? null) !== null,
   );
-  return [...findFatalValidationErrors(snapshot).map(validationErrorPath), ...own.map((name) => fieldPath("metadata", name))];
+  return [...findFatalValidationErrors(snapshot).map(getValidationErrorPath), ...own.map((name) => fieldPath("metadata", name))];
 }
 
 /** The value without these fields, and without the maps and lists that this empties. */
@@ -225,7 +228,12 @@ export function withoutFields(value: Value, paths: readonly FieldPath[], type: S
   return withoutFields(left, emptied, type);
 }
 
-function conflicting(snapshot: Snapshot, found: readonly Conflict[], message: string | undefined, reasons: readonly string[]): Prediction {
+function predictConflict(
+  snapshot: Snapshot,
+  found: readonly Conflict[],
+  message: string | undefined,
+  reasons: readonly string[],
+): Prediction {
   const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
   // If entries have the same identity, use the first.
   const records = new Map(entries.toReversed().map((entry) => [recordId(entry), entry]));
@@ -239,7 +247,7 @@ function conflicting(snapshot: Snapshot, found: readonly Conflict[], message: st
   const uncertain = [...reasons, ...unknownSchema(snapshot)];
   let guessed = false;
   for (const { path, managers } of byPath.values()) {
-    const conflict = judged(snapshot, path, managers);
+    const conflict = buildConflict(snapshot, path, managers);
     if (conflict === undefined) guessed = true;
     else conflicts.push(conflict);
   }
@@ -254,9 +262,9 @@ function conflicting(snapshot: Snapshot, found: readonly Conflict[], message: st
 }
 
 /** Builds the conflict with its values, or returns undefined if it is too uncertain to report. */
-function judged(snapshot: Snapshot, path: FieldPath, managers: readonly ManagedFieldsEntry[]): FieldConflict | undefined {
+function buildConflict(snapshot: Snapshot, path: FieldPath, managers: readonly ManagedFieldsEntry[]): FieldConflict | undefined {
   const { object, kind, live } = snapshot;
-  const sent = valueAtPath(deployedObject(snapshot), path, kind.type);
+  const sent = valueAtPath(getDeployedObject(snapshot), path, kind.type);
   const current = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
   if (mayBecomeLive(object, path, kind.type, current)) return undefined;
   if (kind.schemaSource !== "deduced") return { path, managers, live: current, sent, certainty: { kind: "certain" } };
@@ -279,35 +287,35 @@ function noSchema({ object }: Snapshot): string {
   return `no schema is known for ${object.apiVersion} ${object.kind}`;
 }
 
-function answer(verdict: Prediction["verdict"]): Prediction {
+function createPrediction(verdict: Prediction["verdict"]): Prediction {
   return { verdict, conflicts: [], serverMessage: undefined, result: undefined, uncertain: [] };
 }
 
-function undecided(reason: string): Prediction {
-  return { ...answer("undecided"), uncertain: [reason] };
+function createUndecided(reason: string): Prediction {
+  return { ...createPrediction("undecided"), uncertain: [reason] };
 }
 
 /**
  * The fields that an apply silently takes from other managers. A forced apply takes those that would otherwise conflict, excluding the
  * applier's own entries. A client-side apply takes every field it changes. Empty if the apply is rejected.
  */
-export const overwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[] = memoize((snapshot) => {
+export const listOverwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[] = memoize((snapshot) => {
   const { applier } = snapshot;
   if (!applier.decided || predict(snapshot).verdict === "refused") return [];
-  if (applier.with !== "server-side") return overwrittenByPatch(snapshot);
+  if (applier.with !== "server-side") return findOverwrittenByPatch(snapshot);
   if (applier.force !== true) return [];
   const { conflicts } = predict({ ...snapshot, applier: { ...applier, force: false } });
   return conflicts.filter(({ managers }) => !isSelfConflict(snapshot, managers));
 });
 
 /** Finds the fields that a patch overwrites. A replaced list is reported as a whole if other managers lose items. */
-function overwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
+function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
   const { applier, live, names, object, kind } = snapshot;
   const { result } = predict(snapshot);
   if (live.state !== "live" || result === undefined) return [];
   // Argo CD also writes roles under another name.
   const others = live.live.managedFields.filter(
-    (entry) => !isOwnEntry(snapshot, entry) && plainName(entry, names) !== clientName(applier, names),
+    (entry) => !isOwnEntry(snapshot, entry) && nameManager(entry, names) !== nameClient(applier, names),
   );
   const { modified, removed } = compare(withoutManagedFields(live.live.object), result.object, kind.type);
   const found = new Map<string, FieldConflict & { managers: ManagedFieldsEntry[] }>();
@@ -320,7 +328,7 @@ function overwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     // What is not in the file is removed, not overwritten.
     const isReplaced = path.length === leaf.length || (isList(sent) && !mergesInPatch(kind.type, path));
     if (managers.length === 0 || !isReplaced || mayBecomeLive(object, path, kind.type, before)) continue;
-    if (before === undefined || sent === undefined || isWithin(before, sent) || spellingOf(snapshot, path, before, sent)) continue;
+    if (before === undefined || sent === undefined || isWithin(before, sent) || explainNotation(snapshot, path, before, sent)) continue;
     const known = found.get(printPath(path));
     if (known === undefined) found.set(printPath(path), { path, managers, live: before, sent, certainty: { kind: "certain" } });
     else known.managers.push(...managers.filter((entry) => !known.managers.includes(entry)));
@@ -334,19 +342,19 @@ function isWithin(before: Value, after: Value): boolean {
 }
 
 /** A field that causes a conflict or is silently taken from other managers. */
-export interface Contested {
+export interface ContestedField {
   readonly conflict: FieldConflict;
   /** True if the apply takes the field instead of failing. */
   readonly taken: boolean;
 }
 
 /** The conflict or take-over at a path, undefined where there is none. */
-export function contestedAt(snapshot: Snapshot, path: FieldPath): Contested | undefined {
-  return byPath(snapshot).get(printPath(path));
+export function findContestedField(snapshot: Snapshot, path: FieldPath): ContestedField | undefined {
+  return groupByPath(snapshot).get(printPath(path));
 }
 
-const byPath = memoize((snapshot: Snapshot): ReadonlyMap<string, Contested> => {
-  const taken = overwrittenFields(snapshot).map((conflict) => ({ conflict, taken: true }));
+const groupByPath = memoize((snapshot: Snapshot): ReadonlyMap<string, ContestedField> => {
+  const taken = listOverwrittenFields(snapshot).map((conflict) => ({ conflict, taken: true }));
   const refused = predict(snapshot).conflicts.map((conflict) => ({ conflict, taken: false }));
   return new Map([...taken, ...refused].map((one) => [printPath(one.conflict.path), one]));
 });

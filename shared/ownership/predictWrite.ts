@@ -5,27 +5,27 @@
  * modelled; admission and unknown server defaults are not.
  * Counterpart in Go: apiserver's handlers for update and patch, registry's `Store.Update`.
  */
-import { sameRecords, setByServer } from "../apply/acceptedOutcome.ts";
-import { asStored, metadataAsStored } from "../apply/asStored.ts";
-import { refusalOfNull } from "../apply/forbiddenNull.ts";
-import { liveProblems, withoutManagedFields, withReset } from "../apply/liveObject.ts";
+import { equalManagedFields, setByServer } from "../apply/acceptedOutcome.ts";
+import { normalizeAsStored, normalizeStoredMetadata } from "../apply/asStored.ts";
+import { refuseForbiddenNull } from "../apply/forbiddenNull.ts";
+import { restoreResetFields, validateLiveObject, withoutManagedFields } from "../apply/liveObject.ts";
 import { sortEntries } from "../apply/managedFields.ts";
 import type { ApplyOutcome } from "../apply/model.ts";
 import { predictApply } from "../apply/predictApply.ts";
 import { predictUpdate } from "../apply/predictUpdate.ts";
-import { invalidObject, modified, resourceOf, unfulfilled } from "../apply/refusals.ts";
+import { formatInvalidObjectError, formatPreconditionError, getResourceName, modified } from "../apply/refusals.ts";
 import { resetFieldsOf } from "../apply/resetFields.ts";
-import { fromScaleRecords, toScaleRecords } from "../apply/scaleRecords.ts";
+import { fromScaleManagedFields, toScaleManagedFields } from "../apply/scaleManagedFields.ts";
 import { withServerFields } from "../apply/serverFields.ts";
-import { jsonMergeApply } from "../clientside/jsonMerge.ts";
+import { applyJsonMergePatch } from "../clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../clientside/jsonPatch.ts";
 import type { PatchProblem } from "../clientside/patching.ts";
-import { strategicApply } from "../clientside/strategicApply.ts";
+import { applyStrategicPatch } from "../clientside/strategicApply.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { emptySet, setOf, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import { deducedType } from "../schema/deduced.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { elementType, fieldType } from "../schema/resolve.ts";
@@ -33,8 +33,8 @@ import { typeAtPath } from "../typed/atPath.ts";
 import { printProblems } from "../typed/problem.ts";
 import { validate } from "../typed/validate.ts";
 import { withDefaults } from "./defaults.ts";
-import { immutableInAtomic } from "./immutable.ts";
-import { hiddenAsData } from "./secrets.ts";
+import { findImmutableInAtomic } from "./immutable.ts";
+import { convertMaskedStringData } from "./secrets.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 
 /** A request to the API server. */
@@ -64,15 +64,15 @@ export function predictWrite(target: WriteTarget, write: WriteRequest): WriteOut
   const { object, kind, live } = target;
   const { how, subresource } = write;
   if (subresource !== "" && kind.schemaSource !== "deduced" && !kind.subresources.includes(subresource))
-    return refused(404, "the server could not find the requested resource");
-  if (how === "strategic" && isCustom(object)) return refused(415, noStrategicPatch);
+    return createRefusal(404, "the server could not find the requested resource");
+  if (how === "strategic" && isCustom(object)) return createRefusal(415, noStrategicPatch);
   if (live === undefined && !(subresource === "" && (how === "apply" || (how === "replace" && createdByPut.has(object.kind)))))
-    return refused(404, `${resourceOf(object)} "${object.name}" not found`);
+    return createRefusal(404, `${getResourceName(object)} "${object.name}" not found`);
   return live !== undefined && subresource === "scale" ? writeScale(target, live, write) : writeObject(target, write);
 }
 
 /** The default field manager of a request: the user agent up to the first slash. Counterpart in Go: apiserver's `prefixFromUserAgent`. */
-export function managerOfUserAgent(userAgent: string): string {
+export function deriveManagerFromUserAgent(userAgent: string): string {
   let name = "";
   let bytes = 0;
   for (const character of (userAgent.split("/")[0] ?? "").replace(/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, "")) {
@@ -116,12 +116,12 @@ export type WriteOutcome = Exclude<ApplyOutcome, { verdict: "refused" }> | Refus
 
 type NoObject = Extract<WriteOutcome, { verdict: "refused" | "undecided" }>;
 
-function refused(code: number, message: string): Refusal {
+function createRefusal(code: number, message: string): Refusal {
   return { verdict: "refused", code, message };
 }
 
 function isCustom({ apiVersion, kind }: Pick<WriteTarget["object"], "apiVersion" | "kind">): boolean {
-  return bundledKind(apiVersion, kind) === undefined;
+  return findBundledKind(apiVersion, kind) === undefined;
 }
 
 /** `addressed`: the underlying object for the version check, if `target` is a view such as Scale. */
@@ -131,45 +131,49 @@ function writeObject(target: WriteTarget, write: WriteRequest, addressed = targe
   if (write.how === "apply") {
     const { served: versions } = kind;
     const request = { ...kind, ...write, live, config: write.body, resetFields, ...(versions !== undefined && { versions }) };
-    return otherObject(write.body, target) ?? predictApply(request);
+    return refuseOtherObject(write.body, target) ?? predictApply(request);
   }
 
-  const sent = wholeObject(target, write.how, write.body);
+  const sent = buildRequestedObject(target, write.how, write.body);
   if ("verdict" in sent) return sent;
   const before = live === undefined ? null : withoutManagedFields(live.object);
   const custom = isCustom(object);
-  const written = (custom ? metadataAsStored : asStored)(sent.object, before, kind.type);
+  const written = (custom ? normalizeStoredMetadata : normalizeAsStored)(sent.object, before, kind.type);
   const filled = withDefaults(target, [], written, before ?? undefined).value;
   // Keep managedFields as sent, because an empty list differs from an absent one.
-  const whole = withReset(filled, sent.object, setOf(fieldPath("metadata", "managedFields")));
-  const stale = staleWrite(addressed, write.how, whole);
+  const whole = restoreResetFields(filled, sent.object, setOf(fieldPath("metadata", "managedFields")));
+  const stale = refuseStaleWrite(addressed, write.how, whole);
   if (stale !== undefined) return stale;
   const managedFields = predictUpdate({ ...write, live, object: whole, type: kind.type, resetFields });
   // A custom resource's status endpoint writes only status, even if there are top-level fields besides spec and metadata.
   const after =
     custom && write.subresource === "status" && before !== null
-      ? withReset(before, whole, setOf(fieldPath("status")))
-      : withServerFields(withReset(withoutManagedFields(whole), before, union(setByServer, resetFields)), before);
-  const invalid = (custom ? refusalOfNull(after, before, kind.type) : undefined) ?? frozenField(target, after, before);
+      ? restoreResetFields(before, whole, setOf(fieldPath("status")))
+      : withServerFields(restoreResetFields(withoutManagedFields(whole), before, union(setByServer, resetFields)), before);
+  const invalid = (custom ? refuseForbiddenNull(after, before, kind.type) : undefined) ?? refuseImmutableChange(target, after, before);
   if (invalid !== undefined) return invalid;
-  const unchanged = live !== undefined && equalValues(after, before) && sameRecords(managedFields, live.managedFields);
+  const unchanged = live !== undefined && equalValues(after, before) && equalManagedFields(managedFields, live.managedFields);
   return { verdict: "accepted", created: live === undefined, unchanged, object: after, managedFields };
 }
 
 /** The requested object: the body of a PUT, or the patched live object. */
-function wholeObject(target: WriteTarget, how: Exclude<WriteRequest["how"], "apply">, body: Value): { readonly object: Value } | NoObject {
+function buildRequestedObject(
+  target: WriteTarget,
+  how: Exclude<WriteRequest["how"], "apply">,
+  body: Value,
+): { readonly object: Value } | NoObject {
   const { object, kind, live } = target;
   const patched = how === "replace" ? { value: body } : patch(how, live?.object ?? null, body, kind.type);
   if ("verdict" in patched) return patched;
-  if (!isMap(patched.value)) return refused(how === "replace" ? 400 : 422, "an object is a map");
+  if (!isMap(patched.value)) return createRefusal(how === "replace" ? 400 : 422, "an object is a map");
   const named = new Map<string, Value>([["apiVersion", object.apiVersion], ["kind", object.kind], ...patched.value]);
-  const whole = hiddenAsData(declaredOnly(named, kind.type));
-  const other = otherObject(whole, target);
+  const whole = convertMaskedStringData(dropUndeclared(named, kind.type));
+  const other = refuseOtherObject(whole, target);
   if (other !== undefined) return other;
   const problems = validate(whole, kind.type, { allowDuplicates: !isCustom(object) });
   // Do not blame the write if the live object is already invalid.
-  if (problems.length === 0 || (live !== undefined && liveProblems(live.object, kind.type).length > 0)) return { object: whole };
-  return refused(how === "replace" && !isCustom(object) ? 400 : 422, printProblems(problems));
+  if (problems.length === 0 || (live !== undefined && validateLiveObject(live.object, kind.type).length > 0)) return { object: whole };
+  return createRefusal(how === "replace" && !isCustom(object) ? 400 : 422, printProblems(problems));
 }
 
 function patch(how: "merge" | "strategic" | "json", live: Value, body: Value, type: SchemaType): { readonly value: Value } | NoObject {
@@ -177,67 +181,78 @@ function patch(how: "merge" | "strategic" | "json", live: Value, body: Value, ty
     const patched = applyJsonPatch(live, body);
     return "refusal" in patched ? { verdict: "refused", ...patched.refusal } : patched;
   }
-  if (!isMap(live) || !isMap(body)) return refused(400, "a merge patch is a map");
-  if (how === "merge") return { value: jsonMergeApply(live, body) };
-  const patched = strategicApply(live, body, type);
-  return "value" in patched ? patched : refusedPatch(patched.problem);
+  if (!isMap(live) || !isMap(body)) return createRefusal(400, "a merge patch is a map");
+  if (how === "merge") return { value: applyJsonMergePatch(live, body) };
+  const patched = applyStrategicPatch(live, body, type);
+  return "value" in patched ? patched : refusePatch(patched.problem);
 }
 
 /** Counterpart in Go: apiserver's `interpretStrategicMergePatchError`. */
-function refusedPatch({ message, undecided }: PatchProblem): NoObject {
+function refusePatch({ message, undecided }: PatchProblem): NoObject {
   if (undecided) return { verdict: "undecided", reasons: [message], conflicts: [] };
-  if (message.startsWith("invalid patch format")) return refused(400, message);
-  if (!/lists of lists|retainKeys list/.test(message)) return refused(500, message);
-  return { ...refused(422, "the server rejected our request due to an error in our request"), reason: message };
+  if (message.startsWith("invalid patch format")) return createRefusal(400, message);
+  if (!/lists of lists|retainKeys list/.test(message)) return createRefusal(500, message);
+  return { ...createRefusal(422, "the server rejected our request due to an error in our request"), reason: message };
 }
 
 /** Removes undeclared fields, which the server drops with a warning. */
-function declaredOnly(value: Value, type: SchemaType): Value {
+function dropUndeclared(value: Value, type: SchemaType): Value {
   if (isList(value)) {
     const item = elementType(type);
-    return item === undefined ? value : value.map((one) => declaredOnly(one, item));
+    return item === undefined ? value : value.map((one) => dropUndeclared(one, item));
   }
   if (!isMap(value)) return value;
   const declared = new Map<string, Value>();
   for (const [key, child] of value) {
     const below = fieldType(type, key);
-    if (below !== undefined) declared.set(key, declaredOnly(child, below));
+    if (below !== undefined) declared.set(key, dropUndeclared(child, below));
   }
   return declared;
 }
 
 /** Rejects a body that identifies a different object than the request's target. */
-function otherObject(body: Value, { object, live }: WriteTarget): Refusal | undefined {
+function refuseOtherObject(body: Value, { object, live }: WriteTarget): Refusal | undefined {
   const [apiVersion = "", kind = ""] = [stringAt(body, "apiVersion"), stringAt(body, "kind")];
   if (apiVersion !== object.apiVersion || kind !== object.kind)
-    return refused(400, `invalid object type: ${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${kind}`);
+    return createRefusal(400, `invalid object type: ${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${kind}`);
   const name = stringAt(body, "metadata", "name") ?? "";
-  if (name !== object.name) return refused(400, `the name of the object (${name}) does not match the name on the URL (${object.name})`);
+  if (name !== object.name)
+    return createRefusal(400, `the name of the object (${name}) does not match the name on the URL (${object.name})`);
   const namespace = stringAt(body, "metadata", "namespace") ?? "";
   if (live === undefined || namespace === "" || namespace === stringAt(live.object, "metadata", "namespace")) return undefined;
-  return refused(400, "the namespace of the provided object does not match the namespace sent on the request");
+  return createRefusal(400, "the namespace of the provided object does not match the namespace sent on the request");
 }
 
 /** Rejects a write with a stale resourceVersion, or without a required one. A saved live object may have none. */
-function staleWrite({ object, live }: WriteTarget, how: WriteRequest["how"], whole: Value): Refusal | undefined {
+function refuseStaleWrite({ object, live }: WriteTarget, how: WriteRequest["how"], whole: Value): Refusal | undefined {
   if (live === undefined) return undefined;
   const [uid, ownUid] = [whole, live.object].map((one) => stringAt(one, "metadata", "uid") ?? "");
   const [version, ownVersion] = [whole, live.object].map((one) => stringAt(one, "metadata", "resourceVersion") ?? "");
   const isOther = uid !== "" && ownUid !== "" && uid !== ownUid;
   if (isOther && how === "replace")
-    return refused(409, unfulfilled(object, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${ownUid}`));
+    return createRefusal(
+      409,
+      formatPreconditionError(object, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${ownUid}`),
+    );
   const isUnconditional = version === "" && (how === "replace" || ownVersion !== "");
   if (isUnconditional && (isCustom(object) || neverUnconditional.has(object.kind))) {
     const reason = "metadata.resourceVersion: Invalid value: 0: must be specified for an update";
-    return refused(422, `${resourceOf(object)} "${object.name}" is invalid: ${reason}`);
+    return createRefusal(422, `${getResourceName(object)} "${object.name}" is invalid: ${reason}`);
   }
-  if (version !== "" && ownVersion !== "" && version !== ownVersion) return refused(409, unfulfilled(object, modified));
-  return isOther ? refused(422, invalidObject(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`)) : undefined;
+  if (version !== "" && ownVersion !== "" && version !== ownVersion) return createRefusal(409, formatPreconditionError(object, modified));
+  return isOther
+    ? createRefusal(422, formatInvalidObjectError(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`))
+    : undefined;
 }
 
-function frozenField({ object, kind }: WriteTarget, after: Value, before: Value): Refusal | undefined {
-  const change = before === null ? undefined : immutableInAtomic({ object: { ...object, value: after }, kind, live: before });
-  return change && { ...refused(422, invalidObject(after, `${change.frozen.slice(1)}: ${change.reason}`)), path: change.path };
+function refuseImmutableChange({ object, kind }: WriteTarget, after: Value, before: Value): Refusal | undefined {
+  const change = before === null ? undefined : findImmutableInAtomic({ object: { ...object, value: after }, kind, live: before });
+  return (
+    change && {
+      ...createRefusal(422, formatInvalidObjectError(after, `${change.immutablePath.slice(1)}: ${change.reason}`)),
+      path: change.path,
+    }
+  );
 }
 
 /** Predicts a write to `/scale`, which changes only the value and owners of the replicas field. */
@@ -259,7 +274,7 @@ function writeScale(target: WriteTarget, live: LiveObject, write: WriteRequest):
   const view: WriteTarget = {
     object: { apiVersion: "autoscaling/v1", kind: "Scale", name },
     kind: { type: deducedType, typeAt: () => undefined, schemaSource: "deduced", subresources: [], resetFields: emptySet },
-    live: { object: scale, managedFields: toScaleRecords(live.managedFields, paths), problems: live.problems },
+    live: { object: scale, managedFields: toScaleManagedFields(live.managedFields, paths), problems: live.problems },
   };
   if (target.kind.schemaSource !== "deduced" && typeAtPath(target.kind.type, replicas) === undefined) {
     return { verdict: "undecided", reasons: [`only its CRD says where a ${target.object.kind} keeps its replicas`], conflicts: [] };
@@ -267,16 +282,21 @@ function writeScale(target: WriteTarget, live: LiveObject, write: WriteRequest):
   // Without lists, a strategic merge patch is the same as a merge patch.
   const outcome = writeObject(view, write.how === "strategic" ? { ...write, how: "merge" } : write, target);
   if (outcome.verdict !== "accepted") return outcome;
-  if (write.how === "apply" && isCustom(target.object)) return refused(500, noScaleApply(write.body));
-  const object = withReset(before, outcome.object, setOf(replicas));
-  const managedFields = sortEntries(fromScaleRecords(live.managedFields, outcome.managedFields, paths, apiVersion));
-  return { ...outcome, unchanged: equalValues(object, before) && sameRecords(managedFields, live.managedFields), object, managedFields };
+  if (write.how === "apply" && isCustom(target.object)) return createRefusal(500, refuseScaleApply(write.body));
+  const object = restoreResetFields(before, outcome.object, setOf(replicas));
+  const managedFields = sortEntries(fromScaleManagedFields(live.managedFields, outcome.managedFields, paths, apiVersion));
+  return {
+    ...outcome,
+    unchanged: equalValues(object, before) && equalManagedFields(managedFields, live.managedFields),
+    object,
+    managedFields,
+  };
 }
 
 const replicas = fieldPath("spec", "replicas");
 
 /** An apply to the scale of a custom resource gets as far as the conflicts, and then fails on a conversion. */
-function noScaleApply(body: Value): string {
+function refuseScaleApply(body: Value): string {
   const [namespace = "", name = ""] = [stringAt(body, "metadata", "namespace"), stringAt(body, "metadata", "name")];
   const reason = "request to convert CR to an invalid group/version: autoscaling/v1";
   return `failed to convert new object (${namespace}/${name}; autoscaling/v1, Kind=Scale) to proper version: ${reason}`;

@@ -3,12 +3,12 @@
  * Invariant: nothing is reported for a deduced schema, at or above a placeholder, or for strategic merge directives (`$patch`) and test
  * assertion keys (`(replicas > 1)`).
  */
-import { unreadableValues } from "../apply/goValues.ts";
+import { findUnreadableValues } from "../apply/goValues.ts";
 import { withoutNulls } from "../clientside/jsonMerge.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isMap } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
-import { bundledKind, bundledVersion } from "../schema/bundled.ts";
+import { bundledVersion, findBundledKind } from "../schema/bundled.ts";
 import { resolve } from "../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import type { Problem } from "../typed/problem.ts";
@@ -27,14 +27,14 @@ export const findValidationErrors: (snapshot: Snapshot) => readonly SchemaProble
 );
 
 /** The fields that fit their type only once they are substituted, like `replicas: ${COUNT}`. */
-export function unfitPlaceholders(snapshot: Snapshot): readonly FieldPath[] {
+export function findMistypedPlaceholders(snapshot: Snapshot): readonly FieldPath[] {
   return validateAsWritten(snapshot)
     .filter((validationError) => isFilledIn(snapshot, validationError))
-    .map(validationErrorPath);
+    .map(getValidationErrorPath);
 }
 
 function isFilledIn({ object, kind }: Snapshot, validationError: SchemaProblem): boolean {
-  return touchesPlaceholder(object, validationErrorPath(validationError), kind.type);
+  return touchesPlaceholder(object, getValidationErrorPath(validationError), kind.type);
 }
 
 const validateAsWritten = memoize((snapshot: Snapshot): readonly SchemaProblem[] => {
@@ -42,8 +42,8 @@ const validateAsWritten = memoize((snapshot: Snapshot): readonly SchemaProblem[]
   if (kind.schemaSource === "deduced") return [];
   // In a patch null only removes.
   const sent = isServerSide(snapshot) ? object.value : withoutNulls(object.value);
-  const isBuiltIn = bundledKind(object.apiVersion, object.kind) !== undefined;
-  const unreadable = isBuiltIn ? unreadableValues(sent, kind.type) : [];
+  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
+  const unreadable = isBuiltIn ? findUnreadableValues(sent, kind.type) : [];
   const all = [
     ...validationErrors(sent, kind.type),
     ...unreadable.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
@@ -55,11 +55,13 @@ const validateAsWritten = memoize((snapshot: Snapshot): readonly SchemaProblem[]
 export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaProblem[] {
   const all = findValidationErrors(snapshot);
   if (isServerSide(snapshot)) return all;
-  return all.filter(({ kind }) => kind === "wrongType" || kind === "unreadable" || (kind === "undeclared" && !dropsUnknown(snapshot)));
+  return all.filter(
+    ({ kind }) => kind === "wrongType" || kind === "unreadable" || (kind === "undeclared" && !dropsUnknownFields(snapshot)),
+  );
 }
 
 /** Whether the server leaves out what it doesn't know, with a warning: Helm 3 and some deployers ask for no more. */
-export function dropsUnknown({ applier, policy }: Pick<Snapshot, "applier" | "policy">): boolean {
+export function dropsUnknownFields({ applier, policy }: Pick<Snapshot, "applier" | "policy">): boolean {
   return applier.decided && (applier.with === "helm3" || (applier.with !== "server-side" && policy?.dropsUnknownFields === true));
 }
 
@@ -71,7 +73,7 @@ function isNoField(path: FieldPath): boolean {
 }
 
 /** The path of a validation error, including the list item if it refers to one. */
-export function validationErrorPath({ path, item }: SchemaProblem): FieldPath {
+export function getValidationErrorPath({ path, item }: SchemaProblem): FieldPath {
   return item === undefined ? path : [...path, item.element];
 }
 
@@ -79,7 +81,7 @@ export function validationErrorPath({ path, item }: SchemaProblem): FieldPath {
  * The severity and certainty of a schema violation. The target cluster's schema is authoritative. Any other schema may lack fields that the
  * cluster has, so an unknown field is only a warning; types and merge keys do not change in newer versions.
  */
-export function schemaCertainty(
+export function getSchemaCertainty(
   { kind }: Snapshot,
   validationError: SchemaProblem["kind"] = "undeclared",
 ): Pick<Finding, "severity" | "certainty"> {
@@ -93,8 +95,10 @@ export function schemaCertainty(
 }
 
 /** A message suffix that names the schema's source if it may differ from the server's. */
-export function judgedBy(snapshot: Snapshot, validationError?: SchemaProblem["kind"]): string {
-  return schemaCertainty(snapshot, validationError).certainty.kind === "certain" ? "" : ` (by ${schemaName(snapshot.kind.schemaSource)})`;
+export function describeSchemaSource(snapshot: Snapshot, validationError?: SchemaProblem["kind"]): string {
+  return getSchemaCertainty(snapshot, validationError).certainty.kind === "certain"
+    ? ""
+    : ` (by ${schemaName(snapshot.kind.schemaSource)})`;
 }
 
 function schemaName(source: Snapshot["kind"]["schemaSource"]): string | undefined {
@@ -108,7 +112,7 @@ export function isServerSide({ applier }: Snapshot): boolean {
 }
 
 /** Suggests a similar field name that the map does not have yet, if any. */
-export function meantField({ object, kind }: Snapshot, path: FieldPath): string | undefined {
+export function suggestFieldName({ object, kind }: Snapshot, path: FieldPath): string | undefined {
   const last = path.at(-1);
   const parent = path.slice(0, -1);
   const type = typeAtPath(kind.type, parent);
@@ -120,9 +124,9 @@ export function meantField({ object, kind }: Snapshot, path: FieldPath): string 
 }
 
 /** The intended paths of misspelled fields, so that they are not reported as removed. */
-export function misspelledFields(snapshot: Snapshot): readonly FieldPath[] {
+export function listMisspelledFields(snapshot: Snapshot): readonly FieldPath[] {
   return findValidationErrors(snapshot).flatMap(({ kind, path }) => {
-    const meant = kind === "undeclared" ? meantField(snapshot, path) : undefined;
+    const meant = kind === "undeclared" ? suggestFieldName(snapshot, path) : undefined;
     return meant === undefined ? [] : [[...path.slice(0, -1), field(meant)]];
   });
 }

@@ -25,7 +25,7 @@ export function maskSecret(value: Value, digest: Digest, isSecret = false): Valu
 }
 
 /** Whether any `kind` key, in any spelling, has the value Secret. kubectl uses only the last one, but masking must consider all. */
-export function saysSecret({ entries }: MapNode): boolean {
+export function mentionsSecretKind({ entries }: MapNode): boolean {
   return entries.some(({ key, value }) => {
     const [name, kind] = [key && targetOf(key), targetOf(value)];
     return name?.kind === "scalar" && kind.kind === "scalar" && /^kind$/i.test(name.text) && isSecretKind(kind.text);
@@ -64,13 +64,13 @@ const plainMark = /^[\w./:,=@ -]{0,100}$/;
 const secretKey = /^[\w.-]{1,253}$/;
 
 /** The length of the value that a token stands for, undefined for every other text. */
-export function hiddenBytes(text: string): number | undefined {
+export function readMaskedLength(text: string): number | undefined {
   return text.startsWith(prefix) ? Number.parseInt(text.slice(prefix.length), 10) : undefined;
 }
 
 /** Whether a string, masked or not, is invalid base64. Placeholders that a tool may substitute are exempt. */
 export function isPlainText(text: string): boolean {
-  if (hiddenBytes(text) !== undefined) return text.endsWith(plain);
+  if (readMaskedLength(text) !== undefined) return text.endsWith(plain);
   return bytesOfBase64(text) === undefined && !/[<>{}[\]()$%@#:_]/.test(text);
 }
 
@@ -208,14 +208,14 @@ const prefix = "\u0001hidden:";
 const plain = "!";
 
 /** Replaces each mask token in a string with a description. A last-applied annotation has tokens inside its JSON. */
-export function withoutTokens(text: string, wordsFor: (bytes: number) => string): string {
+export function describeTokens(text: string, wordsFor: (bytes: number) => string): string {
   return text.includes("hidden:") ? text.replace(tokens, (_, bytes: string) => wordsFor(Number(bytes))) : text;
 }
 
 const tokens = new RegExp(`(?:${prefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${plain}|\\\\n|\\n)?`, "g");
 
 /** Renames `stringData` to `data` in a field set. */
-export function stringDataAsData(set: FieldSet): FieldSet {
+export function renameStringData(set: FieldSet): FieldSet {
   const strings = childAt(set, stringData);
   if (strings === undefined) return set;
   const moved = [...pathsOf(strings)].map((path): FieldPath => [...fieldPath("data"), ...path]);
@@ -231,10 +231,11 @@ export function withStringData(object: Value): Value {
 }
 
 /** Converts `stringData` to `data` only if its values are masked, because tokens need no base64 encoding. */
-export function hiddenAsData(object: Value): Value {
+export function convertMaskedStringData(object: Value): Value {
   const strings = valueAt(object, "stringData");
   const hidden =
-    isMap(strings) && [...strings.values()].every((value) => !value || (typeof value === "string" && hiddenBytes(value) !== undefined));
+    isMap(strings) &&
+    [...strings.values()].every((value) => !value || (typeof value === "string" && readMaskedLength(value) !== undefined));
   const stored = hidden ? withStringData(object) : object;
   return stored === object || !isMap(stored) ? object : new Map([...stored].filter(([key]) => key !== "stringData"));
 }

@@ -4,81 +4,86 @@
  * Invariant: apart from tracking labels, only what the applier owns already is added, with the values that the live object has.
  */
 
-import { asStored } from "../apply/asStored.ts";
+import { normalizeAsStored } from "../apply/asStored.ts";
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { childAt, difference, hasAtOrBelow, isEmpty, leaves, pathsOf, setOfAll } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { mergeValid } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import type { ApplyPolicy } from "./applyPolicy.ts";
-import { comparedWithDefault, wasSentEmpty } from "./defaults.ts";
+import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isAdopted, isMarkOf } from "./deployers.ts";
-import { withoutIgnored } from "./ignoredFields.ts";
+import { restoreIgnoredValues } from "./ignoredFields.ts";
 import { memoize } from "./memoize.ts";
-import { ownRecord } from "./owners.ts";
+import { findOwnEntry } from "./owners.ts";
 import { listReleaseMetadata } from "./releaseOwnership.ts";
-import { hiddenAsData } from "./secrets.ts";
+import { convertMaskedStringData } from "./secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
 /** The manifest object plus the fields that the deployer adds. Memoized. */
-export const sentObject: (snapshot: Snapshot) => Value = memoize(compute);
+export const getSentObject: (snapshot: Snapshot) => Value = memoize(compute);
 
 /** `sentObject` after the deployer's normalization: Flux converts stringData to data and omits what its Go types omit. */
-export const deployedObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
-  const sent = sentObject(snapshot);
-  return isRewritten(snapshot) ? asStored(hiddenAsData(sent), null, snapshot.kind.type) : sent;
+export const getDeployedObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
+  const sent = getSentObject(snapshot);
+  return isRewritten(snapshot) ? normalizeAsStored(convertMaskedStringData(sent), null, snapshot.kind.type) : sent;
 });
 
 /** Whether its deployer turns the object into its Go type and back before it sends it, which writes defaults and empty maps: Flux does. */
 export function isRewritten({ policy, object }: Snapshot): boolean {
-  return policy?.normalizesObjects === true && bundledKind(object.apiVersion, object.kind) !== undefined;
+  return policy?.normalizesObjects === true && findBundledKind(object.apiVersion, object.kind) !== undefined;
 }
 
 function compute(snapshot: Snapshot): Value {
   const { applier, live, policy } = snapshot;
-  let placed = inNamespace(snapshot);
-  for (const [key, value] of policy?.trackingLabels ?? []) placed = withEntry(placed, ["metadata", "labels", key], value);
-  for (const [key, value] of policy?.newAnnotations ?? []) placed = withEntry(placed, ["metadata", "annotations", key], value);
-  for (const { map, key, value } of listReleaseMetadata(snapshot)) placed = withEntry(placed, ["metadata", map, key], value);
+  let placed = setNamespace(snapshot);
+  for (const [key, value] of policy?.trackingLabels ?? []) placed = setNested(placed, ["metadata", "labels", key], value);
+  for (const [key, value] of policy?.newAnnotations ?? []) placed = setNested(placed, ["metadata", "annotations", key], value);
+  for (const { map, key, value } of listReleaseMetadata(snapshot)) placed = setNested(placed, ["metadata", map, key], value);
   if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return placed;
   const migrated = live.live.managedFields.find((entry) => entry.manager === applier.manager && isAdopted(snapshot, entry));
-  if (migrated !== undefined) placed = withMarks(placed, migrated, live.live.object, policy);
-  const own = ownRecord(snapshot);
+  if (migrated !== undefined) placed = addTrackingMetadata(placed, migrated, live.live.object, policy);
+  const own = findOwnEntry(snapshot);
   // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
   const marked = live.live.managedFields
     .filter(({ manager }) => manager === applier.manager)
-    .reduce((object, entry) => withMarks(object, entry, live.live.object, policy), placed);
-  return own !== undefined && isRewritten(snapshot) ? withDefaultsOf(snapshot, marked, own, live.live) : marked;
+    .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), placed);
+  return own !== undefined && isRewritten(snapshot) ? addOwnedDefaults(snapshot, marked, own, live.live) : marked;
 }
 
 /** The namespace of the context that an object is, or would be, in; undefined where that is not known. */
-export function namespaceIn(source: LiveSource): string | undefined {
+export function resolveNamespace(source: LiveSource): string | undefined {
   return source.from === "cluster" ? source.namespace : undefined;
 }
 
-function inNamespace(snapshot: Snapshot): Value {
+function setNamespace(snapshot: Snapshot): Value {
   const { object, kind, live } = snapshot;
-  const manifest = withoutIgnored(snapshot);
+  const manifest = restoreIgnoredValues(snapshot);
   const metadata = valueAt(manifest, "metadata");
   if (!kind.namespaced || object.namespace !== undefined || !isMap(manifest) || !isMap(metadata)) return manifest;
   const namespace =
     live.state === "live"
       ? stringAt(live.live.object, "metadata", "namespace")
       : live.state === "absent"
-        ? namespaceIn(live.source)
+        ? resolveNamespace(live.source)
         : undefined;
   return namespace === undefined ? manifest : new Map(manifest).set("metadata", new Map(metadata).set("namespace", namespace));
 }
 
 /** Adds the tracking labels and annotations that the deployer set before, with their previous values. */
-export function withMarks(object: Value, own: Pick<ManagedFieldsEntry, "manager" | "fields">, before: Value, policy?: ApplyPolicy): Value {
+export function addTrackingMetadata(
+  object: Value,
+  own: Pick<ManagedFieldsEntry, "manager" | "fields">,
+  before: Value,
+  policy?: ApplyPolicy,
+): Value {
   let marked = object;
   for (const map of ["labels", "annotations"]) {
     const held = childAt(own.fields, field("metadata"));
@@ -92,45 +97,45 @@ export function withMarks(object: Value, own: Pick<ManagedFieldsEntry, "manager"
         continue;
       const value = valueAt(before, "metadata", map, name.name);
       if (value === undefined || valueAt(marked, "metadata", map, name.name) !== undefined) continue;
-      marked = withEntry(marked, ["metadata", map, name.name], value);
+      marked = setNested(marked, ["metadata", map, name.name], value);
     }
   }
   return marked;
 }
 
 /** Sets a value at a path of map keys. Returns the object unchanged if an ancestor is not a map. */
-function withEntry(object: Value, [key, ...rest]: readonly string[], value: Value): Value {
+function setNested(object: Value, [key, ...rest]: readonly string[], value: Value): Value {
   if (key === undefined) return value;
   if (!isMap(object) && object !== null) return object;
   const map = new Map(object);
-  return map.set(key, withEntry(map.get(key) ?? null, rest, value));
+  return map.set(key, setNested(map.get(key) ?? null, rest, value));
 }
 
 /** Adds the defaults and empty maps that the applier owns below the manifest's fields. */
-function withDefaultsOf(snapshot: Snapshot, object: Value, own: ManagedFieldsEntry, { object: live }: LiveObject): Value {
+function addOwnedDefaults(snapshot: Snapshot, object: Value, own: ManagedFieldsEntry, { object: live }: LiveObject): Value {
   const { type } = snapshot.kind;
   const now = stripMeta(fieldSetOf(object, type));
   const added = [...pathsOf(leaves(difference(own.fields, now)))].filter(
     (path) => !hasAtOrBelow(now, path) && (path.length === 1 || hasAtOrBelow(now, path.slice(0, -1))),
   );
   const empty = added.filter((path) => wasSentEmpty(snapshot, path));
-  const defaults = setOfAll(added.filter((path) => !wasSentEmpty(snapshot, path) && comparedWithDefault(snapshot, path) === "default"));
-  const parts = empty.map((path) => alone(path, isList(valueAtPath(live, path, type)) ? [] : new Map()));
-  const [all] = mergedByPairs(isEmpty(defaults) ? parts : [extractItems(live, defaults, type, true), ...parts], type);
+  const defaults = setOfAll(added.filter((path) => !wasSentEmpty(snapshot, path) && compareWithDefault(snapshot, path) === "default"));
+  const parts = empty.map((path) => buildMinimalObject(path, isList(valueAtPath(live, path, type)) ? [] : new Map()));
+  const [all] = mergePairwise(isEmpty(defaults) ? parts : [extractItems(live, defaults, type, true), ...parts], type);
   return all === undefined ? object : mergeValid(all, object, type);
 }
 
 /** Merges pairwise, because merging sequentially would take quadratic time. */
-function mergedByPairs(parts: readonly Value[], type: SchemaType): readonly Value[] {
+function mergePairwise(parts: readonly Value[], type: SchemaType): readonly Value[] {
   if (parts.length < 2) return parts;
   const half = parts.flatMap((part, i) =>
     i % 2 === 1 ? [] : [i + 1 < parts.length ? mergeValid(part, parts[i + 1] ?? null, type) : part],
   );
-  return mergedByPairs(half, type);
+  return mergePairwise(half, type);
 }
 
 /** Builds a minimal object with the value at the path, including the merge keys of enclosing items. */
-function alone(path: FieldPath, value: Value): Value {
+function buildMinimalObject(path: FieldPath, value: Value): Value {
   return path.reduceRight<Value>((below, element) => {
     if (element.kind === "field") return new Map([[element.name, below]]);
     if (element.kind !== "key") return isList(below) ? below : [below];

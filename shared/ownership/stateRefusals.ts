@@ -3,14 +3,14 @@ import { requiresResourceVersion } from "../apply/unconditionalUpdate.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { stringAt, textsAt } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
-import { definedVersions, isDefinition } from "./crdMerging.ts";
-import { lastAppliedObject } from "./owners.ts";
+import { isDefinition, listCrdVersions } from "./crdMerging.ts";
+import { readLastAppliedObject } from "./owners.ts";
 import { currentObject, type Snapshot } from "./snapshot.ts";
 
 /** The versions that a CRD manifest drops although objects may still be stored at them. */
 export function findRemovedStoredVersions({ object, live, kind, applier }: Snapshot): readonly string[] {
   if (!isDefinition(object) || live.state !== "live" || (!applier.decided && !applier.ask)) return [];
-  const sent = definedVersions(object.value);
+  const sent = listCrdVersions(object.value);
   if (sent.length === 0 || sent.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return [];
   return textsAt(currentObject(live), "status", "storedVersions").filter((stored) => !sent.some(({ name }) => name === stored));
 }
@@ -32,7 +32,7 @@ export function findLateFinalizers({ object, live, kind }: Snapshot): readonly {
  */
 export function isResourceVersionPinned({ applier, live, object }: Snapshot): boolean {
   if (!applier.decided || applier.with !== "client-side" || live.state !== "live" || live.stale !== undefined) return false;
-  const pinned = stringAt(lastAppliedObject(live.live), "metadata", "resourceVersion");
+  const pinned = stringAt(readLastAppliedObject(live.live), "metadata", "resourceVersion");
   return pinned !== undefined && requiresResourceVersion(object.apiVersion, object.kind);
 }
 

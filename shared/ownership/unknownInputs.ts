@@ -10,16 +10,16 @@ import { compare } from "../typed/compare.ts";
 import { withDefaults } from "./defaults.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
 import { differsInPlaceholders, type Prediction, predict } from "./predict.ts";
-import { findValidationErrors, validationErrorPath } from "./schemaProblems.ts";
+import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import type { Level, Snapshot } from "./snapshot.ts";
-import { shortPath } from "./words.ts";
+import { shortenPath } from "./words.ts";
 
 type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
 /** The name of the unknown input that a field, or its absence, depends on. */
 export function findUnknownInput(snapshot: Snapshot, path: FieldPath): string | undefined {
   const { unknownInputs: inputs, crdOnUpgrade } = snapshot.renderFacts ?? {};
-  if (crdOnUpgrade === "replace" && findValidationErrors(snapshot).some((error) => equalPaths(validationErrorPath(error), path)))
+  if (crdOnUpgrade === "replace" && findValidationErrors(snapshot).some((error) => equalPaths(getValidationErrorPath(error), path)))
     return "the CRD that the upgrade installs first";
   if (inputs === undefined) return undefined;
   const { at, exists } = findPointer(snapshot, path);
@@ -115,7 +115,7 @@ export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefused
   if (inputs.includes(undefined)) return inputs.some((input) => input !== undefined) ? { ...outcome, serverMessage: undefined } : outcome;
   if (outcome.verdict === "changes" && paths.every((path) => lacksBuildMetadata(snapshot, path)))
     return { ...outcome, verdict: "unchanged" };
-  return undecided(`${shortPath(first)} depends on ${inputs[0]}`);
+  return undecided(`${shortenPath(first)} depends on ${inputs[0]}`);
 }
 
 /** Without placeholders, which need not change anything. */

@@ -4,12 +4,12 @@ import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { pathsOf } from "../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { memoize } from "./memoize.ts";
-import { recordedLeaves } from "./owners.ts";
+import { listAppliedLeaves } from "./owners.ts";
 import { predict } from "./predict.ts";
-import { findValidationErrors, validationErrorPath } from "./schemaProblems.ts";
+import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 export const needsLastRelease = "Helm 3 patches a custom resource only where the chart changed, and the last release was not read";
@@ -23,12 +23,17 @@ interface UnpatchedField {
 /** The fields that still differ from the manifest after the upgrade. */
 export const findUnpatchedFields: (snapshot: Snapshot) => readonly UnpatchedField[] = memoize((snapshot) => {
   const { applier, object, kind, policy } = snapshot;
-  if (!applier.decided || applier.with !== "helm3" || policy?.correctsDrift || bundledKind(object.apiVersion, object.kind) !== undefined)
+  if (
+    !applier.decided ||
+    applier.with !== "helm3" ||
+    policy?.correctsDrift ||
+    findBundledKind(object.apiVersion, object.kind) !== undefined
+  )
     return [];
   const after = predict(snapshot).result?.object;
   if (after === undefined) return [];
-  const invalid = findValidationErrors(snapshot).map(validationErrorPath);
-  return [...pathsOf(recordedLeaves([object.value], kind))].flatMap((path) => {
+  const invalid = findValidationErrors(snapshot).map(getValidationErrorPath);
+  return [...pathsOf(listAppliedLeaves([object.value], kind))].flatMap((path) => {
     const [sent = null, live] = [object.value, after].map((value) => valueAtPath(value, path, kind.type));
     if (isContained(sent, live) || touchesPlaceholder(object, path, kind.type)) return [];
     return invalid.some((at) => isAtOrBelow(path, at) || isAtOrBelow(at, path)) ? [] : { path, live, sent };

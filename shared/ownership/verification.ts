@@ -2,8 +2,8 @@
  * Compares the API server's dry-run response with the prediction and explains any differences.
  * Invariant: metadata set by the write itself (resourceVersion, uid, generation, timestamps) is never a difference.
  */
-import { conflictCause } from "../apply/conflictText.ts";
-import { identityText } from "../apply/identity.ts";
+import { formatConflictCause } from "../apply/conflictText.ts";
+import { serializeIdentity } from "../apply/identity.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
@@ -13,11 +13,11 @@ import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
-import { scalarSpelling } from "./compareValues.ts";
+import { explainScalarNotation } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
 import { type Prediction, predictRequest } from "./predict.ts";
 import { type Cause, type DryRunOutcome, decodeLive, type Snapshot } from "./snapshot.ts";
-import { listed, shortValue } from "./words.ts";
+import { formatList, shortenValue } from "./words.ts";
 
 /** One difference between the server's response and the prediction. */
 export type Difference =
@@ -45,9 +45,10 @@ export interface Verification {
 /** Compares a dry run's answer with the prediction of the snapshot whose object was sent. */
 export function verify(snapshot: Snapshot, answer: DryRunOutcome): Verification {
   const prediction = predictRequest(snapshot);
-  const differences = answer.kind === "accepted" ? acceptance(snapshot, prediction, answer.object) : refusal(prediction, answer);
+  const differences =
+    answer.kind === "accepted" ? compareAcceptance(snapshot, prediction, answer.object) : compareRefusal(prediction, answer);
   if (prediction.verdict === "undecided") return { outcome: "decided", answer, differences };
-  const expected = answer.kind === "accepted" ? prediction.result !== undefined : isForeseen(prediction, answer.code);
+  const expected = answer.kind === "accepted" ? prediction.result !== undefined : isPredictedRefusal(prediction, answer.code);
   const agrees = expected && differences.every(isExpected);
   return { outcome: agrees ? "agrees" : "differs", answer, differences };
 }
@@ -58,48 +59,54 @@ export function isExpected({ cause }: Difference): boolean {
 }
 
 /** Whether the prediction was a rejection for the same reason. */
-function isForeseen({ verdict }: Prediction, code: number): boolean {
+function isPredictedRefusal({ verdict }: Prediction, code: number): boolean {
   return code === 409 ? verdict === "conflict" || verdict === "refused" : verdict === "refused";
 }
 
-function refusal({ conflicts }: Prediction, { code, causes }: Extract<DryRunOutcome, { kind: "refused" }>): readonly Difference[] {
+function compareRefusal({ conflicts }: Prediction, { code, causes }: Extract<DryRunOutcome, { kind: "refused" }>): readonly Difference[] {
   if (code !== 409) return [];
-  const ours = conflicts.flatMap(({ path, managers }) => managers.map((manager) => conflictCause({ manager, path })));
+  const ours = conflicts.flatMap(({ path, managers }) => managers.map((manager) => formatConflictCause({ manager, path })));
   return [
-    ...without(causes, ours).map((conflict) => ({ cause: "conflictMissed" as const, conflict })),
-    ...without(ours, causes).map((conflict) => ({ cause: "conflictNotThere" as const, conflict })),
+    ...subtractCauses(causes, ours).map((conflict) => ({ cause: "conflictMissed" as const, conflict })),
+    ...subtractCauses(ours, causes).map((conflict) => ({ cause: "conflictNotThere" as const, conflict })),
   ];
 }
 
-function without(causes: readonly Cause[], others: readonly Cause[]): readonly Cause[] {
+function subtractCauses(causes: readonly Cause[], others: readonly Cause[]): readonly Cause[] {
   const known = new Set(others.map(({ field, message }) => `${field}\n${message}`));
   return causes.filter(({ field, message }) => !known.has(`${field}\n${message}`));
 }
 
-function acceptance(snapshot: Snapshot, { conflicts, result }: Prediction, object: Value): readonly Difference[] {
+function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction, object: Value): readonly Difference[] {
   const notThere = conflicts.flatMap(({ path, managers }) =>
-    managers.map((manager) => ({ cause: "conflictNotThere" as const, conflict: conflictCause({ manager, path }) })),
+    managers.map((manager) => ({ cause: "conflictNotThere" as const, conflict: formatConflictCause({ manager, path }) })),
   );
   if (result === undefined) return notThere;
   const { type, resetFields } = snapshot.kind;
   const { removed, modified, added } = compare(result.object, object, type);
-  const values = highest(union(union(removed, modified), added)).filter((path) => !ofTheWrite.some((own) => isAtOrBelow(path, own)));
+  const values = highest(union(union(removed, modified), added)).filter((path) => !writeMetadata.some((own) => isAtOrBelow(path, own)));
   const filled = withDefaults(snapshot, [], result.object);
   return [
     ...values.map((path): Difference => {
       const predicted = valueAtPath(result.object, path, type);
       const server = valueAtPath(object, path, type);
       const reset = server === undefined && [...pathsOf(resetFields)].some((root) => isAtOrBelow(path, root));
-      const same = scalarSpelling(predicted, server, typeAtPath(type, path)) !== undefined;
-      const cause = reset ? "reset" : predicted === undefined ? additionOf(filled, path, server, type) : same ? "canonical" : "changed";
+      const same = explainScalarNotation(predicted, server, typeAtPath(type, path)) !== undefined;
+      const cause = reset
+        ? "reset"
+        : predicted === undefined
+          ? classifyAddition(filled, path, server, type)
+          : same
+            ? "canonical"
+            : "changed";
       return { cause, path, predicted, server };
     }),
-    ...owners(result.managedFields, decodeLive(object).managedFields),
+    ...compareOwners(result.managedFields, decodeLive(object).managedFields),
   ];
 }
 
 /** Classifies a value that the server added. */
-function additionOf(
+function classifyAddition(
   { value, sure }: ReturnType<typeof withDefaults>,
   path: FieldPath,
   server: Value | undefined,
@@ -111,7 +118,7 @@ function additionOf(
 }
 
 /** Metadata that every write sets, even in a dry run. */
-export const ofTheWrite: readonly FieldPath[] = [
+export const writeMetadata: readonly FieldPath[] = [
   "resourceVersion",
   "uid",
   "generation",
@@ -121,9 +128,9 @@ export const ofTheWrite: readonly FieldPath[] = [
 ].map((name) => fieldPath("metadata", name));
 
 /** Finds, per manager, the paths that it owns in only one of the prediction and the response. */
-function owners(predicted: readonly ManagedFieldsEntry[], server: readonly ManagedFieldsEntry[]): readonly Difference[] {
-  const ours = new Map(predicted.map((entry) => [identityText(entry), entry]));
-  const theirs = new Map(server.map((entry) => [identityText(entry), entry]));
+function compareOwners(predicted: readonly ManagedFieldsEntry[], server: readonly ManagedFieldsEntry[]): readonly Difference[] {
+  const ours = new Map(predicted.map((entry) => [serializeIdentity(entry), entry]));
+  const theirs = new Map(server.map((entry) => [serializeIdentity(entry), entry]));
   return [...new Map([...ours, ...theirs])].flatMap(([id, manager]): readonly Difference[] => {
     const [a, b] = [ours.get(id)?.fields ?? emptySet, theirs.get(id)?.fields ?? emptySet];
     const paths = [...pathsOf(union(difference(a, b), difference(b, a)))];
@@ -132,29 +139,29 @@ function owners(predicted: readonly ManagedFieldsEntry[], server: readonly Manag
 }
 
 /** One finished sentence for a difference; secret values print as their length. */
-export function differenceText(found: Difference): string {
+export function describeDifference(found: Difference): string {
   switch (found.cause) {
     case "conflictMissed":
       return `${found.conflict.field}: ${found.conflict.message}, which was not predicted`;
     case "conflictNotThere":
       return `${found.conflict.field}: no ${found.conflict.message}, although one was predicted`;
     case "owners":
-      return `${found.manager.manager} (${found.manager.operation}) would own other fields than predicted: ${listed(found.paths.map(printPath))}`;
+      return `${found.manager.manager} (${found.manager.operation}) would own other fields than predicted: ${formatList(found.paths.map(printPath))}`;
     case "reset":
       return `${printPath(found.path)}: not written by this endpoint`;
     case "changed":
-      return `${printPath(found.path)}: ${shown(found.server)} instead of ${shown(found.predicted)}, changed by admission or a conversion`;
+      return `${printPath(found.path)}: ${formatValue(found.server)} instead of ${formatValue(found.predicted)}, changed by admission or a conversion`;
     case "defaulted":
-      return `${printPath(found.path)}: ${shown(found.server)} by default`;
+      return `${printPath(found.path)}: ${formatValue(found.server)} by default`;
     case "admitted":
-      return `${printPath(found.path)}: ${shown(found.server)}, put in by admission`;
+      return `${printPath(found.path)}: ${formatValue(found.server)}, put in by admission`;
     case "filledIn":
-      return `${printPath(found.path)}: ${shown(found.server)}, filled in by a default or by admission`;
+      return `${printPath(found.path)}: ${formatValue(found.server)}, filled in by a default or by admission`;
     case "canonical":
-      return `${printPath(found.path)}: stored as ${shown(found.server)}, the same in canonical form`;
+      return `${printPath(found.path)}: stored as ${formatValue(found.server)}, the same in canonical form`;
   }
 }
 
-function shown(value: Value | undefined): string {
-  return value === undefined ? "nothing" : shortValue(value);
+function formatValue(value: Value | undefined): string {
+  return value === undefined ? "nothing" : shortenValue(value);
 }

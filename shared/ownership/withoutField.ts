@@ -11,19 +11,19 @@ import { type FieldPath, isMergeKey } from "../fieldpath/pathElement.ts";
 import { has } from "../fieldpath/set.ts";
 import { stringAt } from "../fieldpath/value.ts";
 import type { ManifestObject } from "../manifest/model.ts";
-import { bundledKind } from "../schema/bundled.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import { typeAtPath } from "../typed/atPath.ts";
-import { liveForApply } from "./deployers.ts";
+import { getLiveAfterAdoption } from "./deployers.ts";
 import { memoize } from "./memoize.ts";
 import { isApplyOf } from "./owners.ts";
 import type { FieldConflict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { requiredIn } from "./validation/builtIn.ts";
+import { listRequiredFields } from "./validation/builtIn.ts";
 
 /** The other owners of a conflicting path, split by whether they keep it after the apply. */
-export function keepersOf(snapshot: Snapshot, { path, managers }: Pick<FieldConflict, "path" | "managers">): Keepers {
+export function findRemainingOwners(snapshot: Snapshot, { path, managers }: Pick<FieldConflict, "path" | "managers">): RemainingOwners {
   const { live, applier } = snapshot;
-  const entries = recordsForApply(snapshot);
+  const entries = listEntriesForApply(snapshot);
   const annotated = live.state === "live" && stringAt(live.live.object, "metadata", "annotations", lastAppliedAnnotation) !== undefined;
   const others = entries.filter((entry) => has(entry.fields, path) && !(applier.decided && isApplyOf(applier.manager, entry)));
   const recorded = new Set(live.state === "live" ? live.live.managedFields : []);
@@ -37,14 +37,14 @@ export function keepersOf(snapshot: Snapshot, { path, managers }: Pick<FieldConf
 }
 
 /** Who keeps the field, and who holds it only until kubectl migrates its entry. */
-interface Keepers {
+interface RemainingOwners {
   readonly keepers: readonly ManagedFieldsEntry[];
   readonly migrated: readonly ManagedFieldsEntry[];
 }
 
-const recordsForApply: (snapshot: Snapshot) => readonly ManagedFieldsEntry[] = memoize((snapshot) => {
+const listEntriesForApply: (snapshot: Snapshot) => readonly ManagedFieldsEntry[] = memoize((snapshot) => {
   const { live } = snapshot;
-  return live.state === "live" ? liveForApply(snapshot, live.live).managedFields : [];
+  return live.state === "live" ? getLiveAfterAdoption(snapshot, live.live).managedFields : [];
 });
 
 function sameName(a: ManagedFieldsEntry, b: ManagedFieldsEntry): boolean {
@@ -54,13 +54,13 @@ function sameName(a: ManagedFieldsEntry, b: ManagedFieldsEntry): boolean {
 /** Whether the object needs this field to be valid on its own. */
 export function isRequired({ apiVersion, kind }: ManifestObject, path: FieldPath): boolean {
   const last = path.at(-1);
-  const root = bundledKind(apiVersion, kind)?.type;
+  const root = findBundledKind(apiVersion, kind)?.type;
   const parent = root && typeAtPath(root, path.slice(0, -1));
   if (isMergeKey(path)) return true;
   if (last?.kind !== "field" || parent === undefined) return false;
   const pattern = path.map((element) => (element.kind === "field" ? `.${element.name}` : "*")).join("");
   return (
-    [...requiredIn(parent)].some(([name]) => name === last.name) ||
+    [...listRequiredFields(parent)].some(([name]) => name === last.name) ||
     alsoRequired.some(({ kinds, paths }) => kinds.test(kind) && paths.includes(pattern))
   );
 }

@@ -9,74 +9,81 @@ import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { printElement } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { FindingVerdict, Statement } from "./finding.ts";
-import { plainName } from "./managers.ts";
+import { nameManager } from "./managers.ts";
 import { isOwnEntry } from "./owners.ts";
-import { hiddenBytes } from "./secrets.ts";
+import { readMaskedLength } from "./secrets.ts";
 import type { LiveAnswer, LiveSource, Snapshot } from "./snapshot.ts";
 
 /** An object's display name, "Deployment shop/web". An assumed namespace or context is shown with its source. */
-export function objectName(snapshot: Pick<Snapshot, "object" | "live" | "kind">): string {
-  const source = clusterOf(snapshot);
+export function nameObject(snapshot: Pick<Snapshot, "object" | "live" | "kind">): string {
+  const source = getClusterSource(snapshot);
   const name = nameInNamespace(snapshot);
   return source?.contextAssumed && !(snapshot.kind.namespaced && source.namespaceAssumed) ? `${name} in context ${source.context}` : name;
 }
 
-/** Like `objectName`, for messages that already name the context. */
+/** Like `nameObject`, for messages that already name the context. */
 export function nameInNamespace({ object, live, kind }: Pick<Snapshot, "object" | "live" | "kind">): string {
   const name = object.name ?? object.generateName ?? "";
-  const source = clusterOf({ live });
+  const source = getClusterSource({ live });
   if (kind.namespaced && source?.namespaceAssumed) {
     const namespace = source.namespace ?? "default";
-    return `${object.kind} ${name} (namespace ${namespace}, ${namespaceOrigin(source)})`;
+    return `${object.kind} ${name} (namespace ${namespace}, ${describeNamespaceOrigin(source)})`;
   }
-  return keyName({ kind: object.kind, namespace: kind.namespaced ? object.namespace : undefined, name });
+  return formatObjectKey({ kind: object.kind, namespace: kind.namespaced ? object.namespace : undefined, name });
 }
 
 /** "Deployment shop/web" */
-export function keyName(key: { readonly kind: string; readonly namespace: string | undefined; readonly name: string }): string {
+export function formatObjectKey(key: { readonly kind: string; readonly namespace: string | undefined; readonly name: string }): string {
   return `${key.kind} ${key.namespace === undefined ? "" : `${key.namespace}/`}${key.name}`;
 }
 
-function clusterOf({ live }: Pick<Snapshot, "live">) {
+function getClusterSource({ live }: Pick<Snapshot, "live">) {
   return "source" in live && live.source.from === "cluster" ? live.source : undefined;
 }
 
 /**
  * Lists owners for a sentence: "the autoscaler", "Flux and kubectl edit". The file's applier is always "this file". `max` as in `listed`.
  */
-export function whoSet(snapshot: Pick<Snapshot, "applier" | "names">, owners: readonly ManagerIdentity[], max?: number): string {
-  return listed([...new Set(owners.map((owner) => (isOwnEntry(snapshot, owner) ? "this file" : plainName(owner, snapshot.names))))], max);
+export function nameOwners(snapshot: Pick<Snapshot, "applier" | "names">, owners: readonly ManagerIdentity[], max?: number): string {
+  return formatList(
+    [...new Set(owners.map((owner) => (isOwnEntry(snapshot, owner) ? "this file" : nameManager(owner, snapshot.names))))],
+    max,
+  );
 }
 
 /**
  * The verdict for an error that only server-side apply raises. It is qualified if the applier is unknown or the user chooses the method per
  * command.
  */
-export function serverSideFailure({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
+export function getServerSideVerdict({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
   const isOpen = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
   return isOpen ? "failsServerSide" : "fails";
 }
 
 /** Describes the evidence for a candidate when the applier is unknown. */
-export function likelyApplier({ manager, fields }: { readonly manager: string; readonly fields: number }): string {
-  return `"${manager}" set ${counted(fields, "field")} of it`;
+export function describeLikelyApplier({ manager, fields }: { readonly manager: string; readonly fields: number }): string {
+  return `"${manager}" set ${formatCount(fields, "field")} of it`;
 }
 
-export function whoIsNotKnown({ isExempt, evidence }: { readonly isExempt?: true; readonly evidence: string }): string {
+export function describeUnknownApplier({ isExempt, evidence }: { readonly isExempt?: true; readonly evidence: string }): string {
   return isExempt ? `It is not applied: ${evidence}` : `Who applies this file is not known: ${evidence}`;
 }
 
 /** "context prod, namespace shop" or "the live object saved in live/web.yaml" */
-export function sourceName(source: LiveSource): string {
+export function nameLiveSource(source: LiveSource): string {
   if (source.from === "file") return `the live object saved in ${source.file}`;
   if (source.namespace === undefined) return `context ${source.context}`;
   return source.namespaceAssumed
-    ? `context ${source.context}, namespace ${source.namespace} (${namespaceOrigin(source)})`
+    ? `context ${source.context}, namespace ${source.namespace} (${describeNamespaceOrigin(source)})`
     : `context ${source.context}, namespace ${source.namespace}`;
 }
 
 /** "from context prod"; where an assumed namespace comes from. */
-export function namespaceOrigin({ context, contextAssumed, namespaceFrom }: Extract<LiveSource, { readonly from: "cluster" }>): string {
+export function describeNamespaceOrigin({
+  context,
+  contextAssumed,
+  namespaceFrom,
+}: Extract<LiveSource, { readonly from: "cluster" }>): string {
   const assumed = contextAssumed ? context : undefined;
   switch (namespaceFrom) {
     case "path":
@@ -93,30 +100,30 @@ export function namespaceOrigin({ context, contextAssumed, namespaceFrom }: Extr
 }
 
 /** "stale, read 5 minutes ago: 10.0.0.1:6443 cannot be reached"; undefined where a live object is known to be the newest. */
-export function staleText(live: LiveAnswer, now: number): string | undefined {
+export function describeStaleness(live: LiveAnswer, now: number): string | undefined {
   if (live.state !== "live" || live.stale === undefined) return undefined;
-  return `stale, read ${age(live.readAt, now)}: ${live.stale.message}`;
+  return `stale, read ${formatAge(live.readAt, now)}: ${live.stale.message}`;
 }
 
 /** "read 5 minutes ago", or for a saved object the time that its file was written. */
-export function readText({ source, readAt }: Extract<LiveAnswer, { readonly state: "live" }>, now: number): string {
-  return source.from === "file" ? `written ${age(readAt, now)}` : `read ${age(readAt, now)}`;
+export function describeReadTime({ source, readAt }: Extract<LiveAnswer, { readonly state: "live" }>, now: number): string {
+  return source.from === "file" ? `written ${formatAge(readAt, now)}` : `read ${formatAge(readAt, now)}`;
 }
 
 export const ignoredStatus: Statement = { verdict: "ignores", detail: "status: only controllers write it" };
 
 /** A short field name for use next to its line: `replicas`, `data.level`, or from the innermost list item, `containers[web].image`. */
-export function shortPath(path: FieldPath): string {
+export function shortenPath(path: FieldPath): string {
   const item = path.findLastIndex(({ kind }) => kind !== "field");
   const start = item < 1 ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1 : item - 1;
   const steps = path.slice(Math.min(start, path.length - 1));
-  return steps.map(shortStep).join("").replace(/^\./, "");
+  return steps.map(shortenStep).join("").replace(/^\./, "");
 }
 
-function shortStep(step: PathElement): string {
+function shortenStep(step: PathElement): string {
   if (step.kind === "field" || step.kind === "index") return printElement(step);
   const values = step.kind === "value" ? [step.value] : step.keys.map(({ value }) => value);
-  const name = values.map((value) => (typeof value === "string" ? value : shortValue(value))).join("/");
+  const name = values.map((value) => (typeof value === "string" ? value : shortenValue(value))).join("/");
   return `[${name.length > maxName ? `${name.slice(0, maxName - 1)}…` : name}]`;
 }
 
@@ -124,24 +131,30 @@ function shortStep(step: PathElement): string {
 const maxName = 30;
 
 /** A value in one short line, as compact JSON. Secret values print as their length. */
-export function shortValue(value: Value, max = 60): string {
-  const text = compact(value, max);
+export function shortenValue(value: Value, max = 60): string {
+  const text = printCompact(value, max);
   if (text.length <= max) return text;
   return typeof value === "string" ? `${text.slice(0, max - 2)}…"` : `${text.slice(0, max - 1)}…`;
 }
 
 /** Prints a value, and stops traversing it once the length budget is used up. */
-function compact(value: Value, budget: number): string {
+function printCompact(value: Value, budget: number): string {
   if (typeof value === "string") {
-    const bytes = hiddenBytes(value);
-    return bytes === undefined ? JSON.stringify(value.slice(0, budget + 1)) : `(hidden, ${counted(bytes, "byte")})`;
+    const bytes = readMaskedLength(value);
+    return bytes === undefined ? JSON.stringify(value.slice(0, budget + 1)) : `(hidden, ${formatCount(bytes, "byte")})`;
   }
-  if (isList(value)) return enclosed("[", value, "]", budget, (item, rest) => compact(item, rest));
-  if (isMap(value)) return enclosed("{", value, "}", budget, ([key, item], rest) => `${key}: ${compact(item, rest)}`);
+  if (isList(value)) return printEnclosed("[", value, "]", budget, (item, rest) => printCompact(item, rest));
+  if (isMap(value)) return printEnclosed("{", value, "}", budget, ([key, item], rest) => `${key}: ${printCompact(item, rest)}`);
   return String(value);
 }
 
-function enclosed<T>(open: string, items: Iterable<T>, close: string, budget: number, print: (item: T, rest: number) => string): string {
+function printEnclosed<T>(
+  open: string,
+  items: Iterable<T>,
+  close: string,
+  budget: number,
+  print: (item: T, rest: number) => string,
+): string {
   let text = open;
   for (const item of items) {
     if (text.length > budget) break;
@@ -154,46 +167,46 @@ function enclosed<T>(open: string, items: Iterable<T>, close: string, budget: nu
  * Sanitizes untrusted text for display. Replaces control characters, which could move the cursor or recolour a terminal, and invisible or
  * bidirectional characters, which could disguise the text.
  */
-export function visible(text: string): string {
+export function sanitizeText(text: string): string {
   return text.replace(/[\p{Cc}\u061c\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]/gu, "\ufffd");
 }
 
 /** Sanitizes untrusted text and collapses it to one line. */
-export function oneLine(text: string): string {
-  return visible(text.replace(/\s+/g, " "));
+export function toOneLine(text: string): string {
+  return sanitizeText(text.replace(/\s+/g, " "));
 }
 
 /** How long ago: "just now", "5 minutes ago", "3 hours ago", "12 days ago". An invalid timestamp is returned unchanged. */
-export function age(time: string | number, now: number): string {
+export function formatAge(time: string | number, now: number): string {
   const then = typeof time === "number" ? time : Date.parse(time);
   if (Number.isNaN(then)) return String(time);
   const minutes = Math.floor((now - then) / 60_000);
   if (minutes < 1) return "just now";
-  if (minutes < 60) return `${counted(minutes, "minute")} ago`;
+  if (minutes < 60) return `${formatCount(minutes, "minute")} ago`;
   const hours = Math.floor(minutes / 60);
-  if (hours < 48) return `${counted(hours, "hour")} ago`;
+  if (hours < 48) return `${formatCount(hours, "hour")} ago`;
   const days = Math.floor(hours / 24);
   return days < 730 ? `${days} days ago` : `${Math.floor(days / 365)} years ago`;
 }
 
 /** "a", "a and b", "a, b and c"; beyond `max`, "a, b and 3 more". */
-export function listed(items: readonly string[], max = 3): string {
+export function formatList(items: readonly string[], max = 3): string {
   const shown = items.length <= max ? items : [...items.slice(0, max - 1), `${items.length - max + 1} more`];
   return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1) ?? ""}`;
 }
 
 /** "1 item", "3 items" */
-export function counted(count: number, noun: string): string {
-  return `${count} ${plural(count, noun, `${noun}s`)}`;
+export function formatCount(count: number, noun: string): string {
+  return `${count} ${pluralize(count, noun, `${noun}s`)}`;
 }
 
 /** Chooses the singular or plural form. */
-export function plural(count: number, one: string, other: string): string {
+export function pluralize(count: number, one: string, other: string): string {
   return count === 1 ? one : other;
 }
 
 /** The most frequent string and its count; the first wins a tie. */
-export function commonest(texts: readonly string[]): { readonly text: string; readonly count: number } {
+export function findMostCommon(texts: readonly string[]): { readonly text: string; readonly count: number } {
   const counts = new Map<string, number>();
   for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
   let most = { text: "", count: 0 };
@@ -201,6 +214,6 @@ export function commonest(texts: readonly string[]): { readonly text: string; re
   return most;
 }
 
-export function capitalised(text: string): string {
+export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -23,7 +23,7 @@ export interface BrokenBound {
 }
 
 /** The first bound that a value breaks; `name`: the server's name for the field. */
-export function brokenBound(value: Value, bounds: ValueMap, name: string): BrokenBound | undefined {
+export function findViolatedBound(value: Value, bounds: ValueMap, name: string): BrokenBound | undefined {
   if (value === null) return undefined;
   for (const [keyword, bound] of bounds) {
     const answer = breaks(value, keyword, bound, bounds, name);

@@ -22,7 +22,7 @@ const bundle = data as unknown as Bundle;
 export const bundledVersion: string = bundle.version;
 
 /** A built-in kind; undefined for all others and for versions that are no longer served. */
-export function bundledKind(apiVersion: string, kind: string): BundledKind | undefined {
+export function findBundledKind(apiVersion: string, kind: string): BundledKind | undefined {
   const key = `${apiVersion} ${kind}`;
   const known = decodedKinds.get(key);
   if (known !== undefined) return known;
@@ -36,13 +36,13 @@ export function bundledKind(apiVersion: string, kind: string): BundledKind | und
 }
 
 /** A type that the bundled schemas define by this name. */
-export function bundledType(name: string): SchemaType | undefined {
+export function findBundledType(name: string): SchemaType | undefined {
   const index = indexByName().get(name);
   return index === undefined ? undefined : { schema: { types: decodedTypes }, type: decodeWithReferences(index) };
 }
 
 /** Every built-in kind as apiVersion and kind. */
-export function bundledKinds(): readonly { readonly apiVersion: string; readonly kind: string }[] {
+export function listBundledKinds(): readonly { readonly apiVersion: string; readonly kind: string }[] {
   return Object.entries(bundle.kinds).flatMap(([apiVersion, kinds]) => Object.keys(kinds).map((kind) => ({ apiVersion, kind })));
 }
 

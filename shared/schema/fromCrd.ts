@@ -6,10 +6,10 @@
  */
 import { isList, isMap, maxDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { boundingKeywords } from "./bounds.ts";
-import { bundledType } from "./bundled.ts";
+import { findBundledType } from "./bundled.ts";
 import { deducedType } from "./deduced.ts";
 import { schemaFromDefinitions } from "./fromOpenApi.ts";
-import { immutableRules, ruled } from "./immutableRules.ts";
+import { hasCelRules, readImmutabilityRules } from "./immutableRules.ts";
 import type { Atom, SchemaType } from "./model.ts";
 
 export interface CustomKind {
@@ -22,9 +22,9 @@ export interface CustomKind {
 }
 
 /** One kind per version of the CRD; empty if the object is not a CRD. */
-export function kindsOfCrd(crd: Value): readonly CustomKind[] {
+export function readCrdKinds(crd: Value): readonly CustomKind[] {
   const preserveUnknown = valueAt(crd, "spec", "preserveUnknownFields") === true;
-  return kindNamesOf(crd).map(({ apiVersion, kind, version }) => ({
+  return readCrdKindNames(crd).map(({ apiVersion, kind, version }) => ({
     apiVersion,
     kind,
     type: typeOfVersion(valueAt(version, "schema", "openAPIV3Schema"), preserveUnknown),
@@ -35,7 +35,7 @@ export function kindsOfCrd(crd: Value): readonly CustomKind[] {
 }
 
 /** The names of a CRD's kinds, without the cost of converting their schemas. */
-export function kindNamesOf(crd: Value): readonly { readonly apiVersion: string; readonly kind: string; readonly version: Value }[] {
+export function readCrdKindNames(crd: Value): readonly { readonly apiVersion: string; readonly kind: string; readonly version: Value }[] {
   const group = stringAt(crd, "spec", "group");
   const kind = stringAt(crd, "spec", "names", "kind");
   const versions = valueAt(crd, "spec", "versions");
@@ -50,10 +50,10 @@ function typeOfVersion(schema: Value | undefined, preserveUnknown: boolean): Sch
   if (!isMap(schema)) return deducedType;
   const { schema: converted, problems } = schemaFromDefinitions(new Map([[root, asServed(schema, 0)]]), preserveUnknown);
   if (problems.length > 0) return deducedType;
-  const metadata = bundledType(objectMeta)?.schema.types ?? new Map<string, Atom>();
+  const metadata = findBundledType(objectMeta)?.schema.types ?? new Map<string, Atom>();
   return {
     schema: { types: new Map([...metadata, ...converted.types]) },
-    type: { named: root, ...immutableRules(schema), ...ruled(schema) },
+    type: { named: root, ...readImmutabilityRules(schema), ...hasCelRules(schema) },
   };
 }
 

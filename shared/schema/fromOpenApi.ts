@@ -7,10 +7,10 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { boundingKeywords } from "./bounds.ts";
 import { commonTypes, deducedRef, untypedRef } from "./deduced.ts";
-import { immutableRules, ruled } from "./immutableRules.ts";
+import { hasCelRules, readImmutabilityRules } from "./immutableRules.ts";
 import { type ReportAt, reportMalformed } from "./malformedKeywords.ts";
 import type { Atom, ListType, MapType, Schema, SchemaType, StructField, TypeRef } from "./model.ts";
-import { referredName } from "./reference.ts";
+import { getReferenceName } from "./reference.ts";
 import { listRelationship, mapRelationship, patchMeta } from "./relationships.ts";
 
 export interface OpenApiSchema {
@@ -38,7 +38,7 @@ export function schemaFromDefinitions(definitions: Value, preserveUnknown: boole
     if (isReference(definition)) continue;
     types.set(name, malformed ? { scalar: "untyped" } : (wellKnown.get(name) ?? new Converter(report).atom(definition, preserveUnknown)));
     for (const kind of kindsOf(definition))
-      kinds.set(kind, { schema, type: { named: name, ...immutableRules(definition), ...ruled(definition) } });
+      kinds.set(kind, { schema, type: { named: name, ...readImmutabilityRules(definition), ...hasCelRules(definition) } });
   }
   for (const [name, atom] of commonTypes) types.set(name, atom);
   return { schema, kinds, problems };
@@ -102,7 +102,7 @@ class Converter {
     const more = {
       ...(valueAt(definition, "nullable") === true && { nullable: true }),
       ...(bounds.size > 0 && { bounds }),
-      ...immutableRules(definition),
+      ...readImmutabilityRules(definition),
     };
     if (named === undefined) return { inlined: this.atom(definition, preserve), ...more };
     const relationship = mapRelationship(definition, this.#report);
@@ -175,7 +175,7 @@ function referredType(definition: Value): string | undefined {
   const own = stringAt(definition, "$ref") ?? "";
   const allOf = valueAt(definition, "allOf");
   const alone = isList(allOf) && allOf.length === 1 ? stringAt(allOf[0], "$ref") : undefined;
-  return referredName(own || (alone ?? ""));
+  return getReferenceName(own || (alone ?? ""));
 }
 
 /** Strings of other formats, such as times, may be written differently than they are stored. */

@@ -15,7 +15,7 @@ export interface GoFields {
 }
 
 /** The serialization rules for the fields of a named type. */
-export function goFieldsOf({ named }: TypeRef): GoFields {
+export function getGoFields({ named }: TypeRef): GoFields {
   if (named === undefined) return nothing;
   const known = decoded.get(named);
   if (known !== undefined) return known;
@@ -38,6 +38,6 @@ const decoded = new Map<string, GoFields>();
  * The empty object: the fields that a built-in Go type always serializes, or nothing for a custom kind.
  * Counterpart in Go: the empty object of managedfields/internal skipnonapplied.go.
  */
-export function zeroValue({ type }: SchemaType): Value {
-  return goFieldsOf(type).written;
+export function getZeroValue({ type }: SchemaType): Value {
+  return getGoFields(type).written;
 }

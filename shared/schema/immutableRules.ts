@@ -7,17 +7,17 @@ import { isList, isMap, maxDepth, stringAt, type Value, valueAt } from "../field
 import type { ImmutableRule, TypeRef } from "./model.ts";
 
 /** A schema's immutability rules as TypeRef properties; empty if it has none. */
-export function immutableRules(definition: Value): Pick<TypeRef, "frozen"> {
+export function readImmutabilityRules(definition: Value): Pick<TypeRef, "frozen"> {
   const rules = valueAt(definition, "x-kubernetes-validations");
   const frozen = (isList(rules) ? rules : []).flatMap(readRule);
   return frozen.length === 0 ? {} : { frozen };
 }
 
 /** Whether a schema contains any CEL validation rule. */
-export function ruled(definition: Value, depth = 0): Pick<TypeRef, "ruled"> {
+export function hasCelRules(definition: Value, depth = 0): Pick<TypeRef, "ruled"> {
   const below = isMap(definition) ? [...definition.values()] : isList(definition) ? definition : [];
   const found = valueAt(definition, "x-kubernetes-validations") !== undefined;
-  return found || (depth < maxDepth && below.some((one) => ruled(one, depth + 1).ruled)) ? { ruled: true } : {};
+  return found || (depth < maxDepth && below.some((one) => hasCelRules(one, depth + 1).ruled)) ? { ruled: true } : {};
 }
 
 function readRule(rule: Value): readonly ImmutableRule[] {

@@ -2,7 +2,7 @@
  * Resolves the names of a kind on a command line: `deployments`, `Deployment`, `deploy`, `widgets.shop.example.org`.
  * Counterpart in Go: client-go restmapper's `expandResourceShortcut`, apimachinery's `ParseResourceArg`.
  */
-import { bundledKind, bundledKinds } from "./bundled.ts";
+import { findBundledKind, listBundledKinds } from "./bundled.ts";
 
 /** A kind, as far as its names are known. */
 export interface NamedKind {
@@ -22,9 +22,9 @@ export function isCalled(name: string, { apiVersion, kind, resource = `${kind}s`
 }
 
 /** The built-in kind of this name, at its newest stable version. */
-export function bundledKindCalled(name: string): Pick<NamedKind, "apiVersion" | "kind"> | undefined {
-  const called = bundledKinds().filter(({ apiVersion, kind }) => {
-    const resource = bundledKind(apiVersion, kind)?.resource ?? "";
+export function findBundledKindByName(name: string): Pick<NamedKind, "apiVersion" | "kind"> | undefined {
+  const called = listBundledKinds().filter(({ apiVersion, kind }) => {
+    const resource = findBundledKind(apiVersion, kind)?.resource ?? "";
     return isCalled(name, { apiVersion, kind, resource, shortNames: shortNames.get(resource) ?? [] });
   });
   const stable = called.filter(({ apiVersion }) => /(?:^|\/)v\d+$/.test(apiVersion));

@@ -5,7 +5,7 @@
  */
 
 /** The last part of a reference; undefined where it is empty. */
-export function referredName(reference: string): string | undefined {
+export function getReferenceName(reference: string): string | undefined {
   const [before = "", fragment = ""] = reference.split(/#(.*)/s);
   const text = (fragment || before).replace(escapedOrForeign, (part: string, code: string | undefined) => {
     if (code === undefined) return encodeURIComponent(part).replace("'", "%27");

@@ -7,7 +7,7 @@ import { equalValues } from "../fieldpath/compare.ts";
 import type { Atom, ImmutableRule, ListType, MapType, PatchMeta, SchemaType, StructField, TypeRef } from "./model.ts";
 
 /** Whether the types are equal, with all that they refer to. */
-export function sameType(a: SchemaType, b: SchemaType): boolean {
+export function equalTypes(a: SchemaType, b: SchemaType): boolean {
   if (a === b) return true;
   const compared = new Set<string>();
 

@@ -41,12 +41,12 @@ export function itemElements(items: ValueList, list: ListType, schema: Schema): 
   return elements;
 }
 
-interface Remembered {
+interface CachedElements {
   readonly list: ListType;
   readonly schema: Schema;
   readonly elements: readonly (ItemElement | NoElement)[];
 }
-const remembered = new WeakMap<ValueList, Remembered>();
+const remembered = new WeakMap<ValueList, CachedElements>();
 
 interface IndexedItems {
   readonly element: PathElement;

@@ -24,27 +24,27 @@ export function extractItems(value: Value, set: FieldSet, type: SchemaType, with
 }
 
 /** The operations in which removal and extraction differ. Returning undefined drops the entry. */
-interface Way {
+interface RemovalMode {
   /** An atomic or empty container that the set reaches into. */
   whole(value: Value): Value;
   item(item: Value, isMember: boolean, below: FieldSet | undefined, enter: (set: FieldSet) => Value): Value | undefined;
   entry(value: Value, isMember: boolean, below: FieldSet | undefined, around: FieldSet, enter: (set: FieldSet) => Value): Value | undefined;
 }
 
-const removal: Way = {
+const removal: RemovalMode = {
   whole: () => null,
   item: (item, isMember, below, enter) => (isMember ? undefined : below === undefined ? item : enter(below)),
   entry: (value, isMember, below, _around, enter) => (isMember ? undefined : below === undefined ? value : enter(below)),
 };
 
-const extraction: Way = {
+const extraction: RemovalMode = {
   whole: (value) => value,
   item: (item, isMember, below, enter) => (below !== undefined ? enter(below) : isMember ? item : undefined),
   // Like Go, whose callers pass only leaves, descend into a member key with the parent's set.
   entry: (_value, isMember, below, around, enter) => (isMember ? enter(around) : below === undefined ? undefined : enter(below)),
 };
 
-function walk(value: Value, set: FieldSet, ref: TypeRef, schema: Schema, way: Way): Value {
+function walk(value: Value, set: FieldSet, ref: TypeRef, schema: Schema, way: RemovalMode): Value {
   const atom = resolveRef(schema, ref);
   const shape = atom && shapeOf(atom, value);
   switch (shape?.kind) {
@@ -63,7 +63,7 @@ function walk(value: Value, set: FieldSet, ref: TypeRef, schema: Schema, way: Wa
   }
 }
 
-function walkMap(value: ValueMap, set: FieldSet, map: MapType, schema: Schema, way: Way): Value {
+function walkMap(value: ValueMap, set: FieldSet, map: MapType, schema: Schema, way: RemovalMode): Value {
   const kept = new Map<string, Value>();
   let same = true;
   for (const [key, child] of value) {
@@ -76,7 +76,7 @@ function walkMap(value: ValueMap, set: FieldSet, map: MapType, schema: Schema, w
   return same ? value : kept.size > 0 ? kept : null;
 }
 
-function walkList(value: ValueList, set: FieldSet, list: ListType, schema: Schema, way: Way): Value {
+function walkList(value: ValueList, set: FieldSet, list: ListType, schema: Schema, way: RemovalMode): Value {
   const kept: Value[] = [];
   let same = true;
   for (const [index, answer] of itemElements(value, list, schema).entries()) {

@@ -11,8 +11,8 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
 import {
+  getServerEnvironment,
   serverFlags,
-  serverVariables,
   type VerifyAnswer,
   type VerifyPlanAnswer,
   verifyPlanRequest,
@@ -163,7 +163,7 @@ export async function schemaRows(): Promise<readonly Row[]> {
   };
   return [
     await weigh("built-in kinds, bundled", async () => {
-      const { bundledKind, bundledKinds } = await import("../../shared/schema/bundled.ts");
+      const { findBundledKind: bundledKind, listBundledKinds: bundledKinds } = await import("../../shared/schema/bundled.ts");
       return bundledKinds().map(({ apiVersion, kind }) => bundledKind(apiVersion, kind));
     }),
     await weigh("group-versions of a server of another version", async () =>
@@ -182,7 +182,7 @@ async function withEditor(
 ): Promise<void> {
   const home = cache ?? mkdtempSync(join(tmpdir(), "field-ownership-bench-"));
   const bundle = join(import.meta.dirname, "..", "..", "dist", "server.cjs");
-  const env = { ...process.env, ...serverVariables(bundle), XDG_CACHE_HOME: home, LOCALAPPDATA: home, HOME: home };
+  const env = { ...process.env, ...getServerEnvironment(bundle), XDG_CACHE_HOME: home, LOCALAPPDATA: home, HOME: home };
   const child = spawn(process.execPath, [...serverFlags, bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"], env });
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   const cluster = { connect: "auto", kubeconfig: server.kubeconfig, context: "admin" };

@@ -9,8 +9,8 @@ import { runInNewContext } from "node:vm";
 import type { ApplyRequest, DecodedObject } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import type { Patched } from "../../shared/clientside/patching.ts";
-import { strategicApply } from "../../shared/clientside/strategicApply.ts";
-import { strategicDiff } from "../../shared/clientside/strategicDiff.ts";
+import { applyStrategicPatch } from "../../shared/clientside/strategicApply.ts";
+import { createStrategicPatch } from "../../shared/clientside/strategicDiff.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { difference, emptySet, union } from "../../shared/fieldpath/set.ts";
@@ -70,12 +70,12 @@ function strategicPatches({ live, config, patchType }: Input): Readonly<Record<s
   const [liveText, configText] = [printJson(live), printJson(config)];
   const computed = (): string => {
     const [original, modified, current] = [configText, configText, liveText].map(mapOf) as [ValueMap, ValueMap, ValueMap];
-    return patchText(strategicDiff({ original, modified, current }, patchType));
+    return patchText(createStrategicPatch({ original, modified, current }, patchType));
   };
   const patch = computed();
   return {
     strategicDiff: usual(nothing, computed),
-    strategicApply: usual(nothing, () => patchText(strategicApply(mapOf(liveText), mapOf(patch), patchType))),
+    strategicApply: usual(nothing, () => patchText(applyStrategicPatch(mapOf(liveText), mapOf(patch), patchType))),
   };
 }
 

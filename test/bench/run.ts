@@ -15,7 +15,7 @@ import {
   StreamMessageReader,
   StreamMessageWriter,
 } from "vscode-languageserver/node";
-import { serverFlags, serverVariables } from "../../shared/messages.ts";
+import { getServerEnvironment, serverFlags } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
 import { clusterRows, schemaRows } from "./cluster.ts";
 import { percentile, printTable, type Row, readFlags, sampled, writeJson } from "./figures.ts";
@@ -76,7 +76,7 @@ async function startServer(env: NodeJS.ProcessEnv = process.env): Promise<Server
   const bundle = join(root, "dist", "server.cjs");
   const child = spawn(process.execPath, [...serverFlags, bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
-    env: { ...env, ...serverVariables(bundle) },
+    env: { ...env, ...getServerEnvironment(bundle) },
   });
   const client = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {
     folderUri: pathToFileURL(workspace).href,

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Session } from "../../server/model/session.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { liveCluster } from "../support/cluster.ts";
 import { collectGarbage } from "../support/collectGarbage.ts";
 import { startSession } from "../support/session.ts";
@@ -16,7 +16,7 @@ const uri = "web.yaml";
 
 async function opened(text: string, live: (name: string) => Value | undefined) {
   const kind = (apiVersion: string, name: string) => {
-    const found = bundledKind(apiVersion, name);
+    const found = findBundledKind(apiVersion, name);
     return found && { ...found, resource: name, verbs: ["get", "patch"] };
   };
   const { cluster, asked } = liveCluster(({ name }) => live(name), kind, now);

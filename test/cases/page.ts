@@ -19,19 +19,19 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/cluster/ports.ts";
-import { definitionsIn, kindIn } from "../../server/files/customKinds.ts";
+import { findKindInCrds, parseCrds } from "../../server/files/customKinds.ts";
 import type { LocatedFinding, LocatedFix, Session } from "../../server/model/session.ts";
 import type { DecodedObject, ManagerIdentity } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { has as holds, pathsOf } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { lineIndex } from "../../shared/manifest/lineIndex.ts";
+import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { recordedLeaves } from "../../shared/ownership/owners.ts";
+import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { listed, shortValue } from "../../shared/ownership/words.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { formatList, shortenValue } from "../../shared/ownership/words.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { expectActionable } from "../support/advice.ts";
 import { applied, isFix } from "../support/check.ts";
@@ -147,12 +147,12 @@ export function stateAt(
   kind: Pick<Snapshot["kind"], "type" | "resetFields">,
   printed: string,
 ): string {
-  const sets = [...managedFields.map(({ fields }) => fields), recordedLeaves([object], kind)];
+  const sets = [...managedFields.map(({ fields }) => fields), listAppliedLeaves([object], kind)];
   const path = sets.flatMap((set) => [...pathsOf(set)]).find((one) => printPath(one) === printed);
   const value = path && valueAtPath(object, path, kind.type);
   if (path === undefined || value === undefined) return "gone";
   const owners = managedFields.filter(({ fields }) => holds(fields, path)).map(ownerName);
-  return `${shortValue(inOrder(value))}, owned by ${owners.length === 0 ? "nobody" : listed(owners.sort())}`;
+  return `${shortenValue(inOrder(value))}, owned by ${owners.length === 0 ? "nobody" : formatList(owners.sort())}`;
 }
 
 /** The order of a map's keys is nobody's. */
@@ -187,7 +187,7 @@ function marked(text: string, { start, end }: Range): string {
 }
 
 function lineAt(text: string, offset: number): number {
-  return lineIndex(text).positionAt(offset).line + 1;
+  return createLineIndex(text).positionAt(offset).line + 1;
 }
 
 /** Whether a case has this file. */
@@ -207,7 +207,7 @@ export function sessionOf(id: string): SessionFixture {
 /** The definitions of the cases' custom kinds. */
 export const definitions: string = readFileSync(path.resolve(root, "../caseKinds.yaml"), "utf8");
 
-const { definitions: caseKinds } = definitionsIn(definitions, undefined);
+const { definitions: caseKinds } = parseCrds(definitions, undefined);
 
 function clusterOf(live: Value | undefined): Cluster {
   const isMeant = ({ kind, name }: ObjectKey): boolean => kind === stringAt(live, "kind") && name === stringAt(live, "metadata", "name");
@@ -216,7 +216,7 @@ function clusterOf(live: Value | undefined): Cluster {
 
 /** A kind as the played cluster describes it. */
 export function describedKind(apiVersion: string, kind: string): ClusterKind | undefined {
-  const found = bundledKind(apiVersion, kind) ?? kindIn(caseKinds, apiVersion, kind);
+  const found = findBundledKind(apiVersion, kind) ?? findKindInCrds(caseKinds, apiVersion, kind);
   return found && { ...found, resource: kind, verbs: ["get", "patch"] };
 }
 

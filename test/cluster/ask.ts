@@ -9,7 +9,7 @@ import { openSession } from "../../server/service/factory.ts";
 import { pathFromData } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Status } from "../../shared/messages.ts";
-import { migrationOf } from "../../shared/ownership/migration.ts";
+import { predictMigration } from "../../shared/ownership/migration.ts";
 import { type Prediction, predict } from "../../shared/ownership/predict.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
@@ -25,10 +25,10 @@ export function predictionOf(kubeconfig: string, text: string): Promise<Predicti
 }
 
 /** What the migration to server-side apply does to the only object of a manifest, which this manager applies then. */
-export function migrationFor(kubeconfig: string, text: string, manager = "kubectl"): Promise<ReturnType<typeof migrationOf>> {
+export function migrationFor(kubeconfig: string, text: string, manager = "kubectl"): Promise<ReturnType<typeof predictMigration>> {
   return asked(kubeconfig, text, { apply: { manager } }, async (session, uri) => {
     const [placed] = await session.snapshotsOf(uri);
-    return placed && migrationOf(placed.snapshot);
+    return placed && predictMigration(placed.snapshot);
   });
 }
 

@@ -11,7 +11,7 @@ import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 const server = sharedServer();
@@ -104,6 +104,6 @@ test("a later start finds the schemas on disk, built-in and custom", async () =>
   await vi.waitFor(() => expect(readdirSync(folder).filter((name) => name.endsWith(".json")).length).toBeGreaterThanOrEqual(2));
 
   const warm = cluster(folder);
-  expect((await warm.kind(target, "apps/v1", "Deployment", never))?.type).toBe(bundledKind("apps/v1", "Deployment")?.type);
+  expect((await warm.kind(target, "apps/v1", "Deployment", never))?.type).toBe(findBundledKind("apps/v1", "Deployment")?.type);
   expect(await type(warm)).toBeDefined();
 });

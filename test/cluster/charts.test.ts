@@ -7,7 +7,7 @@ import path from "node:path";
 import { describe, expect, inject, test } from "vitest";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
 import { createChartRenderer } from "../../server/render/helm/renderer.ts";
-import { pointer, type RenderedObject, type Rendering, type Source } from "../../server/render/model.ts";
+import { appendToPointer, type RenderedObject, type Rendering, type Source } from "../../server/render/model.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { folderWith } from "../support/folder.ts";
 import { programsIn } from "./repositories/programs.ts";
@@ -194,7 +194,7 @@ interface Field {
 
 /** All that holds no other fields. */
 function fieldsIn({ sources }: RenderedObject, value: Value, object: string, at: string): readonly Field[] {
-  const below = (name: string, part: Value): readonly Field[] => fieldsIn({ value, sources }, part, object, pointer(at, name));
+  const below = (name: string, part: Value): readonly Field[] => fieldsIn({ value, sources }, part, object, appendToPointer(at, name));
   if (isMap(value) && value.size > 0) return [...value].flatMap(([name, part]) => below(name, part));
   if (isList(value) && value.length > 0) return value.flatMap((part, index) => below(String(index), part));
   return [{ id: `${object}${at}`, value, source: sources.get(at) }];

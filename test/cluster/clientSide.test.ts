@@ -10,12 +10,12 @@ import { parse } from "yaml";
 import { withoutLastApplied } from "../../shared/apply/lastApplied.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { clientPatch } from "../../shared/ownership/clientSideApply.ts";
+import { computeClientPatch } from "../../shared/ownership/clientSideApply.ts";
 import { withDefaults } from "../../shared/ownership/defaults.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import type { Applier, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { kindsOfCrd } from "../../shared/schema/fromCrd.ts";
+import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { kubeconfigOf } from "../support/apiServer.ts";
 import { folderWith } from "../support/folder.ts";
 import { applier, documentsOf, kindOf, objectOf, savedLive, snapshot } from "../support/snapshots.ts";
@@ -31,7 +31,7 @@ import { contexts, tokenOf } from "./users.ts";
 const cluster = sharedServer();
 const { root, write } = folderWith({ "before/Chart.yaml": chart(1), "now/Chart.yaml": chart(2) });
 const programs = programsIn(root, cluster, inject("deployers"));
-const [widget] = kindsOfCrd(objectOf(widgets));
+const [widget] = readCrdKinds(objectOf(widgets));
 
 /** Who applies all scenarios with two calls. */
 interface Tool {
@@ -137,7 +137,7 @@ describe.each([kubectl, helm, replacing])("$name", (tool) => {
         const { before, patch, complaint } = played.get(scenario) as Played;
         expect(complaint).toContain(refused ?? "");
         expect(complaint === "").toBe(refused === undefined);
-        const predicted = clientPatch(...snapshotOf(tool, scenario, before));
+        const predicted = computeClientPatch(...snapshotOf(tool, scenario, before));
         if ("problem" in predicted) {
           expect(patch).toBeUndefined();
           expect(predicted.problem.message).toBe(refused);

@@ -7,7 +7,7 @@ import { expect, inject, test, vi } from "vitest";
 import { createRenderer } from "../../server/render/kustomize/renderer.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { folderWith } from "../support/folder.ts";
 import { runProgram } from "./runProgram.ts";
 
@@ -56,7 +56,7 @@ test("what is here is the same without the rest, and what may not be is left out
   const { root, write } = folderWith({ ...tree, "kustomization.yaml": kustomization("./vendored") });
   const { code, stdout, stderr } = await runProgram(kubectlPath, ["kustomize", root]);
   expect(code, stderr).toBe(0);
-  const whole = new Map(documentsAsKubectl(stdout).documents.map((value) => [nameOf(value), printJson(value)]));
+  const whole = new Map(readDocumentsAsKubectl(stdout).documents.map((value) => [nameOf(value), printJson(value)]));
   write("kustomization.yaml", kustomization(address));
   const render = () => createRenderer().render(root, { top: root, roots: [root], trusted: true });
   const { objects, leftOut = [] } = await render();

@@ -10,8 +10,8 @@ import { predictApply } from "../../shared/apply/predictApply.ts";
 import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
-import { kindsOfCrd } from "../../shared/schema/fromCrd.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
+import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import type { ClusterReply } from "./connect.ts";
 import { definitions, type EveryKind, everyKind, type RandomStep, randomSteps } from "./everyKind.ts";
 import { define } from "./play.ts";
@@ -20,7 +20,7 @@ import { sharedServer } from "./sharedServer.ts";
 const seed = Number(process.env.SEED ?? 1);
 const numRuns = Number(process.env.RUNS ?? 4);
 const cluster = sharedServer();
-const customKinds = definitions.flatMap((definition) => kindsOfCrd(parsed(JSON.stringify(definition))));
+const customKinds = definitions.flatMap((definition) => readCrdKinds(parsed(JSON.stringify(definition))));
 
 const ofManyVersions = new Set(everyKind.map(({ kind }) => kind).filter((name, at, all) => all.indexOf(name) !== at));
 
@@ -82,8 +82,8 @@ async function applyAndCompare(kind: EveryKind, step: RandomStep, path: string, 
 
 function predict({ apiVersion, kind }: EveryKind, step: RandomStep, config: Value, text: string | undefined): ApplyOutcome {
   const typeAt = (version: string) =>
-    (bundledKind(version, kind) ?? customKinds.find((known) => known.apiVersion === version && known.kind === kind))?.type;
-  const known = bundledKind(apiVersion, kind) ?? customKinds.find((custom) => custom.apiVersion === apiVersion && custom.kind === kind);
+    (findBundledKind(version, kind) ?? customKinds.find((known) => known.apiVersion === version && known.kind === kind))?.type;
+  const known = findBundledKind(apiVersion, kind) ?? customKinds.find((custom) => custom.apiVersion === apiVersion && custom.kind === kind);
   if (known?.type === undefined) throw new Error(`${apiVersion} ${kind} is not known`);
   const object = text === undefined ? undefined : parsed(text);
   const { entries, problems } = decodeManagedFields(object ?? null);

@@ -1,7 +1,7 @@
 /** We render the same objects for a Kustomization as Flux's own library. */
 import { expect, inject, test } from "vitest";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { configMap, deployerObject, openCatalog } from "../support/catalog.ts";
 import { programsIn } from "./repositories/programs.ts";
 
@@ -42,7 +42,7 @@ test.each<[string, readonly string[], Record<string, string>]>([
   const it = await openCatalog({ ...repository, ...more, "ks.yaml": input }, { env: { KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath } });
   const programs = programsIn(it.root, cluster, inject("deployers"));
   const { objects } = (await it.render("ks.yaml")).rendering;
-  const built = documentsAsKubectl(await programs.must("fluxBuild", [it.root], { input })).documents;
+  const built = readDocumentsAsKubectl(await programs.must("fluxBuild", [it.root], { input })).documents;
   expect(byName(objects.map(({ value }) => value))).toEqual(byName(built));
   const strict = await programs.run("fluxBuild", ["-strict", it.root], { input });
   expect(objects.some(({ unsetVariables = [] }) => unsetVariables.length > 0)).toBe(strict.code !== 0);

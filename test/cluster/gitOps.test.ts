@@ -9,7 +9,7 @@ import { createCatalog } from "../../server/catalog/catalog.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { folderWith } from "../support/folder.ts";
 
 const repository = path.join(import.meta.dirname, "../data/gitops");
@@ -43,7 +43,7 @@ test("a repository of Flux", { timeout: 600_000 }, async () => {
     return part;
   });
   const objects = wholes.flatMap(({ rendering }) => rendering.objects);
-  const applied = documentsAsKubectl(readFileSync(path.join(repository, "applied.txt"), "utf8")).documents;
+  const applied = readDocumentsAsKubectl(readFileSync(path.join(repository, "applied.txt"), "utf8")).documents;
   expect(objects.map(({ value }) => textOf(value)).sort()).toEqual(applied.map(textOf).sort());
 
   // What applies it is patched itself.

@@ -9,7 +9,7 @@ import { createRenderer } from "../../server/render/kustomize/renderer.ts";
 import type { RenderedObject, Source } from "../../server/render/model.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { folderWith } from "../support/folder.ts";
 import { runProgram } from "./runProgram.ts";
 
@@ -130,7 +130,7 @@ const findsOthers = /\/(?:apiVersion|kind|apiGroup|name|namespace|containerPort|
 async function built(folder: string): Promise<readonly Value[]> {
   const { code, stdout, stderr } = await runProgram(kubectl, ["kustomize", folder]);
   expect(code, stderr).toBe(0);
-  return documentsAsKubectl(stdout).documents;
+  return readDocumentsAsKubectl(stdout).documents;
 }
 
 /** All that holds no other fields, by object and pointer. Hashes behind names change with every value. */

@@ -6,7 +6,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { createCatalog } from "../../server/catalog/catalog.ts";
-import { filesOfKustomization } from "../../server/catalog/renderings.ts";
+import { listKustomizationFiles } from "../../server/catalog/renderings.ts";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
@@ -167,7 +167,7 @@ async function asked<T>(overlay: string, ask: (session: Session, files: readonly
     debounceMs: 0,
   });
   try {
-    const reached = await filesOfKustomization(folder, root);
+    const reached = await listKustomizationFiles(folder, root);
     const names = "files" in reached ? reached.files : [];
     for (const name of names) session.open({ uri: name, path: name, text: readFileSync(name, "utf8"), version: 1 });
     session.setVisible(names);

@@ -7,11 +7,11 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { definitionsIn, kindIn } from "../../server/files/customKinds.ts";
+import { findKindInCrds, parseCrds } from "../../server/files/customKinds.ts";
 import { isSameQuantity } from "../../shared/apply/quantity.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { applierOf, cases, definitions, describedKind, has, readCase } from "../cases/page.ts";
 import { applied } from "../support/check.ts";
 import { liveCluster } from "../support/cluster.ts";
@@ -132,7 +132,7 @@ async function edits(): Promise<readonly Given[]> {
       if (!existsSync(path.join(data, "repositories", repository, file))) continue;
       const before = read("repositories", repository, file);
       const objects = objectsIn(before);
-      if (objects.length === 0 || objects.some(({ apiVersion, kind }) => bundledKind(apiVersion, kind) === undefined)) continue;
+      if (objects.length === 0 || objects.some(({ apiVersion, kind }) => findBundledKind(apiVersion, kind) === undefined)) continue;
       const live = await Promise.all(objects.map((object) => applyTo("empty", object, { dryRun: true, manager: "ops" })));
       const text = inFiles.filter((edit) => edit.file === file).reduce(edited, before);
       const apply = { manager: "ci", with: "server-side", force: "off" };
@@ -163,12 +163,10 @@ async function preferredTexts({ text, live, apply }: Given): Promise<readonly { 
   }
 }
 
-const scenarioKinds = scenarios.flatMap(({ definitions: texts = [] }) =>
-  texts.flatMap((text) => definitionsIn(text, undefined).definitions),
-);
+const scenarioKinds = scenarios.flatMap(({ definitions: texts = [] }) => texts.flatMap((text) => parseCrds(text, undefined).definitions));
 
 function described(apiVersion: string, kind: string) {
-  const own = kindIn(scenarioKinds, apiVersion, kind);
+  const own = findKindInCrds(scenarioKinds, apiVersion, kind);
   return describedKind(apiVersion, kind) ?? (own && { ...own, resource: kind, verbs: ["get", "patch"] });
 }
 
@@ -244,7 +242,7 @@ function completed(object: ClusterObject): ClusterObject {
 function moved(object: ClusterObject, space: string): ClusterObject {
   const { group } = (object.spec ?? {}) as { readonly group?: string };
   if (object.kind === "CustomResourceDefinition") return JSON.parse(JSON.stringify(object).replaceAll(`${group}`, `${space}.${group}`));
-  if (bundledKind(object.apiVersion, object.kind)?.namespaced !== false)
+  if (findBundledKind(object.apiVersion, object.kind)?.namespaced !== false)
     return { ...object, metadata: { ...object.metadata, namespace: space } };
   const webhooks = (object.webhooks as readonly object[] | undefined)?.map((webhook) => ({
     ...webhook,

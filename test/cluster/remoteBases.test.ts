@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { configMap, openCatalog } from "../support/catalog.ts";
 import { folderWith } from "../support/folder.ts";
 import { createLoopbackResolver, createSourceEnvironment, startChartRepository, startGitServer } from "../support/remoteSources.ts";
@@ -70,7 +70,7 @@ test.each([
   const rendering = await render(files, name.includes("local") ? "base/charts/shop/values.yaml" : undefined);
   expect(rendering?.refusal).toBeUndefined();
   expect(byName(rendering?.objects.map(({ value }) => value) ?? [])).toEqual(
-    byName(documentsAsKubectl(await buildForReal(files)).documents),
+    byName(readDocumentsAsKubectl(await buildForReal(files)).documents),
   );
 });
 

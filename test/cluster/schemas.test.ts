@@ -6,10 +6,10 @@ import { createDiscovery } from "../../server/cluster/discovery.ts";
 import type { ApiAnswer } from "../../server/cluster/model.ts";
 import { createOpenApi } from "../../server/cluster/openapi.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
-import { bundledKind, bundledKinds } from "../../shared/schema/bundled.ts";
-import { kindsOfCrd } from "../../shared/schema/fromCrd.ts";
-import { sameType } from "../../shared/schema/sameType.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { findBundledKind, listBundledKinds } from "../../shared/schema/bundled.ts";
+import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
+import { equalTypes } from "../../shared/schema/sameType.ts";
 import { widgets } from "./scenarios/customResources.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -79,8 +79,8 @@ test("aggregated discovery and the lists of each group-version say the same of e
 
 test("every built-in kind is where its bundled description says", async () => {
   const discovery = createDiscovery(connection());
-  for (const { apiVersion, kind } of bundledKinds()) {
-    const bundled = bundledKind(apiVersion, kind);
+  for (const { apiVersion, kind } of listBundledKinds()) {
+    const bundled = findBundledKind(apiVersion, kind);
     const found = await discovery.find(apiVersion, kind, never);
     expect(found, `${apiVersion} ${kind}`).toMatchObject({
       state: "found",
@@ -95,8 +95,8 @@ test("every built-in kind is where its bundled description says", async () => {
 test("every built-in kind's schema is the bundled one", async () => {
   const openApi = createOpenApi(connection(), { files: undefined, identity: "", onChange: () => undefined });
   const other: string[] = [];
-  for (const { apiVersion, kind } of bundledKinds()) {
-    if ((await openApi.typeOf(apiVersion, kind, never)) !== bundledKind(apiVersion, kind)?.type) other.push(`${apiVersion} ${kind}`);
+  for (const { apiVersion, kind } of listBundledKinds()) {
+    if ((await openApi.typeOf(apiVersion, kind, never)) !== findBundledKind(apiVersion, kind)?.type) other.push(`${apiVersion} ${kind}`);
   }
   expect(other).toEqual([]);
 });
@@ -151,10 +151,10 @@ test.each([
   ["of the scenarios", widgets],
 ])("a definition %s means the same, read as a manifest or published by the server", async (_, text) => {
   await server.kubectl(["apply", "--server-side", "-f", "-"], text);
-  const [definition = null] = documentsAsKubectl(text).documents;
-  for (const own of kindsOfCrd(definition)) {
+  const [definition = null] = readDocumentsAsKubectl(text).documents;
+  for (const own of readCrdKinds(definition)) {
     const served = await vi.waitUntil(() => published(own.apiVersion, own.kind), { timeout: 20_000, interval: 200 });
-    expect(sameType(own.type, served), own.apiVersion).toBe(true);
+    expect(equalTypes(own.type, served), own.apiVersion).toBe(true);
     const found = await createDiscovery(connection()).find(own.apiVersion, own.kind, never);
     const { resource, namespaced, subresources } = own;
     expect(found).toMatchObject({ resource: { resource, namespaced, subresources: expect.arrayContaining([...subresources]) } });

@@ -12,8 +12,8 @@ import { isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value
 import { predictWrite, type WriteRequest, type WriteTarget } from "../../shared/ownership/predictWrite.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { decodeLive } from "../../shared/ownership/snapshot.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
-import { kindsOfCrd } from "../../shared/schema/fromCrd.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
+import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { value } from "../shared/apply/object.ts";
 import type { ClusterObject } from "./connect.ts";
 import { setAt } from "./everyKind.ts";
@@ -202,7 +202,7 @@ const rows: readonly Row[] = [
   ["Gadget", "apply scale", 500, "what another applies, by force", "spec: {replicas: 7}", { by: "other", force: true }],
 ];
 
-const [gadget] = kindsOfCrd(value(parse(gadgets)));
+const [gadget] = readCrdKinds(value(parse(gadgets)));
 
 beforeAll(() => define(cluster, gadgets));
 
@@ -275,7 +275,7 @@ function bodyOf(body: string, how: WriteRequest["how"], subresource: string, { a
 
 function targetOf(before: ClusterObject): WriteTarget {
   const { apiVersion, kind, metadata } = before;
-  const known = bundledKind(apiVersion, kind) ?? gadget;
+  const known = findBundledKind(apiVersion, kind) ?? gadget;
   if (known === undefined) throw new Error(`${kind} is not known`);
   const { type, subresources } = known;
   return {

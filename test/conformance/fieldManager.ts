@@ -2,7 +2,7 @@
  * `fieldmanager.write`: one apply or update of a custom resource through the API server's whole chain around the merge, from decoding
  * the records to writing them. What its storage does to an object afterwards is left out, and so are times.
  */
-import { conflictCause } from "../../shared/apply/conflictText.ts";
+import { formatConflictCause } from "../../shared/apply/conflictText.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ApplyOutcome, DecodedObject, ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
@@ -49,7 +49,7 @@ function applied(outcome: ApplyOutcome, withObject: boolean): ValueMap {
     case "undecided":
       return new Map([["code", 500]]);
     case "conflict": {
-      const causes = outcome.conflicts.map(conflictCause).map(({ field, message }) => `${field}: ${message}`);
+      const causes = outcome.conflicts.map(formatConflictCause).map(({ field, message }) => `${field}: ${message}`);
       return new Map<string, Value>([
         ["code", 409],
         ["message", outcome.message],

@@ -14,7 +14,7 @@ export interface Judgement {
   /** It passed because nobody could know from what the case gives. */
   readonly undecided?: boolean;
   /** The server refused by its own validation: whether that was predicted. */
-  readonly foresaw?: boolean;
+  readonly wasPredicted?: boolean;
 }
 
 /** Runs one case. An operation that the project doesn't know, and an exception, are failures. */
@@ -57,7 +57,7 @@ function judgeServerApply(vector: Case): Judgement {
   if (outcome.verdict === "undecided" && mayBeUndecided) return { passed: true, out, undecided: true };
   // The server's own validation comes after the merge: it may be foreseen, but nobody has to.
   if (code === 422 && (outcome.verdict === "refused" || outcome.verdict === "accepted")) {
-    return { passed: true, out, foresaw: outcome.verdict === "refused" };
+    return { passed: true, out, wasPredicted: outcome.verdict === "refused" };
   }
   const causes = vector.out.get("causes");
   const isStale = code === 409 && !(isList(causes) && causes.length > 0);

@@ -1,18 +1,18 @@
 /** The operations that a vector can ask for, each answered by the library. */
 import { upgradeManagedFields } from "../../shared/apply/csaUpgrade.ts";
-import { jsonMergeApply, jsonMergeDiff } from "../../shared/clientside/jsonMerge.ts";
+import { applyJsonMergePatch, createJsonMergePatch } from "../../shared/clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../../shared/clientside/jsonPatch.ts";
 import { withLastApplied } from "../../shared/clientside/lastApplied.ts";
 import type { Patched } from "../../shared/clientside/patching.ts";
-import { strategicApply } from "../../shared/clientside/strategicApply.ts";
-import { type Applied, strategicDiff } from "../../shared/clientside/strategicDiff.ts";
+import { applyStrategicPatch } from "../../shared/clientside/strategicApply.ts";
+import { createStrategicPatch, type ThreeWayInputs } from "../../shared/clientside/strategicDiff.ts";
 import { compareValues } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { difference, type FieldSet, intersection, leaves, pathsOf, recursiveDifference, union } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import { schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
 import { schemaFromSmd, schemaToSmd } from "../../shared/schema/fromSmd.ts";
@@ -60,10 +60,10 @@ const ops: ReadonlyMap<string, Op> = new Map<string, Op>([
   ["strategic.threeway", strategicPatch],
   [
     "strategic.apply",
-    (input) => patched("object", strategicApply(mapAt(input, "current"), mapAt(input, "patch"), patchTypeOf(input, "current"))),
+    (input) => patched("object", applyStrategicPatch(mapAt(input, "current"), mapAt(input, "patch"), patchTypeOf(input, "current"))),
   ],
-  ["jsonmerge.threeway", (input) => patched("patch", jsonMergeDiff(appliedIn(input)))],
-  ["jsonmerge.apply", (input) => out({ object: jsonMergeApply(mapAt(input, "current"), mapAt(input, "patch")) })],
+  ["jsonmerge.threeway", (input) => patched("patch", createJsonMergePatch(appliedIn(input)))],
+  ["jsonmerge.apply", (input) => out({ object: applyJsonMergePatch(mapAt(input, "current"), mapAt(input, "patch")) })],
   ["jsonpatch.apply", jsonPatch],
   ["lastapplied.write", (input) => out({ object: withLastApplied(at(input, "object")) })],
   ["csaupgrade.upgrade", upgrade],
@@ -118,10 +118,10 @@ function reconcileSet(_value: Value, set: FieldSet, type: SchemaType): ValueMap 
 }
 
 function strategicPatch(input: ValueMap): ValueMap {
-  return patched("patch", strategicDiff(appliedIn(input), patchTypeOf(input, "modified"), input.get("overwrite") !== false));
+  return patched("patch", createStrategicPatch(appliedIn(input), patchTypeOf(input, "modified"), input.get("overwrite") !== false));
 }
 
-function appliedIn(input: ValueMap): Applied {
+function appliedIn(input: ValueMap): ThreeWayInputs {
   return { original: mapAt(input, "original"), modified: mapAt(input, "modified"), current: mapAt(input, "current") };
 }
 
@@ -135,7 +135,7 @@ function patched(key: string, answer: Patched): ValueMap {
 function patchTypeOf(input: ValueMap, object: string): SchemaType {
   const inline = input.get("patchMeta");
   if (inline !== undefined) return { schema: schemaFromDefinitions(new Map([["root", inline]]), false).schema, type: { named: "root" } };
-  return bundledKind(stringAt(input, object, "apiVersion") ?? "", stringAt(input, object, "kind") ?? "")?.type ?? deducedType;
+  return findBundledKind(stringAt(input, object, "apiVersion") ?? "", stringAt(input, object, "kind") ?? "")?.type ?? deducedType;
 }
 
 function upgrade(input: ValueMap): ValueMap {
@@ -157,7 +157,7 @@ function jsonPatch(input: ValueMap): ValueMap {
 }
 
 function yamlToJson(input: ValueMap): ValueMap {
-  const { documents, error } = documentsAsKubectl(stringAt(input, "text") ?? "");
+  const { documents, error } = readDocumentsAsKubectl(stringAt(input, "text") ?? "");
   return error !== undefined ? failed : out({ documents });
 }
 

@@ -1,5 +1,5 @@
 /** `server.apply`: what a real kube-apiserver answered to an apply, against what we predict. */
-import { conflictCause } from "../../shared/apply/conflictText.ts";
+import { formatConflictCause } from "../../shared/apply/conflictText.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ApplyOutcome } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
@@ -8,7 +8,7 @@ import { compareNames } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { printElement } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { kindsOfCrd } from "../../shared/schema/fromCrd.ts";
+import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { kindKey, type OpenApiSchema, schemaFromOpenApi } from "../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { elementType, fieldType, resolve } from "../../shared/schema/resolve.ts";
@@ -49,7 +49,7 @@ export function outcomeValue(outcome: ApplyOutcome): ValueMap {
         ["object", withRecords(outcome.object, encodeManagedFields(outcome.managedFields))],
       ]);
     case "conflict": {
-      const causes = outcome.conflicts.map((conflict) => new Map(Object.entries(conflictCause(conflict))));
+      const causes = outcome.conflicts.map((conflict) => new Map(Object.entries(formatConflictCause(conflict))));
       return new Map<string, Value>([
         ["code", 409],
         ["message", outcome.message],
@@ -134,7 +134,7 @@ interface KindOfCase {
 function kindOf(input: ValueMap, apiVersion: string, kind: string): KindOfCase {
   const crd = input.get("crd");
   if (crd !== undefined) {
-    const kinds = kindsOfCrd(crd);
+    const kinds = readCrdKinds(crd);
     return {
       typeAt: (version) => kinds.find((known) => known.apiVersion === version)?.type,
       versions: kinds.map((known) => known.apiVersion),

@@ -1,7 +1,7 @@
 /** Random objects of the built-in kinds: applied, wanted and live ones, and strategic merge patches. */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
-import { bundledKind, bundledKinds } from "../../shared/schema/bundled.ts";
+import { findBundledKind, listBundledKinds } from "../../shared/schema/bundled.ts";
 import type { SchemaType, TypeRef } from "../../shared/schema/model.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import type { Draws } from "./draws.ts";
@@ -57,10 +57,10 @@ function drawVersion(draws: Draws, all: ValueMap): ValueMap {
 }
 
 function drawBuiltIn(draws: Draws): ValueMap {
-  const all = bundledKinds();
+  const all = listBundledKinds();
   const kinds = draws.chance(60) ? all.filter((one) => frequentKinds.includes(one.kind)) : all;
   const { apiVersion, kind } = kinds[draws.below(kinds.length)] ?? { apiVersion: "v1", kind: "Pod" };
-  const type = bundledKind(apiVersion, kind)?.type;
+  const type = findBundledKind(apiVersion, kind)?.type;
   return named(type === undefined ? null : drawOf(draws, type, 11), apiVersion, kind);
 }
 

@@ -2,17 +2,17 @@
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
-import { jsonMergeApply, jsonMergeDiff } from "../../shared/clientside/jsonMerge.ts";
+import { applyJsonMergePatch, createJsonMergePatch } from "../../shared/clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../../shared/clientside/jsonPatch.ts";
 import { withLastApplied } from "../../shared/clientside/lastApplied.ts";
-import { strategicApply } from "../../shared/clientside/strategicApply.ts";
-import { strategicDiff } from "../../shared/clientside/strategicDiff.ts";
+import { applyStrategicPatch } from "../../shared/clientside/strategicApply.ts";
+import { createStrategicPatch } from "../../shared/clientside/strategicDiff.ts";
 import { compareValues, equalValues } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { difference, emptySet, intersection, leaves, pathsOf, recursiveDifference, size, union } from "../../shared/fieldpath/set.ts";
 import { isMap, maxDepth, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import { schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
 import { schemaFromSmd } from "../../shared/schema/fromSmd.ts";
@@ -67,11 +67,11 @@ function walk(content: Value, changed: Value, type: SchemaType): void {
 function patch(current: ValueMap, modified: ValueMap, type: SchemaType): void {
   withLastApplied(modified);
   for (const original of [current, modified]) {
-    jsonMergeDiff({ original, modified, current });
-    strategicDiff({ original, modified, current }, type);
+    createJsonMergePatch({ original, modified, current });
+    createStrategicPatch({ original, modified, current }, type);
   }
-  jsonMergeApply(current, modified);
-  strategicApply(current, modified, type);
+  applyJsonMergePatch(current, modified);
+  applyStrategicPatch(current, modified, type);
   applyJsonPatch(current, value('[{"op":"copy","from":"/a","path":"/b"},{"op":"test","path":"/a","value":{}}]'));
 }
 
@@ -81,10 +81,10 @@ const walks: ReadonlyMap<string, () => void> = new Map([
     [`JSON ${depth}`, () => parseJson(around("[", "", "]", depth))],
     [`FieldsV1 ${depth}`, () => parseFieldsV1(around('{"f:a":', "{}", "}", depth))],
     [`FieldsV1 of no known kind ${depth}`, () => parseFieldsV1(around('{"z:a":', "{}", "}", depth))],
-    [`flow YAML ${depth}`, () => documentsAsKubectl(`kind: K\na: ${around("{a: [", "", "]}", depth / 2)}`)],
-    [`block YAML ${depth}`, () => documentsAsKubectl(`kind: K\na:\n  ${"- ".repeat(depth)}x`)],
-    [`YAML keys ${depth}`, () => documentsAsKubectl(`kind: K\na: ${around("{? ", "", "}", depth)}`)],
-    [`JSON manifest ${depth}`, () => documentsAsKubectl(`{"kind":"K","a":${around("[", "", "]", depth)}}`)],
+    [`flow YAML ${depth}`, () => readDocumentsAsKubectl(`kind: K\na: ${around("{a: [", "", "]}", depth / 2)}`)],
+    [`block YAML ${depth}`, () => readDocumentsAsKubectl(`kind: K\na:\n  ${"- ".repeat(depth)}x`)],
+    [`YAML keys ${depth}`, () => readDocumentsAsKubectl(`kind: K\na: ${around("{? ", "", "}", depth)}`)],
+    [`JSON manifest ${depth}`, () => readDocumentsAsKubectl(`{"kind":"K","a":${around("[", "", "]", depth)}}`)],
   ]),
   ["maps", () => walk(object(around('"a":{', "", "}", maxDepth - 3)), object(around('"a":{', '"b":1', "}", maxDepth - 3)), deducedType)],
   [

@@ -3,9 +3,9 @@
 import { expect } from "vitest";
 import type { Offer, SavedFile } from "../../server/fixes/fix.ts";
 import { fixAll } from "../../server/fixes/fixAll.ts";
-import { offersFor } from "../../server/fixes/fixes.ts";
+import { listSimulatedFixes } from "../../server/fixes/fixes.ts";
 import { check } from "../../server/rules/check.ts";
-import { lineIndex } from "../../shared/manifest/lineIndex.ts";
+import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -15,7 +15,7 @@ import { type Fixture, filledIn, readFixture } from "./fixture.ts";
 /** The findings of the fixture's manifest are those that its marks say. */
 export function checkDiagnostics(source: string): void {
   const fixture = readFixture(source);
-  const lines = lineIndex(fixture.text);
+  const lines = createLineIndex(fixture.text);
   const found = findingsOf(fixture).map(({ snapshot, finding, offers }) => {
     expectActionable(finding, snapshot.levels);
     const start = lines.positionAt(finding.range.start);
@@ -94,12 +94,12 @@ export function applied(text: string, edits: readonly TextEdit[]): string {
 function findingsOf({ snapshots }: Fixture): { snapshot: Snapshot; finding: Finding; offers: readonly Offer[] }[] {
   const file = (): SavedFile => ({ source: ["-f", "/shop/web.yaml"], objects: snapshots });
   return snapshots.flatMap((snapshot) =>
-    check(snapshot).map((finding) => ({ snapshot, finding, offers: offersFor({ ...finding, snapshot, file }) })),
+    check(snapshot).map((finding) => ({ snapshot, finding, offers: listSimulatedFixes({ ...finding, snapshot, file }) })),
   );
 }
 
 function offersAt(fixture: Fixture): readonly Offer[] {
-  const lines = lineIndex(fixture.text);
+  const lines = createLineIndex(fixture.text);
   const { cursor } = fixture;
   const found = findingsOf(fixture).filter(
     ({ finding }) => cursor === undefined || lines.positionAt(finding.range.start).line === lines.positionAt(cursor).line,

@@ -1,7 +1,7 @@
 /** A connection to one collection of ConfigMaps, answered as an API server does: GET, paged LIST, watch. */
 import type { Connection } from "../../server/cluster/connection.ts";
 import type { ApiAnswer } from "../../server/cluster/model.ts";
-import type { Place } from "../../server/cluster/objectPlace.ts";
+import type { RestLocation } from "../../server/cluster/restLocation.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 
 export interface Collection {
@@ -21,7 +21,7 @@ export interface Collection {
   endWatches(how: "closed" | "expired"): void;
   watches(): number;
   /** Objects of this name have an address here. */
-  place(name: string): Place;
+  place(name: string): RestLocation;
 }
 
 type Verb = "get" | "list" | "watch";

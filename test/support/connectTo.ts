@@ -1,6 +1,6 @@
 /** A connection of the real room to what a kubeconfig file says. */
 import { type Connection, connect } from "../../server/cluster/connection.ts";
-import { endpointOf } from "../../server/cluster/endpoint.ts";
+import { resolveEndpoint } from "../../server/cluster/endpoint.ts";
 import { createKubeconfigs } from "../../server/cluster/kubeconfig.ts";
 import type { Limits, OrProblem as Or } from "../../server/cluster/model.ts";
 import { patientLimits } from "./patientLimits.ts";
@@ -13,6 +13,6 @@ export function connectTo(
   const limits = { ...patientLimits, ...changed };
   const target = createKubeconfigs({ env, serviceAccount: "/none" }).resolve({ kubeconfig, context: undefined, namespace: undefined });
   if ("problem" in target) return target;
-  const endpoint = endpointOf(target.value, env, limits);
+  const endpoint = resolveEndpoint(target.value, env, limits);
   return "problem" in endpoint ? endpoint : { value: connect(endpoint.value, limits) };
 }

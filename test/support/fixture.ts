@@ -30,7 +30,7 @@ import { readTrees } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { inferApplier } from "../../shared/ownership/inferApplier.ts";
-import { ownershipChangesAfter } from "../../shared/ownership/ownershipChanges.ts";
+import { updateOwnershipHistory } from "../../shared/ownership/ownershipChanges.ts";
 import {
   type Applier,
   decodeLive,
@@ -40,8 +40,8 @@ import {
   type OwnershipChange,
   type Snapshot,
 } from "../../shared/ownership/snapshot.ts";
-import { bundledKinds } from "../../shared/schema/bundled.ts";
-import { kindsOfCrd } from "../../shared/schema/fromCrd.ts";
+import { listBundledKinds } from "../../shared/schema/bundled.ts";
+import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { schemaFromSmd } from "../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { evaluate } from "../../shared/yaml/evaluate.ts";
@@ -116,7 +116,7 @@ function typeOf(sections: ReadonlyMap<string, Section>): SchemaType | undefined 
     ["schema", new Map([["openAPIV3Schema", yamlValue(definition.text)]])],
   ]);
   const names = new Map([["kind", "Widget"]]);
-  return kindsOfCrd(
+  return readCrdKinds(
     new Map([
       [
         "spec",
@@ -215,7 +215,7 @@ function afterWatching(live: LiveAnswer, watched: Section | undefined, kind: str
     .map((text) => decodeLive(readOwnerComments(filledIn(text, kind, apiVersion), type, undefined)));
   let ownershipChanges: readonly OwnershipChange[] = [];
   for (const [index, version] of before.entries())
-    ownershipChanges = ownershipChangesAfter(ownershipChanges, version, before[index + 1] ?? live.live);
+    ownershipChanges = updateOwnershipHistory(ownershipChanges, version, before[index + 1] ?? live.live);
   return { ...live, ownershipChanges };
 }
 
@@ -268,7 +268,7 @@ function levelsOf(option: string | undefined): Levels {
 
 /** The version at which the bundled schema knows the kind. */
 function versionOf(kind: string): string {
-  const versions = bundledKinds().filter((known) => known.kind === kind);
+  const versions = listBundledKinds().filter((known) => known.kind === kind);
   return (versions.find(({ apiVersion }) => /(^|\/)v\d+$/.test(apiVersion)) ?? versions[0])?.apiVersion ?? "example.dev/v1";
 }
 

@@ -7,7 +7,7 @@ import { splitDocuments } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { type Applier, decodeLive, type KindInfo, type LiveAnswer, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 
@@ -16,12 +16,12 @@ export const now: number = Date.UTC(2026, 0, 5, 12);
 
 /** The kind as the session would know it offline; `type`: as a cluster would publish it. */
 export function kindOf(apiVersion: string, kind: string, type?: SchemaType): KindInfo {
-  const bundled = bundledKind(apiVersion, kind);
+  const bundled = findBundledKind(apiVersion, kind);
   const subresources = bundled?.subresources ?? ["status"];
   return {
     type: type ?? bundled?.type ?? deducedType,
     schemaSource: type !== undefined ? "server" : bundled !== undefined ? "bundled" : "deduced",
-    typeAt: (version) => (version === apiVersion ? type : undefined) ?? bundledKind(version, kind)?.type,
+    typeAt: (version) => (version === apiVersion ? type : undefined) ?? findBundledKind(version, kind)?.type,
     resetFields: resetFieldsOf(apiVersion, kind, "", subresources.includes("status")),
     namespaced: bundled?.namespaced ?? true,
     subresources,

@@ -12,7 +12,7 @@ import { run } from "../../server/cli/run.ts";
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { documentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import type { ClusterObject } from "../cluster/connect.ts";
 import { startServer, type TestServer } from "../cluster/server.ts";
 import { type Disturbance, disturbances, type Random, randomFrom } from "./disturbances.ts";
@@ -254,7 +254,7 @@ function samplesIn(folder: string): readonly Sample[] {
     if (/[/\\]templates[/\\]/.test(file)) continue;
     for (const { text } of splitDocuments(readFileSync(file, "utf8"))) {
       if (text.length > 400_000) continue;
-      const { documents, error } = documentsAsKubectl(text);
+      const { documents, error } = readDocumentsAsKubectl(text);
       const [value] = documents;
       if (error !== undefined || value === undefined || documents.length > 1) continue;
       const object = JSON.parse(printJson(value)) as ClusterObject;

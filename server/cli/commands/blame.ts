@@ -2,12 +2,12 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
-import { type KnownLiveObject, liveDocument } from "../../features/liveObject.ts";
+import { type KnownLiveObject, printLiveDocument } from "../../features/liveObject.ts";
 import type { CliCommand } from "../command.ts";
 import { createOutputFlags } from "../flagGroups.ts";
 import { combineFlags } from "../flags.ts";
 import { type ObjectOptions, objectFlags, readLiveObjects } from "../liveObjects.ts";
-import { printable, printableJson, printLine } from "../printable.ts";
+import { printLine, printSafeJson, sanitizeLine } from "../printable.ts";
 
 export const blameCommand: CliCommand<ObjectOptions & { readonly output: "text" | "json" }> = {
   name: "blame",
@@ -24,15 +24,15 @@ export const blameCommand: CliCommand<ObjectOptions & { readonly output: "text" 
         `warning: no schema for ${object.kind}, so the owners of list items are missing: give its CRD with --crds`,
       );
     environment.stdout(
-      options.output === "json" ? `${printableJson({ objects: objects.map(toJson) })}\n` : objects.map(toText).join("---\n"),
+      options.output === "json" ? `${printSafeJson({ objects: objects.map(toJson) })}\n` : objects.map(toText).join("---\n"),
     );
     return exitCode;
   },
 };
 
 function toText(known: KnownLiveObject): string {
-  const text = liveDocument(known, [], { isBlame: true })?.text ?? `# ${known.object.name} is too large to print: use -o json\n`;
-  return text.split("\n").map(printable).join("\n");
+  const text = printLiveDocument(known, [], { isBlame: true })?.text ?? `# ${known.object.name} is too large to print: use -o json\n`;
+  return text.split("\n").map(sanitizeLine).join("\n");
 }
 
 function toJson({ object: { apiVersion, kind, name }, live: { live }, kind: { type } }: KnownLiveObject): object {

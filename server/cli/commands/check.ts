@@ -1,7 +1,7 @@
 /** The `check` command: reports why and where applying these files would fail. */
 
 import path from "node:path";
-import { codeOf } from "../../files/regularFile.ts";
+import { getErrorCode } from "../../files/regularFile.ts";
 import { writeAtomically } from "../../files/writeAtomically.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { planFlags } from "../ciFlags.ts";
@@ -54,7 +54,7 @@ async function check(options: CheckCommandOptions, environment: Environment): Pr
   try {
     if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(run, diffs));
   } catch (error) {
-    printLine(environment.stderr, `error: cannot write ${markdownFile} (${codeOf(error)})`);
+    printLine(environment.stderr, `error: cannot write ${markdownFile} (${getErrorCode(error)})`);
     return exitCodes.unwritten;
   }
   return chooseExitCode(run, options);

@@ -1,7 +1,7 @@
 /** The `explain-write` command: predicts how a write request would change a live object and its field ownership. */
 
-import { managerOfUserAgent, type WriteRequest } from "../../../shared/ownership/predictWrite.ts";
-import { bodyIn } from "../../queries/writes.ts";
+import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/predictWrite.ts";
+import { parseRequestBody } from "../../queries/writes.ts";
 import type { CheckOptions, ClusterOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flagGroups.ts";
@@ -62,7 +62,7 @@ function readOptions(given: ParsedFlags): WriteOptions {
     how: replaceFile === undefined ? type : "replace",
     subresource: given.choice("subresource", ["status", "scale"]) ?? "",
     body: file === undefined ? { text: patch ?? "" } : { file },
-    manager: fieldManager ?? (userAgent === undefined ? undefined : managerOfUserAgent(userAgent)),
+    manager: fieldManager ?? (userAgent === undefined ? undefined : deriveManagerFromUserAgent(userAgent)),
     force: forceConflicts,
   };
 }
@@ -79,7 +79,7 @@ async function explainWrite(options: WriteOptions, environment: Environment): Pr
   if (problem !== undefined) return fail(problem, exitCodes.usage);
   const [{ text } = { text: "" }, ...more] = written.inputs;
   if (more.length > 0) return fail("one write at a time: pass a file, not a folder", exitCodes.usage);
-  const read = bodyIn(text);
+  const read = parseRequestBody(text);
   if ("problem" in read) return fail(`the request body can't be read: ${read.problem}`, exitCodes.usage);
 
   const session = await openNamedObjects(options.object ?? [read.body], options, environment);

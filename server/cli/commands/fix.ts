@@ -1,5 +1,5 @@
 /** `fix`: the editor's "Fix all" and "Remove Fields I Don't Own", as a diff. */
-import { counted } from "../../../shared/ownership/words.ts";
+import { formatCount } from "../../../shared/ownership/words.ts";
 import { describeNewCluster } from "../../fixes/unowned/summary.ts";
 import type { FileRewrite } from "../../model/plan.ts";
 import { countActions, listFindings } from "../../plan/summary.ts";
@@ -81,12 +81,12 @@ function describeFields({ nameOf }: PlanRun, rewrites: readonly FileRewrite[]): 
 function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
   const countErrors = (findings: FileRewrite["resolved"]): number => findings.filter(({ severity }) => severity === "error").length;
   const remaining = countErrors(listFindings(plans)) - countErrors(rewrites.flatMap(({ resolved }) => resolved));
-  return remaining > 0 ? [`No safe fix for ${counted(remaining, "error")}: see kubectl ownership check`] : [];
+  return remaining > 0 ? [`No safe fix for ${formatCount(remaining, "error")}: see kubectl ownership check`] : [];
 }
 
 function summarize({ plans }: PlanRun, files: number, isWritten: boolean): string {
   const { notChecked } = countActions(plans);
   const gaps = notChecked > 0 ? ` (${notChecked} not checked)` : "";
-  if (isWritten) return `Changed ${counted(files, "file")}${gaps}`;
-  return files === 0 ? `No changes${gaps}` : `Would change ${counted(files, "file")}${gaps}. Add --write to do it`;
+  if (isWritten) return `Changed ${formatCount(files, "file")}${gaps}`;
+  return files === 0 ? `No changes${gaps}` : `Would change ${formatCount(files, "file")}${gaps}. Add --write to do it`;
 }

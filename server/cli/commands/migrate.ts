@@ -1,8 +1,16 @@
 /** The `migrate` command: previews the migration to server-side apply and prints the commands that perform it. */
 
-import { keyName } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { writeUndo } from "../../migrate/commands.ts";
-import { combined, isHarmed, type MigrationPlan, type MovingObject, planMigration, planText, undoText } from "../../migrate/plan.ts";
+import {
+  describeUndo,
+  isHarmed,
+  type MigratedObject,
+  type MigrationPlan,
+  mergeMigrationPlans,
+  planMigration,
+  planText,
+} from "../../migrate/plan.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { MigrateOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
@@ -11,7 +19,7 @@ import { clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, 
 import { combineFlags } from "../flags.ts";
 import { type Environment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
-import { printable, printableJson, printLine } from "../printable.ts";
+import { printLine, printSafeJson, sanitizeLine } from "../printable.ts";
 
 const shared = combineFlags(inputFlags, clusterFlags, managerFlags, createOutputFlags("text", "json"), colorFlags, strictFlags);
 
@@ -48,11 +56,11 @@ async function migrate(options: MigrateOptions, environment: Environment): Promi
     reduce(unitPlan, nameOf) {
       const migration = planMigration(unitPlan, { folder: environment.cwd, isForced: options.forceConflicts, nameOf });
       migrations.push(migration);
-      return withoutMigrated(unitPlan, migration);
+      return dropMigratedObjects(unitPlan, migration);
     },
   });
   if (run === undefined) return exitCodes.usage;
-  const plan = combined(migrations);
+  const plan = mergeMigrationPlans(migrations);
   const { objects, commands } = plan;
   const written = commands.length > 0 ? await writeUndo(plan, { cwd: environment.cwd, name: options.undo }) : undefined;
   if (written !== undefined && "problem" in written) {
@@ -61,7 +69,7 @@ async function migrate(options: MigrateOptions, environment: Environment): Promi
     return exitCodes.usage;
   }
   const report: MigrationReport = { objects, undo: written?.name ?? null, commands };
-  environment.stdout(options.output === "json" ? `${printableJson(report)}\n` : textOf(plan, written?.name));
+  environment.stdout(options.output === "json" ? `${printSafeJson(report)}\n` : printMigrationPlan(plan, written?.name));
   return chooseExitCode(
     run,
     options,
@@ -71,7 +79,7 @@ async function migrate(options: MigrateOptions, environment: Environment): Promi
 
 /** The JSON output of `migrate`. */
 interface MigrationReport {
-  readonly objects: readonly MovingObject[];
+  readonly objects: readonly MigratedObject[];
   /** The path of the undo script. */
   readonly undo: string | null;
   /** Shell commands in execution order. */
@@ -79,17 +87,17 @@ interface MigrationReport {
 }
 
 /** The report covers the migrated objects, so the notes on stderr are about the others only. Snapshots are too large to keep. */
-function withoutMigrated(plan: Plan, { objects }: MigrationPlan): Plan {
-  const migrated = new Set(objects.map(({ object }) => keyName(object)));
+function dropMigratedObjects(plan: Plan, { objects }: MigrationPlan): Plan {
+  const migrated = new Set(objects.map(({ object }) => formatObjectKey(object)));
   return {
     ...plan,
-    objects: plan.objects.flatMap(({ snapshot: _, ...planned }) => (migrated.has(keyName(planned.object)) ? [] : planned)),
+    objects: plan.objects.flatMap(({ snapshot: _, ...planned }) => (migrated.has(formatObjectKey(planned.object)) ? [] : planned)),
   };
 }
 
 /** Formats the plan: the verdict first, then the steps. */
-function textOf(plan: MigrationPlan, undo: string | undefined): string {
-  const steps = undo === undefined ? [] : [undoText(plan, undo), ["To do it, run in this order:", ...plan.commands].join("\n")];
+function printMigrationPlan(plan: MigrationPlan, undo: string | undefined): string {
+  const steps = undo === undefined ? [] : [describeUndo(plan, undo), ["To do it, run in this order:", ...plan.commands].join("\n")];
   const lines = [planText(plan), ...steps].join("\n\n").split("\n");
-  return `${lines.map(printable).join("\n")}\n`;
+  return `${lines.map(sanitizeLine).join("\n")}\n`;
 }

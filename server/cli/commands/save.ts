@@ -1,7 +1,7 @@
 /** `save`: what the inputs need of the cluster, for checks without access to it. */
 import path from "node:path";
-import { counted } from "../../../shared/ownership/words.ts";
-import { codeOf } from "../../files/regularFile.ts";
+import { formatCount } from "../../../shared/ownership/words.ts";
+import { getErrorCode } from "../../files/regularFile.ts";
 import { writeAtomically } from "../../files/writeAtomically.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
@@ -57,8 +57,8 @@ async function save(options: SaveOptions, environment: Environment): Promise<num
     if (options.file === undefined) environment.stdout(printSavedCluster(saved));
     else writeAtomically(path.resolve(environment.cwd, options.file), printSavedCluster(saved), 0o600);
   } catch (error) {
-    return fail(`cannot write ${options.file} (${codeOf(error)})`, exitCodes.unwritten);
+    return fail(`cannot write ${options.file} (${getErrorCode(error)})`, exitCodes.unwritten);
   }
-  printLine(environment.stderr, `Saved the state of ${counted(saved.objects.size, "object")} in ${saved.context}`);
+  printLine(environment.stderr, `Saved the state of ${formatCount(saved.objects.size, "object")} in ${saved.context}`);
   return exitCodes.clean;
 }

@@ -4,12 +4,12 @@ import path from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { Severity } from "../../../shared/ownership/finding.ts";
-import { keyName } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { NotChecked, SourceLocation } from "../../deployers/applyUnit.ts";
-import { nameWithin, toSlashes } from "../../files/findFiles.ts";
+import { getDisplayName, toSlashes } from "../../files/findFiles.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 import type { PlanRun } from "../model.ts";
-import { printable } from "../printable.ts";
+import { sanitizeLine } from "../printable.ts";
 
 export interface Annotation {
   readonly code: string;
@@ -35,7 +35,7 @@ export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun): reado
   const occurrences = new Map<string, number>();
   const annotations = plans.flatMap((plan) =>
     listProblems(plan).map(({ code, severity, message, file, range, subject, isDeletion = false }): Annotation => {
-      const name = toSlashes(path.isAbsolute(file) ? nameWithin(file, repositoryRoots) : file);
+      const name = toSlashes(path.isAbsolute(file) ? getDisplayName(file, repositoryRoots) : file);
       // The id of a unit of plain files depends on which other files are checked.
       const identity = JSON.stringify([plan.unit.source.kind === "files" ? name : plan.unit.id, code, subject]);
       const occurrence = (occurrences.get(identity) ?? 0) + 1;
@@ -48,7 +48,7 @@ export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun): reado
       return {
         code,
         severity,
-        message: printable(message),
+        message: sanitizeLine(message),
         file: name,
         start: positionAt(range.start),
         end: positionAt(range.end),
@@ -75,7 +75,7 @@ function listProblems({ objects, gaps, leftOut, unit }: Plan): readonly Problem[
 
 function listObjectProblems(planned: PlannedObject): readonly Problem[] {
   const { object, action, findings, notChecked, verified, file, range } = planned;
-  const name = keyName(object);
+  const name = formatObjectKey(object);
   const problems = findings.flatMap(({ severity, ...finding }): readonly Problem[] =>
     severity === "hint"
       ? []

@@ -1,5 +1,5 @@
 /** Annotations in the formats of GitHub Actions, GitLab code quality and SARIF 2.1.0. */
-import { printable, printableJson } from "../printable.ts";
+import { printSafeJson, sanitizeLine } from "../printable.ts";
 import type { Annotation } from "./annotations.ts";
 
 export function printGithub(annotations: readonly Annotation[], summary: string): string {
@@ -8,11 +8,11 @@ export function printGithub(annotations: readonly Annotation[], summary: string)
     const columns = start.line === end.line ? `,col=${start.column},endColumn=${end.column}` : "";
     return `::${commands[severity]} file=${escapeProperty(file)},line=${start.line},endLine=${end.line}${columns},title=${code}::${escapeData(message)}`;
   });
-  return `${[...lines, printable(summary)].join("\n")}\n`;
+  return `${[...lines, sanitizeLine(summary)].join("\n")}\n`;
 }
 
 function escapeData(text: string): string {
-  return printable(text).replaceAll("%", "%25");
+  return sanitizeLine(text).replaceAll("%", "%25");
 }
 
 function escapeProperty(text: string): string {
@@ -28,7 +28,7 @@ export function printGitlab(annotations: readonly Annotation[]): string {
     severity: severities[severity],
     location: { path: file, lines: { begin: start.line } },
   }));
-  return `${printableJson(issues)}\n`;
+  return `${printSafeJson(issues)}\n`;
 }
 
 export function printSarif(annotations: readonly Annotation[], version: string): string {
@@ -50,5 +50,5 @@ export function printSarif(annotations: readonly Annotation[], version: string):
     partialFingerprints: { "fieldOwnership/v1": fingerprint },
   }));
   const run = { tool: { driver: { name: "kubectl-ownership", version, rules } }, columnKind: "utf16CodeUnits", results };
-  return `${printableJson({ $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [run] })}\n`;
+  return `${printSafeJson({ $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [run] })}\n`;
 }

@@ -1,8 +1,8 @@
 /** A pull request comment. Text from files and clusters stands only in code spans and blocks, where it cannot become markup or a mention. */
-import { counted } from "../../../shared/ownership/words.ts";
+import { formatCount } from "../../../shared/ownership/words.ts";
 import { countActions, describeActions } from "../../plan/summary.ts";
 import type { PlanRun } from "../model.ts";
-import { printable } from "../printable.ts";
+import { sanitizeLine } from "../printable.ts";
 import { type Annotation, listAnnotations, notCheckedCode } from "./annotations.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
 
@@ -38,7 +38,7 @@ function printHeadline({ plans, isComplete }: PlanRun): string {
   const others = describeActions({ ...counts, fail: 0 });
   const outcome =
     counts.fail > 0
-      ? `Apply will fail for ${counted(counts.fail, "object")}${others && `; ${others}`}`
+      ? `Apply will fail for ${formatCount(counts.fail, "object")}${others && `; ${others}`}`
       : `Apply plan: ${others || "nothing was checked"}`;
   return `### ${outcome}${isComplete ? "" : "; some inputs could not be read"}`;
 }
@@ -63,7 +63,7 @@ function printFoldedDiff({ action, title, text }: ObjectDiff): string {
 
 function toCodeSpan(text: string): string {
   const fence = chooseFence(text, 1);
-  return `${fence} ${printable(text)} ${fence}`;
+  return `${fence} ${sanitizeLine(text)} ${fence}`;
 }
 
 /** Longer than any run of backticks in the text. */

@@ -1,11 +1,11 @@
 /** The unified diff of each object that a plan changes, with the field managers who lose a field. */
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { keyName } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
 import { type PrintedState, printStates } from "../../features/stateDiff.ts";
 import type { ObjectStates, Plan, PlanAction, PlannedObject } from "../../model/plan.ts";
 import type { PlanRequest } from "../planInputs.ts";
-import { printable } from "../printable.ts";
+import { sanitizeLine } from "../printable.ts";
 import { printUnifiedDiff } from "../unifiedDiff.ts";
 
 export interface ObjectDiff {
@@ -41,7 +41,7 @@ const outcomes: Readonly<Record<Exclude<PlanAction, "unchanged">, string>> = {
 function printObjectDiff({ unit }: Plan, planned: PlannedObject, colored: boolean): ObjectDiff | undefined {
   const { action, states, object, applier } = planned;
   if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete")) return undefined;
-  const title = printable(unit.source.kind === "files" ? keyName(object) : `${keyName(object)} of ${unit.name}`);
+  const title = sanitizeLine(unit.source.kind === "files" ? formatObjectKey(object) : `${formatObjectKey(object)} of ${unit.name}`);
   const printed = printStates(states);
   if (printed === undefined) return { action, title, text: `# ${title} (${outcomes[action]}) is too large to show\n` };
   const losers = findLosers(states, printed.before, applier?.decided ? applier.manager : undefined);

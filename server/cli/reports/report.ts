@@ -1,10 +1,10 @@
 /** Prints a run in the format of `-o`. */
 import type { CheckOptions } from "../arguments.ts";
 import { isColored } from "../color.ts";
-import { jsonReport } from "../jsonReport.ts";
+import { buildJsonReport } from "../jsonReport.ts";
 import type { Environment, PlanRun } from "../model.ts";
-import { printableJson } from "../printable.ts";
-import { summarizeRun, textReport } from "../textReport.ts";
+import { printSafeJson } from "../printable.ts";
+import { printTextReport, summarizeRun } from "../textReport.ts";
 import { listAnnotations } from "./annotations.ts";
 import { printGithub, printGitlab, printSarif } from "./ciFormats.ts";
 import { printMarkdown } from "./markdown.ts";
@@ -13,9 +13,9 @@ import type { ObjectDiff } from "./objectDiffs.ts";
 export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options: CheckOptions, environment: Environment): string {
   switch (options.output) {
     case "text":
-      return textReport(run, isColored(options, environment));
+      return printTextReport(run, isColored(options, environment));
     case "json":
-      return `${printableJson(jsonReport(run))}\n`;
+      return `${printSafeJson(buildJsonReport(run))}\n`;
     case "markdown":
       return printMarkdown(run, diffs);
     case "github":

@@ -1,7 +1,7 @@
 /** Records what a cluster answers while a plan is made. Secret values are masked before they are kept, and their digests left out. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Atom, SchemaType, TypeRef } from "../../../shared/schema/model.ts";
 import type { Cluster, ClusterTarget } from "../../cluster/ports.ts";
 import { requestId, type SavedCluster } from "./format.ts";
@@ -54,7 +54,7 @@ export function createRecorder(namespace: string | undefined): Recorder {
       const found = await cluster.kind(target, apiVersion, kind, signal);
       const id = requestId(apiVersion, kind);
       if (found === undefined || saved.kinds.has(id)) return found;
-      const type = found.type && (found.type === bundledKind(apiVersion, kind)?.type ? "bundled" : withoutOtherTypes(found.type));
+      const type = found.type && (found.type === findBundledKind(apiVersion, kind)?.type ? "bundled" : withoutOtherTypes(found.type));
       saved.kinds.set(id, { ...found, type });
       return found;
     },

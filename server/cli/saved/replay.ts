@@ -1,6 +1,6 @@
 /** Answers from a file of `save` as its cluster did, so that the same code makes the same plan offline. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Cluster } from "../../cluster/ports.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 import { requestId, type SavedCluster } from "./format.ts";
@@ -24,7 +24,7 @@ export function replayCluster(saved: SavedCluster, file: string): Cluster {
     },
     async kind(_target, apiVersion, kind) {
       const found = saved.kinds.get(requestId(apiVersion, kind));
-      return found && { ...found, type: found.type === "bundled" ? bundledKind(apiVersion, kind)?.type : found.type };
+      return found && { ...found, type: found.type === "bundled" ? findBundledKind(apiVersion, kind)?.type : found.type };
     },
     capabilities: async () => saved.capabilities,
     releaseObjects: async (_target, { namespace, name }) => saved.releases.get(requestId(namespace, name)) ?? { problem: message },

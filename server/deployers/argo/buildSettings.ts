@@ -4,7 +4,7 @@
  */
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
-import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { DeployerSetting, Repository } from "../../files/declarations.ts";
 import type { BuildOverrides } from "../../render/kustomize/layerModel.ts";
 import { parseData } from "../locatedFields.ts";
@@ -43,7 +43,7 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
     }
   }
   const documents = mentionsSettings.test(text) ? splitDocuments(text).filter((one) => mentionsSettings.test(one.text)) : [];
-  for (const value of documents.flatMap((one) => documentsAsKubectl(one.text).documents)) visit(value, "", 0);
+  for (const value of documents.flatMap((one) => readDocumentsAsKubectl(one.text).documents)) visit(value, "", 0);
   return settings;
 }
 

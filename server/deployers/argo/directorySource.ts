@@ -5,7 +5,7 @@ import { countValues } from "../../render/kustomize/inputFiles.ts";
 import { locateFields } from "../../render/kustomize/sources.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { type Refusal, Refused, type RenderedObject, type Rendering } from "../../render/model.ts";
-import { refusalAt, refuseAt, withGaps } from "../../render/refusals.ts";
+import { addGaps, createRefusalAt, refuseAt } from "../../render/refusals.ts";
 import type { SourceFolder } from "../discovery.ts";
 import { parseFlatGlob } from "../globs.ts";
 import { fieldAt, parseObjects } from "../locatedFields.ts";
@@ -29,7 +29,7 @@ export async function renderDirectorySource({ source, workspace }: SourceRequest
     const text = await workspace.readText(file, top);
     if (text === undefined || text.includes("+argocd:skip-file-rendering")) return false;
     if (name.endsWith(".jsonnet")) {
-      gaps.push(refusalAt(at, `${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin"));
+      gaps.push(createRefusalAt(at, `${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin"));
       return false;
     }
     files.set(file, text);
@@ -40,7 +40,7 @@ export async function renderDirectorySource({ source, workspace }: SourceRequest
     }
     return false;
   });
-  return withGaps({ objects, files }, gaps);
+  return addGaps({ objects, files }, gaps);
 }
 
 /** A file that does not decode as objects is skipped, unless it looks like a manifest. */

@@ -3,14 +3,14 @@ import path from "node:path";
 import { isMap, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Declared, DeclaredSource, Repository } from "../../files/declarations.ts";
 import { isSameRepository } from "../../files/repository.ts";
-import { withValues } from "../../render/locatedValues.ts";
+import { attachExpandedValues } from "../../render/locatedValues.ts";
 import type { Discovery } from "../discovery.ts";
 import { fieldAt, isKind, isSet } from "../locatedFields.ts";
 import { mayBeOwnRepository } from "../sourceFolders.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
 import { readBuildSettings } from "./buildSettings.ts";
 import { renderApplication } from "./renderApplication.ts";
-import { detectSourceType, isRegistrySource, sourcesOf } from "./source.ts";
+import { detectSourceType, isRegistrySource, listSources } from "./source.ts";
 import { findLocalValueFiles } from "./valueFiles.ts";
 
 export const applicationDiscovery: Discovery = {
@@ -38,7 +38,7 @@ export const applicationDiscovery: Discovery = {
 
   render({ value, deployer }, object, workspace) {
     const template = deployer?.madeBy && fieldAt(object, "spec", "template");
-    return renderApplication(template ? withValues(template, value) : object, workspace);
+    return renderApplication(template ? attachExpandedValues(template, value) : object, workspace);
   },
 
   live: {
@@ -49,7 +49,7 @@ export const applicationDiscovery: Discovery = {
     pointsAt: (object, { remotes }) =>
       (stringAt(object, "spec", "destination", "name") === "in-cluster" ||
         stringAt(object, "spec", "destination", "server") === "https://kubernetes.default.svc") &&
-      sourcesOf(object).some(
+      listSources(object).some(
         (source) => !isRegistrySource(source) && remotes.some((url) => isSameRepository(url, stringAt(source, "repoURL") ?? "")),
       ),
   },
@@ -58,7 +58,7 @@ export const applicationDiscovery: Discovery = {
 async function declareApplication(value: Value, repository: Repository, madeBy?: Value): Promise<readonly Declared[]> {
   const name = stringAt(value, "metadata", "name");
   if (name === undefined || !isMap(valueAt(value, "spec"))) return [];
-  const written = sourcesOf(value);
+  const written = listSources(value);
   const sources = await Promise.all(written.map((source) => declareSource(source, value, repository)));
   const folder = sources.find((source) => source.folder !== undefined)?.folder ?? "";
   const namespace = stringAt(madeBy ?? value, "metadata", "namespace");

@@ -47,7 +47,7 @@ export async function generateParameters(generator: Value, expansion: Expansion)
 
 async function generate(type: string, settings: Value, expansion: Expansion): Promise<readonly TemplateData[]> {
   if (type === "git") return generateFromGit(settings, expansion);
-  if (type === "matrix") return multiply(listAt(settings, "generators"), expansion);
+  if (type === "matrix") return expandMatrix(listAt(settings, "generators"), expansion);
   if (type === "merge") return mergeByKeys(settings, expansion);
   if (type !== "list") return unknown;
   const text = stringAt(settings, "elementsYaml") ?? "";
@@ -55,7 +55,7 @@ async function generate(type: string, settings: Value, expansion: Expansion): Pr
   return more === undefined ? unknown : [...listAt(settings, "elements"), ...listAt(more)].map(known);
 }
 
-async function multiply([first = null, second = null]: readonly Value[], expansion: Expansion): Promise<readonly TemplateData[]> {
+async function expandMatrix([first = null, second = null]: readonly Value[], expansion: Expansion): Promise<readonly TemplateData[]> {
   const rows: TemplateData[] = [];
   for (const one of await generateParameters(first, expansion)) {
     if (expansion.budget.left < 0) return unknown;
@@ -92,7 +92,7 @@ async function generateFromGit(git: Value, { repository, budget, usesGoTemplate 
   const files = await repository.listFiles();
   budget.left -= files.length * patterns.length * 10;
   if (budget.left < 0 || patterns.some(({ glob }) => glob === undefined)) return unknown;
-  const chosen = (byFolder ? foldersOf(files) : files).filter((name) => {
+  const chosen = (byFolder ? listVisibleFolders(files) : files).filter((name) => {
     const matching = patterns.filter(({ glob }) => glob?.test(name));
     return matching.length > 0 && !matching.some(({ excludes }) => excludes);
   });
@@ -101,7 +101,7 @@ async function generateFromGit(git: Value, { repository, budget, usesGoTemplate 
     return unknown;
   const prefix = stringAt(git, "pathParamPrefix");
   const withPath = (content: Value, folder: string, filename?: string): TemplateData => {
-    const parameters = pathParameters(folder, filename, usesGoTemplate);
+    const parameters = buildPathParameters(folder, filename, usesGoTemplate);
     return known(mergeValues(content, prefix ? new Map([[prefix, parameters]]) : parameters));
   };
   if (byFolder) return chosen.map((folder) => withPath(null, folder));
@@ -118,13 +118,13 @@ async function generateFromGit(git: Value, { repository, budget, usesGoTemplate 
 }
 
 /** Argo CD leaves out hidden folders. */
-function foldersOf(files: readonly string[]): readonly string[] {
+function listVisibleFolders(files: readonly string[]): readonly string[] {
   const folders = new Set(files.map((file) => path.posix.dirname(file)));
   for (const folder of folders) folders.add(path.posix.dirname(folder));
   return [...folders].filter((folder) => !/(?:^|\/)\./.test(folder)).sort();
 }
 
-function pathParameters(folder: string, filename: string | undefined, usesGoTemplate: boolean): Value {
+function buildPathParameters(folder: string, filename: string | undefined, usesGoTemplate: boolean): Value {
   const [segments, basename] = [folder.split("/"), path.posix.basename(folder)];
   const names = {
     basename,

@@ -3,11 +3,19 @@ import path from "node:path";
 import { isMap, stringAt, textsAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import { refuseAt } from "../../render/refusals.ts";
-import { chartSource, inlineValues, ociChartSource, parseSetName, remoteChart, setAsValues, setParameter } from "../chartValues.ts";
+import {
+  parseSetName,
+  readInlineValues,
+  setAsValues,
+  setParameter,
+  toChartSource,
+  toOciChartSource,
+  toRemoteChart,
+} from "../chartValues.ts";
 import type { DeployedRendering, SourceFolder } from "../discovery.ts";
 import { fieldAt, itemsAt, parseEmbedded } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
-import { expandBuildVariables, revisionLine, type SourceRequest, unknownVariable, unknownVariableOrigin } from "./source.ts";
+import { expandBuildVariables, locateRevision, type SourceRequest, unknownVariable, unknownVariableOrigin } from "./source.ts";
 import { readFileParameter, resolveValueFiles } from "./valueFiles.ts";
 
 const knownOptions: readonly string[] = [
@@ -34,7 +42,7 @@ export async function renderHelmSource(request: SourceRequest, folder: SourceFol
     namespace: stringAt(helm, "namespace") || stringAt(application.value, "spec", "destination", "namespace") || "default",
     values: [
       ...(await resolveValueFiles(request, folder)),
-      ...inline.flatMap((part) => inlineValues(part, workspace)),
+      ...inline.flatMap((part) => readInlineValues(part, workspace)),
       ...parameters.flatMap(({ values }) => values),
       ...(await readFileParameters(request, folder)),
     ],
@@ -47,16 +55,16 @@ export async function renderHelmSource(request: SourceRequest, folder: SourceFol
 }
 
 function locateChart({ source, workspace }: SourceRequest, folder: SourceFolder | undefined): Pick<Release, "chart" | "remote"> {
-  const at = revisionLine(source);
+  const at = locateRevision(source);
   if (folder?.remote !== undefined)
-    return { chart: path.relative(folder.top, folder.folder), remote: remoteChart(folder.remote, at, workspace) };
+    return { chart: path.relative(folder.top, folder.folder), remote: toRemoteChart(folder.remote, at, workspace) };
   if (folder !== undefined) return { chart: folder.folder };
   const [url = "", chart = "", version] = ["repoURL", "chart", "targetRevision"].map((key) => stringAt(source.value, key));
   // An address without a scheme is an OCI registry; one with oci:// names the chart itself.
   const remote = url.startsWith("oci://")
-    ? ociChartSource(url, version)
-    : chartSource(url.includes("://") ? url : `oci://${url}`, chart, version);
-  return { chart: "", remote: remoteChart(remote, at, workspace) };
+    ? toOciChartSource(url, version)
+    : toChartSource(url.includes("://") ? url : `oci://${url}`, chart, version);
+  return { chart: "", remote: toRemoteChart(remote, at, workspace) };
 }
 
 function readParameters({ application, source, workspace }: SourceRequest): readonly Pick<Release, "values" | "flags">[] {
@@ -79,7 +87,7 @@ async function readFileParameters(request: SourceRequest, folder: SourceFolder |
     const text = await readFileParameter(at, request, folder);
     const part = text === undefined ? undefined : setAsValues(name, text, at, true);
     values.push(
-      ...(part ? inlineValues(part, request.workspace) : [{ unknown: `the file parameter ${name}`, paths: [parseSetName(name)] }]),
+      ...(part ? readInlineValues(part, request.workspace) : [{ unknown: `the file parameter ${name}`, paths: [parseSetName(name)] }]),
     );
   }
   return values;

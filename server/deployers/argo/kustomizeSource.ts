@@ -1,7 +1,7 @@
 /** A kustomization as Argo CD builds it. Counterpart in Go: `Build` of util/kustomize. */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
-import { fieldsOf, type LocatedValue, mapOf, textIn, withValues } from "../../render/locatedValues.ts";
+import { assembleMap, attachExpandedValues, fieldsOf, type LocatedValue, sliceLocatedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import type { SourceFolder } from "../discovery.ts";
 import { addEntries, appendItems, listComponents, mergeImage, mergeItems, setField } from "../kustomizationEdits.ts";
@@ -21,12 +21,12 @@ export async function renderKustomizeSource({ application, source, workspace }: 
   refuseUnknownOptions(options, "source.kustomize", knownOptions);
   const isOn = (name: string): boolean => valueAt(options?.value, name) === true;
   const expand = (part: LocatedValue): LocatedValue =>
-    withValues(part, expandBuildVariables(String(part.value), source.value, application.value));
+    attachExpandedValues(part, expandBuildVariables(String(part.value), source.value, application.value));
   const expandAll = (map: LocatedValue | undefined): LocatedValue | undefined =>
-    map && mapOf(new Map([...fieldsOf(map)].map(([key, part]) => [key, expand(part)])), map);
+    map && assembleMap(new Map([...fieldsOf(map)].map(([key, part]) => [key, expand(part)])), map);
   const [labels, annotations] = [expandAll(fieldAt(options, "commonLabels")), fieldAt(options, "commonAnnotations")];
   const labelEntry =
-    labels && mapOf(new Map([["pairs", labels], ...setField("includeTemplates", fieldAt(options, "labelIncludeTemplates"))]), labels);
+    labels && assembleMap(new Map([["pairs", labels], ...setField("includeTemplates", fieldAt(options, "labelIncludeTemplates"))]), labels);
   const components = await listComponents(options, folder);
   const edit = (fields: KustomizationFields): KustomizationFields =>
     new Map([
@@ -50,7 +50,7 @@ export async function renderKustomizeSource({ application, source, workspace }: 
 function withNumericCount(replica: LocatedValue): LocatedValue {
   const count = fieldAt(replica, "count");
   if (typeof count?.value !== "string" || !/^\d{1,9}$/.test(count.value)) return replica;
-  return mapOf(new Map([...fieldsOf(replica), ["count", withValues(count, Number(count.value))]]), replica);
+  return assembleMap(new Map([...fieldsOf(replica), ["count", attachExpandedValues(count, Number(count.value))]]), replica);
 }
 
 /** `name=other:tag`, `name:tag` or `name@digest`. */
@@ -60,8 +60,8 @@ function parseImage(part: LocatedValue): LocatedValue {
   const lastName = Math.max(start, text.lastIndexOf("/"));
   const separator = text.slice(lastName).search(/[:@]/);
   const end = separator < 0 ? text.length : lastName + separator;
-  const fields = new Map([["name", textIn(part, 0, start === 0 ? end : start - 1)]]);
-  if (start > 0) fields.set("newName", textIn(part, start, end));
-  if (separator >= 0) fields.set(text[end] === "@" ? "digest" : "newTag", textIn(part, end + 1, text.length));
-  return mapOf(fields, part);
+  const fields = new Map([["name", sliceLocatedText(part, 0, start === 0 ? end : start - 1)]]);
+  if (start > 0) fields.set("newName", sliceLocatedText(part, start, end));
+  if (separator >= 0) fields.set(text[end] === "@" ? "digest" : "newTag", sliceLocatedText(part, end + 1, text.length));
+  return assembleMap(fields, part);
 }

@@ -1,12 +1,12 @@
 /** Renders all sources of an Application into the one set of objects that a sync applies. */
 import path from "node:path";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
-import { objectKeyOf } from "../../files/indexedFile.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { getIndexKey } from "../../files/indexedFile.ts";
 import { pathExists } from "../../files/repository.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import type { Refusal, RenderedObject, Rendering } from "../../render/model.ts";
-import { refuseAt, throwRefusal, toRefusal, withGaps } from "../../render/refusals.ts";
+import { addGaps, refuseAt, throwRefusal, toRefusal } from "../../render/refusals.ts";
 import type { DeployedRendering, SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, mergeLocated, parseObjects } from "../locatedFields.ts";
 import { setFields } from "../objectEdits.ts";
@@ -16,7 +16,7 @@ import { findPluginFlags } from "./buildSettings.ts";
 import { renderDirectorySource } from "./directorySource.ts";
 import { renderHelmSource } from "./helmSource.ts";
 import { renderKustomizeSource } from "./kustomizeSource.ts";
-import { detectSourceType, isRegistrySource, openRepository, revisionLine, type SourceRequest } from "./source.ts";
+import { detectSourceType, isRegistrySource, locateRevision, openRepository, type SourceRequest } from "./source.ts";
 
 const sourceOptions: readonly string[] = [
   "repoURL",
@@ -50,7 +50,7 @@ export async function renderApplication(application: LocatedValue, workspace: Un
   }
   if (rendered.length === 0)
     return gaps[0] ? throwRefusal(gaps[0]) : refuseAt(application, "it has no source with a path or chart", "Add spec.source");
-  const rendering = withGaps(rendered.map((one) => one.rendering).reduce(joinRenderings), gaps);
+  const rendering = addGaps(rendered.map((one) => one.rendering).reduce(joinRenderings), gaps);
   const release = rendered.find((one) => one.release !== undefined)?.release;
   const objects = withDestination(rendering.objects, fieldAt(application, "spec", "destination", "namespace"));
   return { rendering: { ...rendering, objects }, ...(release && { release }) };
@@ -72,11 +72,11 @@ async function renderSource(written: SourceRequest): Promise<DeployedRendering> 
     const flags = findPluginFlags(valueAt(request.source.value, "plugin"), workspace.repository);
     if (flags === undefined) refuseAt(named, "config management plugins are never run", checkOutput, "plugin");
     const built = await workspace.buildKustomization(folder, { ...flags, at: named, edit: (fields) => fields });
-    return { rendering: relocateFetched(built, folder, revisionLine(source)) };
+    return { rendering: relocateFetched(built, folder, locateRevision(source)) };
   }
   if (type === "helm") return renderHelmSource(request, folder);
   const rendering = await (type === "kustomize" ? renderKustomizeSource : renderDirectorySource)(request, folder);
-  return { rendering: relocateFetched(rendering, folder, revisionLine(source)) };
+  return { rendering: relocateFetched(rendering, folder, locateRevision(source)) };
 }
 
 /** Files in the source's folder win over the Application; Argo CD Image Updater writes them. */
@@ -108,11 +108,11 @@ function withDestination(objects: readonly RenderedObject[], namespace: LocatedV
   const edits = namespace?.value ? [{ path: ["metadata", "namespace"], part: namespace }] : [];
   const placed = objects.map((object) => (lacksNamespace(object.value) ? setFields(object, edits) : object));
   const identify = ({ value }: RenderedObject, index: number): string | number =>
-    stringAt(value, "metadata", "name") ? `${path.posix.dirname(stringAt(value, "apiVersion") ?? "")} ${objectKeyOf(value)}` : index;
+    stringAt(value, "metadata", "name") ? `${path.posix.dirname(stringAt(value, "apiVersion") ?? "")} ${getIndexKey(value)}` : index;
   return [...new Map(placed.map((object, index) => [identify(object, index), object])).values()];
 }
 
 function lacksNamespace(object: Value): boolean {
-  const kind = bundledKind(stringAt(object, "apiVersion") ?? "", stringAt(object, "kind") ?? "");
+  const kind = findBundledKind(stringAt(object, "apiVersion") ?? "", stringAt(object, "kind") ?? "");
   return !stringAt(object, "metadata", "namespace") && kind?.namespaced !== false;
 }

@@ -1,6 +1,6 @@
 /** The cluster-wide settings in the ConfigMap argocd-cm that concern an apply. */
 import { isList, isMap, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { matches } from "../../../shared/schema/pattern.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
@@ -42,7 +42,7 @@ const parseSettings = memoize((data: ReadonlyMap<string, Value>): ResourceSettin
 function parseYaml(text: Value | undefined): Value | undefined {
   if (typeof text !== "string" || text.length > 200_000) return undefined;
   // The manifest parser expects a map at the top, and some settings are lists.
-  return valueAt(documentsAsKubectl(`setting:\n  ${text.replaceAll("\n", "\n  ")}`).documents[0], "setting");
+  return valueAt(readDocumentsAsKubectl(`setting:\n  ${text.replaceAll("\n", "\n  ")}`).documents[0], "setting");
 }
 
 /** Argo CD skips excluded kinds. The filters can be limited to clusters, by addresses that only Argo CD knows. */

@@ -15,7 +15,7 @@ export interface SourceRequest {
 }
 
 /** `sources` replaces `source`. */
-export function sourcesOf(application: Value): readonly Value[] {
+export function listSources(application: Value): readonly Value[] {
   const [several, one] = [listAt(application, "spec", "sources"), valueAt(application, "spec", "source")];
   return several.length > 0 || !isMap(one) ? several : [one];
 }
@@ -45,7 +45,7 @@ export function openRepository(source: Value, named: string, at: LocatedValue, w
 }
 
 /** Where to report what a fetched source decides. */
-export function revisionLine(source: LocatedValue): LocatedValue {
+export function locateRevision(source: LocatedValue): LocatedValue {
   return fieldAt(source, "targetRevision") ?? fieldAt(source, "chart") ?? fieldAt(source, "path") ?? source;
 }
 

@@ -5,14 +5,14 @@ import type { Repository } from "../../files/declarations.ts";
 import { isWithin, toSlashes } from "../../files/findFiles.ts";
 import { joinWithin } from "../../files/repository.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
-import { type LocatedValue, withValues } from "../../render/locatedValues.ts";
+import { attachExpandedValues, type LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
-import { inlineValues } from "../chartValues.ts";
+import { readInlineValues } from "../chartValues.ts";
 import type { SourceFolder } from "../discovery.ts";
 import { parsePathGlob } from "../globs.ts";
 import { itemsAt, parseObjects } from "../locatedFields.ts";
 import { mayBeOwnRepository } from "../sourceFolders.ts";
-import { expandBuildVariables, openRepository, type SourceRequest, sourcesOf } from "./source.ts";
+import { expandBuildVariables, listSources, openRepository, type SourceRequest } from "./source.ts";
 
 const hasScheme = /^[a-z][a-z0-9+.-]*:\/\//i;
 const isGlob = (name: string): boolean => /[*?[]/.test(name);
@@ -63,7 +63,7 @@ async function resolveEntry(
   const text = await workspace.readText(located.file, located.top);
   if (text === undefined) return missing();
   if (!located.isFetched) return [located.file];
-  return parseObjects(located.file, text).flatMap(({ value }) => inlineValues(withValues(entry, value), workspace));
+  return parseObjects(located.file, text).flatMap(({ value }) => readInlineValues(attachExpandedValues(entry, value), workspace));
 }
 
 /** Undefined where the file is not available. */
@@ -98,7 +98,7 @@ async function locateFile(
 /** `$values/a.yaml` is `/a.yaml` in the source whose `ref` is `values`. */
 function parseEntry(entry: string, source: Value, application: Value): { readonly name: string; readonly reference: Value | undefined } {
   const [first = ""] = entry.split("/", 1);
-  const reference = first.startsWith("$") ? sourcesOf(application).find((one) => stringAt(one, "ref") === first.slice(1)) : undefined;
+  const reference = first.startsWith("$") ? listSources(application).find((one) => stringAt(one, "ref") === first.slice(1)) : undefined;
   return { name: expandBuildVariables(reference === undefined ? entry : entry.slice(first.length), source, application), reference };
 }
 

@@ -4,15 +4,15 @@ import path from "node:path";
 import { isMap, listAt, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { joinWithin, pathExists } from "../../files/repository.ts";
 import type { Release } from "../../render/helm/release.ts";
-import { inPlaceOf, type LocatedValue } from "../../render/locatedValues.ts";
+import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import { refuseAt } from "../../render/refusals.ts";
-import { chartSource, ociChartSource, remoteChart } from "../chartValues.ts";
+import { toChartSource, toOciChartSource, toRemoteChart } from "../chartValues.ts";
 import type { Discovery, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, isKind, itemsAt } from "../locatedFields.ts";
 import { setFields } from "../objectEdits.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
-import { commonMetadataEdits, runPostRenderer } from "./postRender.ts";
+import { listCommonMetadataEdits, runPostRenderer } from "./postRender.ts";
 import { readReleaseValues } from "./releaseValues.ts";
 import { findLocalFolder, findSource, mentionsFlux, openSourceFolder } from "./sources.ts";
 
@@ -69,9 +69,9 @@ async function postRender(rendered: Rendering, object: LocatedValue, release: Re
   const at = fieldAt(object, "metadata", "name") ?? object;
   const originLabels = ["name", "namespace"].map((key) => ({
     path: ["metadata", "labels", `helm.toolkit.fluxcd.io/${key}`],
-    part: { ...at, value: stringAt(object.value, "metadata", key) ?? release.namespace, text: inPlaceOf(at) },
+    part: { ...at, value: stringAt(object.value, "metadata", key) ?? release.namespace, text: locateGeneratedText(at) },
   }));
-  const edits = [...commonMetadataEdits(fieldAt(object, "spec") ?? object), ...originLabels];
+  const edits = [...listCommonMetadataEdits(fieldAt(object, "spec") ?? object), ...originLabels];
   return { ...rendering, objects: rendering.objects.map((one) => setFields(one, edits)) };
 }
 
@@ -94,8 +94,8 @@ async function resolveChart(spec: LocatedValue, namespace: string | undefined, w
       "Add ref.tag, or check the chart with --helm",
       "remote",
     );
-  const chart = ociChartSource(stringAt(source.value, "spec", "url") ?? "", String(version.value).replace("_", "+"));
-  return { chart: "", remote: remoteChart(chart, version, workspace), values: [], hasUnknownVersion: true };
+  const chart = toOciChartSource(stringAt(source.value, "spec", "url") ?? "", String(version.value).replace("_", "+"));
+  return { chart: "", remote: toRemoteChart(chart, version, workspace), values: [], hasUnknownVersion: true };
 }
 
 const chartOptions: readonly string[] = [
@@ -120,7 +120,7 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
   if (stringAt(reference.value, "kind") === "HelmRepository") {
     const url = stringAt(source?.value, "spec", "url") ?? refuseMissingSource(reference);
     const version = fieldAt(spec, "version");
-    const remote = remoteChart(chartSource(url, chart, version && String(version.value ?? "")), version ?? name, workspace);
+    const remote = toRemoteChart(toChartSource(url, chart, version && String(version.value ?? "")), version ?? name, workspace);
     return { ...common, chart: "", remote, values: files.map((inChart) => ({ inChart, optional })) };
   }
   const { folder, top, remote } = await openSourceFolder(spec, "chart", source, workspace);
@@ -130,7 +130,7 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
     return {
       ...common,
       chart: path.relative(top, folder),
-      remote: remoteChart(remote, fieldAt(source, "spec", "ref", "tag") ?? name, workspace),
+      remote: toRemoteChart(remote, fieldAt(source, "spec", "ref", "tag") ?? name, workspace),
       values,
     };
   }

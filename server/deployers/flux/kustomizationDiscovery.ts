@@ -10,7 +10,7 @@ import { appendItems, listComponents, setField } from "../kustomizationEdits.ts"
 import { fieldAt, isKind } from "../locatedFields.ts";
 import { setFields } from "../objectEdits.ts";
 import { hasKustomization, relocateFetched, walkFolder } from "../sourceFolders.ts";
-import { addPatchesAndImages, commonMetadataEdits } from "./postRender.ts";
+import { addPatchesAndImages, listCommonMetadataEdits } from "./postRender.ts";
 import { createIgnoreTest } from "./sourceIgnore.ts";
 import { findLocalFolder, findSource, mentionsFlux, openSourceFolder } from "./sources.ts";
 import { substituteVariables } from "./substitution.ts";
@@ -72,7 +72,7 @@ export const kustomizationDiscovery: Discovery = {
       scanManifests(folder, stringAt(source?.value, "spec", "ignore") ?? "", at, workspace);
     const built = await workspace.buildKustomization(folder, { at, edit, listResources, loadsOutsideRoot: true });
     const rendering = await substituteVariables(relocateFetched(built, folder, at), spec, deployer?.namespace, workspace);
-    const edits = commonMetadataEdits(spec);
+    const edits = listCommonMetadataEdits(spec);
     return { rendering: { ...rendering, objects: rendering.objects.map((one) => setFields(one, edits)) } };
   },
 };

@@ -3,7 +3,7 @@ import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { createGeneratedFile } from "../../render/kustomize/generatedFile.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
-import { fieldsAt, fieldsOf, inPlaceOf, type LocatedValue, mapOf } from "../../render/locatedValues.ts";
+import { assembleMap, fieldsOf, type LocatedValue, listFieldsAt, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { appendItems, mergeImage, mergeItems } from "../kustomizationEdits.ts";
@@ -16,10 +16,10 @@ export function addPatchesAndImages(fields: KustomizationFields, options: Locate
     value: printJson(part.value),
     node: part.node,
     key: part.key,
-    text: inPlaceOf(part),
+    text: locateGeneratedText(part),
   });
   const withPatchAsText = (entry: LocatedValue): LocatedValue =>
-    mapOf(new Map([...fieldsOf(entry)].map(([name, part]) => [name, name === "patch" ? asText(part) : part])), entry);
+    assembleMap(new Map([...fieldsOf(entry)].map(([name, part]) => [name, name === "patch" ? asText(part) : part])), entry);
   return new Map([
     ...fields,
     ...appendItems(fields, "patches", itemsAt(options, "patches")),
@@ -29,9 +29,9 @@ export function addPatchesAndImages(fields: KustomizationFields, options: Locate
   ]);
 }
 
-export function commonMetadataEdits(spec: LocatedValue): readonly FieldEdit[] {
+export function listCommonMetadataEdits(spec: LocatedValue): readonly FieldEdit[] {
   return ["labels", "annotations"].flatMap((name) =>
-    [...fieldsAt(spec, "commonMetadata", name)].map(([key, part]) => ({ path: ["metadata", name, key], part })),
+    [...listFieldsAt(spec, "commonMetadata", name)].map(([key, part]) => ({ path: ["metadata", name, key], part })),
   );
 }
 

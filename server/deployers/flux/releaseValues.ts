@@ -6,7 +6,7 @@ import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
-import { inlineValues, isEncrypted, parseSetName, setAsValues } from "../chartValues.ts";
+import { isEncrypted, parseSetName, readInlineValues, setAsValues } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseEmbedded } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
@@ -26,7 +26,7 @@ export async function readReleaseValues(
     if (keys.length > 0 && valueAt(spec.value, "values", ...keys) !== undefined)
       targeted.push({ unknown: `the targetPath ${target}`, paths: [keys] });
   }
-  return [...values, ...inlineValues(fieldAt(spec, "values"), workspace), ...targeted];
+  return [...values, ...readInlineValues(fieldAt(spec, "values"), workspace), ...targeted];
 }
 
 async function readReference(
@@ -46,10 +46,10 @@ async function readReference(
   if (data === undefined) refuseAt(reference, `the ConfigMap ${name} has no key ${key}`, "Correct valuesKey, or set optional: true");
   const text = String(data.value);
   if (isEncrypted(text)) return unknown;
-  if (target === undefined) return parseEmbedded(data).flatMap((part) => inlineValues(part, workspace));
+  if (target === undefined) return parseEmbedded(data).flatMap((part) => readInlineValues(part, workspace));
   const isLiteral = valueAt(reference.value, "literal") === true;
   const isQuoted = !isLiteral && /^(["']).*\1$/s.test(text);
   const part =
     !isLiteral && text.includes(",") ? undefined : setAsValues(target, isQuoted ? text.slice(1, -1) : text, data, isLiteral || isQuoted);
-  return part === undefined ? unknown : inlineValues(part, workspace);
+  return part === undefined ? unknown : readInlineValues(part, workspace);
 }

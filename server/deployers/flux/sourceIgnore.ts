@@ -1,8 +1,8 @@
 /** The files that source-controller leaves out of its artifact. Counterpart in Go: Flux's pkg/sourceignore. */
 import path from "node:path";
 import type { Glob } from "../../../shared/manifest/glob.ts";
-import { cached } from "../../common/maps.ts";
-import { foldersFrom, toSlashes } from "../../files/findFiles.ts";
+import { getOrCompute } from "../../common/maps.ts";
+import { listFolderAndAncestors, toSlashes } from "../../files/findFiles.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";
@@ -31,7 +31,7 @@ export function createIgnoreTest(
 ): (file: string) => Promise<boolean> {
   const byFolder = new Map<string, Promise<readonly IgnoreRule[]>>();
   const rulesIn = (folder: string): Promise<readonly IgnoreRule[]> =>
-    cached(byFolder, folder, async () => [
+    getOrCompute(byFolder, folder, async () => [
       ...(folder === top || folder === path.dirname(folder) ? [] : await rulesIn(path.dirname(folder))),
       ...parseRules((await workspace.readText(path.join(folder, ".sourceignore"), top)) ?? "", folder, at),
     ]);
@@ -46,7 +46,7 @@ export function createIgnoreTest(
 
 /** Unlike in Git, a later pattern can bring back a file whose folder is excluded. */
 function matches({ folder, glob, foldersOnly }: IgnoreRule, file: string): boolean {
-  const names = foldersFrom(path.relative(folder, file)).slice(foldersOnly ? 1 : 0, -1);
+  const names = listFolderAndAncestors(path.relative(folder, file)).slice(foldersOnly ? 1 : 0, -1);
   return names.some((name) => glob.test(toSlashes(name)));
 }
 

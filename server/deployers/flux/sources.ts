@@ -2,7 +2,7 @@
 import path from "node:path";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../files/declarations.ts";
-import { foldersFrom, isWithin } from "../../files/findFiles.ts";
+import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
 import { isSameRepository, joinWithin } from "../../files/repository.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
@@ -26,7 +26,7 @@ export async function findLocalFolder(written: Value | undefined, inSource: stri
   // An image or bucket is built from some repository. Only a path that names a folder here suggests that it is this one.
   const isOwn = name === "flux-system" || repository.remotes.some((remote) => isSameRepository(url ?? "", remote));
   // The repository's own image may be built from a subfolder, which then holds the declaring object too.
-  const roots = isOwn ? foldersFrom(repository.folder).filter((folder) => isWithin(folder, repository.top)) : [];
+  const roots = isOwn ? listFolderAndAncestors(repository.folder).filter((folder) => isWithin(folder, repository.top)) : [];
   for (const folder of [await repository.resolve(named), ...roots.reverse().map((root) => joinWithin(root, named))])
     if (folder !== undefined && (await repository.exists(folder))) return folder;
   return undefined;

@@ -3,11 +3,11 @@
  * Invariant: a variable is substituted only where its value is public and certain; otherwise its `${…}` stays.
  */
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { UnsetVariables } from "../../../shared/ownership/renderFacts.ts";
-import { sourceOfPart } from "../../render/kustomize/sources.ts";
-import { fieldsAt, type LocatedValue, textIn } from "../../render/locatedValues.ts";
-import { pointer, type RenderedObject, type Rendering, type Source } from "../../render/model.ts";
+import { toValueSource } from "../../render/kustomize/sources.ts";
+import { type LocatedValue, listFieldsAt, sliceLocatedText } from "../../render/locatedValues.ts";
+import { appendToPointer, type RenderedObject, type Rendering, type Source } from "../../render/model.ts";
 import { isEncrypted } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt } from "../locatedFields.ts";
@@ -61,10 +61,10 @@ async function loadVariables(postBuild: LocatedValue, namespace: string | undefi
       isOpen = true;
       continue;
     }
-    for (const [name, part] of [...fieldsAt(source, "data"), ...fieldsAt(source, "stringData")])
+    for (const [name, part] of [...listFieldsAt(source, "data"), ...listFieldsAt(source, "stringData")])
       known.set(name, kind === "ConfigMap" && !isEncrypted(String(part.value)) ? part : undefined);
   }
-  for (const [name, part] of fieldsAt(postBuild, "substitute")) known.set(name, part);
+  for (const [name, part] of listFieldsAt(postBuild, "substitute")) known.set(name, part);
   return { known, isOpen, left: maxSubstituted };
 }
 
@@ -79,7 +79,7 @@ function substituteIn(object: RenderedObject, variables: Variables): RenderedObj
     if (names.length > 0) unsetVariables.push({ names, keys });
     const found = substituteText(value, variables);
     if (found === undefined) return value;
-    const at = keys.reduce(pointer, "");
+    const at = keys.reduce(appendToPointer, "");
     const source = sources.get(at);
     if (found.source !== undefined) sources.set(at, { ...found.source, ...(source && { writtenBy: source }) });
     else if (source !== undefined) sources.set(at, { ...source, around: undefined });
@@ -112,14 +112,14 @@ function substituteText(text: string, variables: Variables): { readonly value: V
   let result = substituteInnermost(text.replaceAll("$$", escapedDollar));
   // A default may have variables of its own.
   for (let depth = 0; depth < maxDefaults && isCertain && result.includes("${"); depth++) result = substituteInnermost(result);
-  const value = isCertain && !result.includes("${") ? reread(text, result.replaceAll(escapedDollar, "$")) : undefined;
+  const value = isCertain && !result.includes("${") ? reparseValue(text, result.replaceAll(escapedDollar, "$")) : undefined;
   if (value === undefined) return undefined;
   const name = onlyVariable.exec(text)?.[1] ?? "";
   const part = known.get(name);
   if (part === undefined || part.value !== result) return { value };
-  const inside = textIn(part, 0, result.length);
+  const inside = sliceLocatedText(part, 0, result.length);
   const isText = typeof value === "string";
-  return { value, source: sourceOfPart({ ...inside, value, text: { ...inside.text, isText } }, value) };
+  return { value, source: toValueSource({ ...inside, value, text: { ...inside.text, isText } }, value) };
 }
 
 const maxDefaults = 8;
@@ -128,10 +128,10 @@ const onlyVariable = /^\$\{([A-Za-z_]\w*)(?::?[=-].*)?\}$/s;
 const variable = /\$\{([A-Za-z_]\w*)(?::?[=-]([^${}]*))?\}/g;
 
 /** Variables are substituted in a YAML text, which is read once more: a plain `3` becomes a number. Undefined where it becomes a map or a list. */
-function reread(before: string, after: string): Value | undefined {
+function reparseValue(before: string, after: string): Value | undefined {
   const isPlain = /^[\w$/.]/.test(before) && !/[\n]|: | #|[:\s]$/.test(before);
   // A block may hold any text. In quotes a value must not bring quotes of its own.
   if (!isPlain) return before.includes("\n") || after.split("'").length === before.split("'").length ? after : undefined;
-  const value = valueAt(documentsAsKubectl(`value: ${after}`).documents[0], "value");
+  const value = valueAt(readDocumentsAsKubectl(`value: ${after}`).documents[0], "value");
   return value === undefined || isMap(value) || isList(value) ? undefined : value;
 }

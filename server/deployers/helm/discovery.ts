@@ -1,7 +1,7 @@
 /** Finds the releases that the Helm command installs. No object declares them: they come from `.field-ownership.yaml` or from flags. */
 import path from "node:path";
 import type { Files } from "../../files/files.ts";
-import { foldersFrom } from "../../files/findFiles.ts";
+import { listFolderAndAncestors } from "../../files/findFiles.ts";
 import { type ApplyUnit, type ReleaseRequest, relativeName, startOf } from "../applyUnit.ts";
 import { toRelease } from "./configuredRelease.ts";
 
@@ -26,7 +26,9 @@ export function findConfiguredUnits(file: string, files: Files): readonly ApplyU
 export function findUnreleasedChart(file: string, files: Files): readonly ApplyUnit[] {
   const { kind } = files.roleOf(file);
   if (kind !== "chart" && kind !== "values" && kind !== "template") return [];
-  const chart = path.dirname((kind === "template" && foldersFrom(file).find((folder) => path.basename(folder) === "templates")) || file);
+  const chart = path.dirname(
+    (kind === "template" && listFolderAndAncestors(file).find((folder) => path.basename(folder) === "templates")) || file,
+  );
   const name = relativeName(chart, files.reach().repositoryRoots);
   const source = {
     kind: "unavailable",

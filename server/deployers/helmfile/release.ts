@@ -6,7 +6,15 @@ import type { Declaration } from "../../files/declarations.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
-import { chartSource, inlineValues, ociChartSource, parseSetName, remoteChart, setParameter, unknownStrings } from "../chartValues.ts";
+import {
+  findUnknownStrings,
+  parseSetName,
+  readInlineValues,
+  setParameter,
+  toChartSource,
+  toOciChartSource,
+  toRemoteChart,
+} from "../chartValues.ts";
 import type { DeployedRendering, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseObjects } from "../locatedFields.ts";
 import { findStrings, markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
@@ -113,7 +121,7 @@ async function locateChart(
   if (folder !== undefined) return { chart: folder };
   const versionAt = fieldAt(entry, "version");
   const version = versionAt && String(versionAt.value ?? "");
-  if (chart.startsWith("oci://")) return { chart: "", remote: remoteChart(ociChartSource(chart, version), versionAt ?? at, workspace) };
+  if (chart.startsWith("oci://")) return { chart: "", remote: toRemoteChart(toOciChartSource(chart, version), versionAt ?? at, workspace) };
   const [, alias, name = ""] = /^(\w[\w.-]*)\/([\w./-]+)$/.exec(chart) ?? [];
   if (alias === undefined)
     refuseAt(
@@ -125,8 +133,8 @@ async function locateChart(
   const url = stringAt(repository, "url") ?? alias;
   const locked = state.locked.filter((one) => stringAt(one, "name") === name).map((one) => stringAt(one, "version"));
   const pinned = locked.length === 1 && !/^v?\d+\.\d+\.\d+(?:$|[-+])/.test(version ?? "") ? locked[0] : version;
-  const source = valueAt(repository, "oci") === true ? ociChartSource(`oci://${url}/${name}`, pinned) : chartSource(url, name, pinned);
-  return { chart: "", remote: remoteChart(source, versionAt ?? at, workspace) };
+  const source = valueAt(repository, "oci") === true ? toOciChartSource(`oci://${url}/${name}`, pinned) : toChartSource(url, name, pinned);
+  return { chart: "", remote: toRemoteChart(source, versionAt ?? at, workspace) };
 }
 
 async function readValues(
@@ -136,7 +144,7 @@ async function readValues(
   workspace: UnitWorkspace,
 ): Promise<readonly ValuesSource[]> {
   if (typeof entry.value !== "string")
-    return [...inlineValues(entry, workspace), ...unknownStrings(entry.value, referenceOrigin, isReference)];
+    return [...readInlineValues(entry, workspace), ...findUnknownStrings(entry.value, referenceOrigin, isReference)];
   const name = expandReleaseFields(entry.value, release);
   if (/[*?[]|:\/\/|::/.test(name)) refuseAt(entry, "only helmfile resolves patterns and addresses of values files", buildFirst);
   const file = path.resolve(state.folder, name);
@@ -147,7 +155,7 @@ async function readValues(
   }
   return [
     file,
-    ...(isReference(text) ? parseObjects(file, text).flatMap(({ value }) => unknownStrings(value, referenceOrigin, isReference)) : []),
+    ...(isReference(text) ? parseObjects(file, text).flatMap(({ value }) => findUnknownStrings(value, referenceOrigin, isReference)) : []),
   ];
 }
 

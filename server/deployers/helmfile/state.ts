@@ -3,7 +3,7 @@ import path from "node:path";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../files/declarations.ts";
 import { isWithin } from "../../files/findFiles.ts";
-import { type LocatedValue, placeOf } from "../../render/locatedValues.ts";
+import { type LocatedValue, locateValue } from "../../render/locatedValues.ts";
 import { refuseAt, toRefusal } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { itemsAt, mergeLocated, parseObjects } from "../locatedFields.ts";
@@ -23,7 +23,7 @@ export interface HelmfileState {
 }
 
 export async function readState(document: LocatedValue, workspace: UnitWorkspace): Promise<HelmfileState> {
-  const { file, value } = placeOf(document);
+  const { file, value } = locateValue(document);
   const { top } = workspace.repository;
   const text = workspace.textOf(document);
   const builtFrom = [...text.slice(0, value.start).matchAll(/^# {2}Source: (.*)$/gm)].at(-1)?.[1];

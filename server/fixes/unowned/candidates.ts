@@ -9,11 +9,11 @@ import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/path
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type FieldSet, has, hasAtOrBelow, setOfAll, union } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
-import { defaultAt, withDefaults } from "../../../shared/ownership/defaults.ts";
-import { exportLeftovers } from "../../../shared/ownership/exportLeftovers.ts";
-import { knownManager, mayApply, writesWholeObjects } from "../../../shared/ownership/managers.ts";
-import { isOwnEntry, lastAppliedObject, mergeKind } from "../../../shared/ownership/owners.ts";
-import { stringDataAsData } from "../../../shared/ownership/secrets.ts";
+import { findDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
+import { findServerSetFields } from "../../../shared/ownership/exportLeftovers.ts";
+import { findKnownManager, mayApply, writesWholeObjects } from "../../../shared/ownership/managers.ts";
+import { isOwnEntry, mergeKind, readLastAppliedObject } from "../../../shared/ownership/owners.ts";
+import { renameStringData } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { resolve } from "../../../shared/schema/resolve.ts";
 import { type Part, partsOf, valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -38,12 +38,12 @@ export function isExport({ object }: Snapshot): boolean {
 export function isUsersEntry(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
   if (entry.subresource !== "") return false;
   if (isOwnEntry(snapshot, entry) || writesWholeObjects(entry.manager) || has(entry.fields, lastAppliedPath)) return true;
-  return knownManager(entry)?.kind === "nobody" || (!snapshot.applier.decided && mayApply(entry.manager));
+  return findKnownManager(entry)?.kind === "nobody" || (!snapshot.applier.decided && mayApply(entry.manager));
 }
 
 /** What the last client-side apply or Helm release sent, if that is known. */
 export function findLastSent({ live, released }: Snapshot): Value | undefined {
-  return released ?? ("live" in live ? lastAppliedObject(live.live) : undefined);
+  return released ?? ("live" in live ? readLastAppliedObject(live.live) : undefined);
 }
 
 interface Walk {
@@ -66,9 +66,9 @@ export function findCandidates(snapshot: Snapshot): readonly Candidate[] {
     live: "live" in live ? live.live.object : undefined,
     // The server stores stringData as data, but records its owner under the name that was sent.
     entries: entries.map((entry) =>
-      object.kind === "Secret" ? { ...entry, fields: union(entry.fields, stringDataAsData(entry.fields)) } : entry,
+      object.kind === "Secret" ? { ...entry, fields: union(entry.fields, renameStringData(entry.fields)) } : entry,
     ),
-    serverSet: setOfAll([...exportLeftovers(snapshot), ...deletionFields]),
+    serverSet: setOfAll([...findServerSetFields(snapshot), ...deletionFields]),
   };
   return visitChildren(walk, [], { value: object.value, type: kind.type });
 }
@@ -97,7 +97,7 @@ function visit(walk: Walk, path: FieldPath, node: Node): readonly Candidate[] {
   const { value } = node;
   const owners = walk.entries.filter(({ fields }) => hasAtOrBelow(fields, path));
   const isOwn = owners.some((entry) => isUsersEntry(walk.snapshot, entry));
-  if (!isLeaf(node) && (isOwn || !goesAsOne(walk, path, node, owners))) return visitChildren(walk, path, node);
+  if (!isLeaf(node) && (isOwn || !isRemovedWhole(walk, path, node, owners))) return visitChildren(walk, path, node);
   if (isOwn) return [];
   if (owners.length > 0) return [{ path, value, cause: "otherManager", owners }];
   if (!walk.isExport || isEdited(walk, path, value)) return [];
@@ -118,7 +118,7 @@ function isLeaf(node: Node): boolean {
 }
 
 /** A list item or a struct, such as a probe, is removed whole: half of it would be invalid or mean something else. */
-function goesAsOne(walk: Walk, path: FieldPath, node: Node, owners: readonly ManagedFieldsEntry[]): boolean {
+function isRemovedWhole(walk: Walk, path: FieldPath, node: Node, owners: readonly ManagedFieldsEntry[]): boolean {
   if (hasAtOrBelow(walk.serverSet, path) || addsField(walk, path, node)) return false;
   if (path.at(-1)?.kind === "key") return walk.entries.length > 0;
   const isStruct = node.type !== undefined && (resolve(node.type)?.map?.fields.size ?? 0) > 0;
@@ -142,7 +142,7 @@ function findDefaults(walk: Walk, parent: FieldPath, map: ValueMap): readonly st
   let rest = map;
   for (const [key, value] of map) {
     const path = [...parent, field(key)];
-    const mayBeDefault = typeof defaultAt(snapshot, path, map) !== "string" || (isMap(value) && value.size === 0);
+    const mayBeDefault = typeof findDefault(snapshot, path, map) !== "string" || (isMap(value) && value.size === 0);
     if (!mayBeDefault || wasSent(walk, path) || isEdited(walk, path, value)) continue;
     const without = new Map([...rest].filter(([other]) => other !== key));
     // An emptied map would be removed too, and an absent map gets no defaults.

@@ -1,8 +1,8 @@
-import { listed } from "../../../shared/ownership/words.ts";
+import { formatList } from "../../../shared/ownership/words.ts";
 import type { UnownedField } from "./unownedFields.ts";
 
 /** What objects that are created from the file would lack once the ticked fields are gone. */
 export function describeNewCluster(fields: readonly Pick<UnownedField, "state" | "lack">[]): string {
   const lacks = new Set(fields.flatMap(({ state, lack }) => (state === "ticked" ? (lack ?? []) : [])));
-  return `A new cluster would lack ${lacks.size === 0 ? "nothing" : listed([...lacks], 8)}`;
+  return `A new cluster would lack ${lacks.size === 0 ? "nothing" : formatList([...lacks], 8)}`;
 }

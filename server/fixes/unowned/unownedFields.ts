@@ -7,15 +7,15 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
-import { defaultInPlace, withDefaults } from "../../../shared/ownership/defaults.ts";
-import { objectAfter } from "../../../shared/ownership/droppedFields.ts";
+import { findDefaultOfLiveField, withDefaults } from "../../../shared/ownership/defaults.ts";
+import { predictObjectAfter } from "../../../shared/ownership/droppedFields.ts";
 import { isFilledAnyway } from "../../../shared/ownership/injectedFields.ts";
-import { isManualClient, knownManager } from "../../../shared/ownership/managers.ts";
+import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { withoutFields } from "../../../shared/ownership/predict.ts";
 import { currentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRequired } from "../../../shared/ownership/withoutField.ts";
-import { shortPath, shortValue, whoSet } from "../../../shared/ownership/words.ts";
+import { nameOwners, shortenPath, shortenValue } from "../../../shared/ownership/words.ts";
 import { type Part, partsOf, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { breaksCreation } from "../simulate.ts";
 import { type Candidate, findCandidates, findLastSent, isAtomic, isExport, isUsersEntry } from "./candidates.ts";
@@ -43,7 +43,7 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
   return candidates.map((candidate) => {
     const { path, cause, owners } = candidate;
     const objection = locks.get(path) ?? changes.get(path) ?? risks.get(candidate);
-    const setBy = owners.length === 0 ? undefined : `set by ${whoSet(snapshot, owners)}`;
+    const setBy = owners.length === 0 ? undefined : `set by ${nameOwners(snapshot, owners)}`;
     return {
       path,
       cause,
@@ -61,16 +61,16 @@ function assessRisk(snapshot: Snapshot, candidate: Candidate): string | undefine
   if (cause === "noManager") return "no manager owns it, but it is not a known default";
   if (live.state !== "live" || !carriesIntent(snapshot, candidate)) return undefined;
   const isWhole = containsAtomic({ value, type: typeAtPath(kind.type, path) });
-  if (!isWhole && owners.every((owner) => knownManager(owner)?.kind === "autoscaler")) return undefined;
+  if (!isWhole && owners.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
   if (!live.live.managedFields.some((entry) => isUsersEntry(snapshot, entry))) {
-    const areControllers = owners.every((owner) => ["controller", "injector"].includes(knownManager(owner)?.kind ?? ""));
+    const areControllers = owners.every((owner) => ["controller", "injector"].includes(findKnownManager(owner)?.kind ?? ""));
     if (isExport(snapshot) || !areControllers) return "this file owns nothing in the cluster yet";
   }
   if (isExport(snapshot)) {
     if (!equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null)) return "the file has a different value";
     if (wasAddedByOwner(snapshot, candidate)) return undefined;
   }
-  if (owners.some((owner) => isManualClient(owner.manager) || knownManager(owner)?.kind === "hand"))
+  if (owners.some((owner) => isManualClient(owner.manager) || findKnownManager(owner)?.kind === "hand"))
     return "may be your own field, changed in the cluster";
   return isWhole && path.at(-1)?.kind === "field" ? "owned as a whole, so your own entries would go too" : undefined;
 }
@@ -105,13 +105,14 @@ const maxTrials = 100;
 function findLocks(snapshot: Snapshot, candidates: readonly Candidate[], safe: readonly Candidate[]): ReadonlyMap<FieldPath, string> {
   const { object, kind } = snapshot;
   const required = "the object cannot be created without it";
-  const { refused } = dropFields(object, pathsOf(candidates), kind.type);
+  const { refused } = dropFields(object, listPaths(candidates), kind.type);
   const locks = new Map(refused.map(({ path, reason }) => [path, reason]));
   const content = new Set([...safe, ...candidates].filter((candidate) => carriesIntent(snapshot, candidate)));
   for (const { path } of content) if (isRequired(object, path)) locks.set(path, required);
   const removable = (some: Iterable<Candidate>): readonly Candidate[] =>
     [...some].filter((one) => content.has(one) && !locks.has(one.path));
-  const breaks = (removed: readonly Candidate[]): boolean => removed.length > 0 && breaksCreation(snapshot, without(snapshot, removed));
+  const breaks = (removed: readonly Candidate[]): boolean =>
+    removed.length > 0 && breaksCreation(snapshot, removeFromSnapshot(snapshot, removed));
   if (!breaks(removable(safe)) && !breaks(removable(content))) return locks;
   const removed: Candidate[] = [];
   for (const [trial, candidate] of removable(content).entries()) {
@@ -126,7 +127,7 @@ function findLocks(snapshot: Snapshot, candidates: readonly Candidate[], safe: r
 function findLiveChanges(snapshot: Snapshot, candidates: readonly Candidate[]): ReadonlyMap<FieldPath, string> {
   const { applier, kind, live, released } = snapshot;
   const changes = new Map<FieldPath, string>();
-  const [before, applied] = [currentObject(live), objectAfter(without(snapshot, candidates))];
+  const [before, applied] = [currentObject(live), predictObjectAfter(removeFromSnapshot(snapshot, candidates))];
   if (before === undefined || applied === undefined) return changes;
   const after = withDefaults(snapshot, [], applied, before).value;
   const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExport(snapshot);
@@ -134,23 +135,23 @@ function findLiveChanges(snapshot: Snapshot, candidates: readonly Candidate[]): 
     const [old, next] = [before, after].map((object) => valueAtPath(object, path, kind.type));
     if (cause === "serverSet" || old === undefined) continue;
     if (next === undefined) changes.set(path, "without it the next apply deletes it from the cluster");
-    else if (!equalValues(old, next)) changes.set(path, `without it the next apply resets it to ${shortValue(next, 20)}`);
+    else if (!equalValues(old, next)) changes.set(path, `without it the next apply resets it to ${shortenValue(next, 20)}`);
     else if (isReleaseUnknown) changes.set(path, "without it Helm 3 resets it, if the last release set it");
   }
   return changes;
 }
 
-function without(snapshot: Snapshot, removed: readonly Candidate[]): Snapshot {
+function removeFromSnapshot(snapshot: Snapshot, removed: readonly Candidate[]): Snapshot {
   const { object, kind } = snapshot;
-  return { ...snapshot, object: { ...object, value: withoutFields(object.value, pathsOf(removed), kind.type) } };
+  return { ...snapshot, object: { ...object, value: withoutFields(object.value, listPaths(removed), kind.type) } };
 }
 
-function pathsOf(candidates: readonly Candidate[]): readonly FieldPath[] {
+function listPaths(candidates: readonly Candidate[]): readonly FieldPath[] {
   return candidates.map(({ path }) => path);
 }
 
 function describeLack(snapshot: Snapshot, candidate: Candidate): string | undefined {
   if (!carriesIntent(snapshot, candidate)) return undefined;
-  const fallback = defaultInPlace(snapshot, candidate.path);
-  return `${shortPath(candidate.path)}${typeof fallback === "string" ? "" : ` (defaults to ${shortValue(fallback.value, 20)})`}`;
+  const fallback = findDefaultOfLiveField(snapshot, candidate.path);
+  return `${shortenPath(candidate.path)}${typeof fallback === "string" ? "" : ` (defaults to ${shortenValue(fallback.value, 20)})`}`;
 }

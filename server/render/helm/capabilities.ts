@@ -1,6 +1,6 @@
 /** Makes `helm template` answer `.Capabilities` as the target cluster would. */
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { bundledKind, bundledVersion } from "../../../shared/schema/bundled.ts";
+import { bundledVersion, findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Capabilities } from "../../cluster/ports.ts";
 import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, textOf } from "./chartFiles.ts";
@@ -28,7 +28,7 @@ export async function resolveCapabilities(
 /** Where the cluster is unknown, the best guess is the bundled version with its built-in kinds. */
 export function createCapabilityFlags({ capabilities, templates }: HelmInputs): readonly string[] {
   const isBuiltIn = (name: string): boolean =>
-    bundledKind(name.slice(0, name.lastIndexOf("/")), name.slice(name.lastIndexOf("/") + 1)) !== undefined;
+    findBundledKind(name.slice(0, name.lastIndexOf("/")), name.slice(name.lastIndexOf("/") + 1)) !== undefined;
   const names =
     capabilities.apiVersions ??
     [...templates.values()]

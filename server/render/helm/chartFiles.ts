@@ -7,10 +7,10 @@ import path from "node:path";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin } from "../../files/findFiles.ts";
-import { codeOf, inTime, readRegularFile } from "../../files/regularFile.ts";
+import { getErrorCode, readRegularFile, withDiskTimeout } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import { readArchive, writeArchive } from "../../sources/archive.ts";
-import { unreadWords } from "../kustomize/inputFiles.ts";
+import { describeReadError } from "../kustomize/inputFiles.ts";
 import { type Refusal, Refused } from "../model.ts";
 
 export interface ChartFile {
@@ -115,13 +115,13 @@ export function packSubcharts(files: ReadonlyMap<string, string | Buffer>): Read
 }
 
 async function assertInside(file: string, root: string): Promise<void> {
-  const realRoot = await inTime(() => realpath(root)).catch(() => root);
+  const realRoot = await withDiskTimeout(() => realpath(root)).catch(() => root);
   if (!isWithin(await access(file, () => realpath(file)), realRoot)) refuse("outside", file, "lies outside of the repository");
 }
 
 function access<T>(file: string, operation: () => Promise<T>): Promise<T> {
-  return inTime(operation).catch((error: unknown) =>
-    refuse("broken", file, codeOf(error) === "ENOTFILE" ? "is not a regular file" : unreadWords(error)),
+  return withDiskTimeout(operation).catch((error: unknown) =>
+    refuse("broken", file, getErrorCode(error) === "ENOTFILE" ? "is not a regular file" : describeReadError(error)),
   );
 }
 

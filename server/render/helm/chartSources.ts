@@ -1,9 +1,9 @@
 /** Compares an object from the plain run with the same object from the traced runs, to find the source of each field. */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { sourceOfPart } from "../kustomize/sources.ts";
-import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
-import { pointer, type Source } from "../model.ts";
+import { toValueSource } from "../kustomize/sources.ts";
+import { fieldsOf, type LocatedValue, listItems } from "../locatedValues.ts";
+import { appendToPointer, type Source } from "../model.ts";
 import type { Locator } from "./locator.ts";
 import type { LineSentinels, TemplateLine } from "./templateLines.ts";
 import type { ValueSearch } from "./valueSearch.ts";
@@ -108,7 +108,7 @@ function listFields({ at, value, withLine, withValues }: Field): readonly Field[
     const fields = withLine && fieldsOf(withLine);
     const maps = withValues.filter(isMap);
     return [...value].map(([name, child]) => ({
-      at: pointer(at, name),
+      at: appendToPointer(at, name),
       name,
       value: child,
       withLine: fields?.get(name),
@@ -116,7 +116,7 @@ function listFields({ at, value, withLine, withValues }: Field): readonly Field[
     }));
   }
   if (!isList(value)) return [];
-  const items = withLine && itemsOf(withLine);
+  const items = withLine && listItems(withLine);
   const lists = withValues.filter(isList).filter(({ length }) => length === value.length);
   return value.map((child, index) => ({
     at: `${at}/${index}`,
@@ -128,7 +128,7 @@ function listFields({ at, value, withLine, withValues }: Field): readonly Field[
 }
 
 function asFound(written: WrittenValue | undefined, rendered: Value): FoundValue | undefined {
-  return written && { written, around: sourceOfPart(written.part, rendered).around };
+  return written && { written, around: toValueSource(written.part, rendered).around };
 }
 
 function isCollection(value: Value): boolean {

@@ -1,6 +1,6 @@
 /** What Chart.yaml and Chart.lock declare. */
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
+import { fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { type ChartFile, type ChartFiles, textOf } from "./chartFiles.ts";
 import type { Declaration } from "./release.ts";
 import { parseFile } from "./yaml.ts";
@@ -32,7 +32,7 @@ export function readMetadata(files: ChartFiles, folder: string): ChartMetadata |
   const locked = listAt((lock && parseFile(lock)[0]?.value) ?? null, "dependencies");
   const items = parseFile(list)
     .flatMap((root) => fieldsOf(root).get("dependencies") ?? [])
-    .flatMap(itemsOf);
+    .flatMap(listItems);
   const dependencies = items.map((item, index): Dependency => {
     const [name, version] = [readField(item.value, "name"), readField(item.value, "version")];
     const entry = [locked[index] ?? null, ...locked].find((one) => stringAt(one, "name") === name);
@@ -60,6 +60,6 @@ function readField(value: Value, key: string): string {
 }
 
 function declare(file: ChartFile, part: LocatedValue | undefined): Declaration {
-  const location = part && placeOf(part);
+  const location = part && locateValue(part);
   return { file: file.file, text: textOf(file), range: location?.key ?? location?.value ?? { start: 0, end: 0 } };
 }

@@ -5,7 +5,7 @@
 import path from "node:path";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { documentsIn, fieldsAt, type LocatedValue, placeOf, wholeFile } from "../locatedValues.ts";
+import { type LocatedValue, listFieldsAt, locateValue, locateWholeFile, parseLocatedDocuments } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import type { Release } from "./release.ts";
 
@@ -46,7 +46,7 @@ export function createDisablingValueFinder(
     const isFlag = release.flags.some((flag) => flag.includes(`${keys.join(".")}=`));
     const isOverride = isFlag || override !== undefined;
     if (found === undefined || (needs === undefined || isFlag ? !isOverride : isTruthy(found.value) === needs)) return undefined;
-    const { file, key, value } = placeOf(found);
+    const { file, key, value } = locateValue(found);
     return { file, range: key ?? value, isOverride };
   }
 
@@ -125,14 +125,14 @@ function readSubchartGuards(files: Texts, chart: string): readonly Guard[] {
 }
 
 function findValue(layers: readonly LocatedValue[], keys: readonly string[]): LocatedValue | undefined {
-  return layers.flatMap((layer) => fieldsAt(layer, ...keys.slice(0, -1)).get(keys.at(-1) ?? "") ?? []).at(-1);
+  return layers.flatMap((layer) => listFieldsAt(layer, ...keys.slice(0, -1)).get(keys.at(-1) ?? "") ?? []).at(-1);
 }
 
 /** A file that is being typed may not parse; it has no values then. */
 function readYaml(files: Texts, file: string): readonly LocatedValue[] {
   const text = files.get(file) ?? "";
   try {
-    return documentsIn(text, wholeFile(file, text));
+    return parseLocatedDocuments(text, locateWholeFile(file, text));
   } catch (error) {
     if (error instanceof Refused) return [];
     throw error;

@@ -1,6 +1,6 @@
 /** Turns Helm's errors into messages about the user's files. */
 import path from "node:path";
-import { lineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { Refused } from "../model.ts";
 import { findTemplate } from "./chart.ts";
 import { textOf } from "./chartFiles.ts";
@@ -59,7 +59,7 @@ function locateFailure(stderr: string, { chart, layers }: HelmInputs): Omit<Decl
   const template = named && findTemplate(chart, named.printed);
   const file = template && chart.files.get(template.name);
   if (named === undefined || file === undefined || template?.scope.isReadOnly) return (template?.scope ?? chart).declaredAt;
-  const lines = lineIndex(textOf(file));
+  const lines = createLineIndex(textOf(file));
   const start = lines.offsetAt({ line: named.line - 1, column: 0 });
   return { file: file.file, range: { start, end: start + lines.lineText(named.line - 1).length } };
 }

@@ -1,6 +1,6 @@
 /** Turns template lines and values into sources. What is written in a packed or fetched chart is located at the line that declares it. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { sourceOfPart } from "../kustomize/sources.ts";
+import { toValueSource } from "../kustomize/sources.ts";
 import type { Source } from "../model.ts";
 import { type ChartScope, findScopes, findTemplate } from "./chart.ts";
 import { type ChartFile, textOf } from "./chartFiles.ts";
@@ -48,7 +48,7 @@ export function createLocator({ chart }: HelmInputs): (template: string) => Loca
         const owner = chart.scopes.find((one) => one.folder === own?.folder && startsWith(scope?.valuesPath ?? [], one.valuesPath)) ?? own;
         const path = qualifyKeys(owner, listKeys(written));
         return {
-          ...(owner?.isReadOnly ? locateDeclaration(owner.declaredAt) : { ...sourceOfPart(written.part, rendered), around }),
+          ...(owner?.isReadOnly ? locateDeclaration(owner.declaredAt) : { ...toValueSource(written.part, rendered), around }),
           ...relate(line),
           ...(!path.includes("") && { chartValue: { path, around, isDefault: owner !== undefined } }),
         };

@@ -5,8 +5,8 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { UnknownInput } from "../../../shared/ownership/renderFacts.ts";
-import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
-import { pointer, type RenderedObject } from "../model.ts";
+import { fieldsOf, type LocatedValue, listItems } from "../locatedValues.ts";
+import { appendToPointer, type RenderedObject } from "../model.ts";
 import { findTemplate } from "./chart.ts";
 import { textOf } from "./chartFiles.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
@@ -80,7 +80,9 @@ function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<U
   if (stringAt(object, "kind") !== "Secret") return [];
   return ["data", "stringData"].flatMap((section) =>
     [...([valueAt(object, section)].find(isMap) ?? [])].flatMap(([key, value]) =>
-      fields.includes(pointer(`/${section}`, key)) ? { key, isGenerated: value === unknownValue || value === btoa(unknownValue) } : [],
+      fields.includes(appendToPointer(`/${section}`, key))
+        ? { key, isGenerated: value === unknownValue || value === btoa(unknownValue) }
+        : [],
     ),
   );
 }
@@ -113,10 +115,10 @@ function compareRuns(object: Value, twin: HelmObject, found: readonly Dependents
     const isCommented = at !== "" && collect(readLineEnd(twin.text, other), at);
     if (isMap(value) && isMap(other.value)) {
       const fields = fieldsOf(other);
-      return new Map([...value].map(([key, child]) => [key, visit(child, fields.get(key), pointer(at, key))]));
+      return new Map([...value].map(([key, child]) => [key, visit(child, fields.get(key), appendToPointer(at, key))]));
     }
     if (isList(value) && isList(other.value)) {
-      const items = itemsOf(other);
+      const items = listItems(other);
       return value.map((item, index) => visit(item, items[index], `${at}/${index}`));
     }
     if (equalValues(value, other.value) || collect(String(other.value), at)) return value;

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createLruCache, type LruCache } from "../../common/lruCache.ts";
-import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
+import { fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { Refused, type RenderedObject, type Rendering } from "../model.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
@@ -128,5 +128,5 @@ function digestInputs({ release, chart, layers, capabilities }: HelmInputs): str
 }
 
 function listPositions(part: LocatedValue): readonly unknown[] {
-  return [placeOf(part), ...[...fieldsOf(part).values(), ...itemsOf(part)].map(listPositions)];
+  return [locateValue(part), ...[...fieldsOf(part).values(), ...listItems(part)].map(listPositions)];
 }

@@ -6,7 +6,7 @@
 import { groupBy } from "../../common/groupBy.ts";
 import { findTool } from "../../files/findTool.ts";
 import { writeArchive } from "../../sources/archive.ts";
-import { type IsolationOptions, inPrivateFolder, runIsolated, whatHappened } from "../runIsolated.ts";
+import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 import { createCapabilityFlags, hideUnservedVersions } from "./capabilities.ts";
 import { packSubcharts, textOf } from "./chartFiles.ts";
 import type { HelmInputs, HelmResult, RunChanges } from "./model.ts";
@@ -21,10 +21,10 @@ export async function runHelm(inputs: HelmInputs, changes: RunChanges, options: 
   if ("problem" in tool) return { stderr: "", notRun: tool.problem };
   const args = createArguments(inputs, changes);
   const input = changes.values?.get(stdinLayer) ?? inputs.layers.find(({ name }) => name === stdinLayer)?.content;
-  const result = await inPrivateFolder(createCopies(inputs, changes), (folder) => runIsolated(tool, args, folder, { ...options, input }));
+  const result = await withPrivateFolder(createCopies(inputs, changes), (folder) => runIsolated(tool, args, folder, { ...options, input }));
   signal?.throwIfAborted();
   if ("unusable" in result) return { stderr: "", notRun: result.unusable };
-  if (result.failure !== undefined) return { stderr: "", notRun: `helm ${whatHappened(result.failure, maxMs)}` };
+  if (result.failure !== undefined) return { stderr: "", notRun: `helm ${describeProgramFailure(result.failure, maxMs)}` };
   return result.exitCode === 0 ? { output: result.output.toString("utf8") } : { stderr: result.stderr };
 }
 

@@ -5,7 +5,7 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
-import { pointer, type Rendering } from "../model.ts";
+import { appendToPointer, type Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
 import type { ProbedObject } from "./probe.ts";
 import type { Release } from "./release.ts";
@@ -67,7 +67,7 @@ export function hideStoredValues(objects: readonly ProbedObject[], layers: reado
   return objects.map((object) => {
     const fields: string[] = [];
     function visit(value: Value, at: string): Value {
-      if (isMap(value)) return new Map([...value].map(([key, child]) => [key, visit(child, pointer(at, key))]));
+      if (isMap(value)) return new Map([...value].map(([key, child]) => [key, visit(child, appendToPointer(at, key))]));
       if (isList(value)) return value.map((item, index) => visit(item, `${at}/${index}`));
       if (!listTexts(value).some(revealsSecret)) return value;
       fields.push(at);

@@ -1,7 +1,7 @@
 /** Finds the value behind a field that no sentinel reached, such as a boolean or a loop count, by the names in its template line. */
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import { itemsOf } from "../locatedValues.ts";
+import { listItems } from "../locatedValues.ts";
 import type { ChartScope } from "./chart.ts";
 import { type ChartFile, textOf } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
@@ -122,5 +122,5 @@ function readConditionsBefore(template: ChartFile, offset: number): readonly str
 function listScalars(holder: WrittenValue): readonly WrittenValue[] {
   const { part, layer } = holder;
   if (isMap(part.value)) return [...listChildren(holder).values()].flatMap(listScalars);
-  return isList(part.value) ? itemsOf(part).flatMap((item) => listScalars({ part: item, name: "", holder, layer })) : [holder];
+  return isList(part.value) ? listItems(part).flatMap((item) => listScalars({ part: item, name: "", holder, layer })) : [holder];
 }

@@ -5,7 +5,7 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { itemsOf } from "../locatedValues.ts";
+import { listItems } from "../locatedValues.ts";
 import type { Source } from "../model.ts";
 import { listChildren, listRoots, type ValuesLayer, type WrittenValue } from "./values.ts";
 
@@ -51,7 +51,7 @@ export function createValueSentinels(): ValueSentinels {
       const before = strings.length + numbers.length;
       const visit = (written: WrittenValue): Value => {
         const { value } = written.part;
-        if (isList(value)) return itemsOf(written.part).map((part) => visit({ part, name: "", holder: written, layer }));
+        if (isList(value)) return listItems(written.part).map((part) => visit({ part, name: "", holder: written, layer }));
         if (isMap(value)) return new Map([...listChildren(written)].map(([key, child]) => [key, visit(child)]));
         return select(written) ? createSentinel(written) : value;
       };

@@ -1,6 +1,6 @@
 /** Lets Helm validate values against values.schema.json without following the schema's references to other files or hosts. */
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { placeOf } from "../locatedValues.ts";
+import { locateValue } from "../locatedValues.ts";
 import type { Rendering } from "../model.ts";
 import type { ChartFile } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
@@ -61,7 +61,7 @@ export function parseViolations(stderr: string, { chart, layers }: HelmInputs): 
     const keys = [...prefix, ...inChart.filter((key) => key !== "(root)"), ...(extra === undefined ? [] : [extra])];
     const editable = layers.filter(({ scope }) => scope?.isReadOnly !== true);
     const nearest = keys.flatMap((_, index) => findValue(editable, keys.slice(0, index + 1)) ?? []).at(-1);
-    const location = nearest === undefined || nearest.layer.storedIn ? undefined : placeOf(nearest.part);
+    const location = nearest === undefined || nearest.layer.storedIn ? undefined : locateValue(nearest.part);
     const { file, range } = location === undefined ? chart.declaredAt : { file: location.file, range: location.key ?? location.value };
     const subject = keys.length === 0 ? "the values" : keys.join(".");
     return {

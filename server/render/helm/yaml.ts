@@ -6,7 +6,7 @@ import { memoize } from "../../../shared/ownership/memoize.ts";
 import { evaluate } from "../../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import { fieldsOf, itemsOf, type LocatedValue, type TextPlace, wholeFile } from "../locatedValues.ts";
+import { fieldsOf, type LocatedValue, listItems, locateWholeFile, type TextLocation } from "../locatedValues.ts";
 import { type ChartFile, textOf } from "./chartFiles.ts";
 
 /** An object as Helm prints it. */
@@ -26,7 +26,7 @@ export interface HelmOutput {
 
 /** The valid, non-empty documents of a file. */
 export const parseFile: (file: ChartFile) => readonly LocatedValue[] = memoize((file) => {
-  const place = wholeFile(file.file, textOf(file));
+  const place = locateWholeFile(file.file, textOf(file));
   return splitDocuments(textOf(file)).flatMap(({ text, start: offset }) => {
     const rangeOf = ({ start, end }: Range): Range => ({ start: start + offset, end: end + offset });
     return parseDocument(text, { ...place, rangeOf }) ?? [];
@@ -43,7 +43,7 @@ export function parseOutput(output: string, previous: readonly HelmObject[] = []
     template = /^# Source: (.*)$/m.exec(text)?.[1] ?? template;
     const same = parsed.get(text);
     if (same?.length === 1) return same;
-    const roots = parseDocument(text, wholeFile("", text));
+    const roots = parseDocument(text, locateWholeFile("", text));
     if (roots === undefined) unreadable.push(template);
     return (roots ?? []).flatMap(flattenList).map((part) => ({ part, text, template }));
   });
@@ -80,10 +80,10 @@ function flattenList(part: LocatedValue): readonly LocatedValue[] {
   if (!isMap(value)) return [];
   if (!isList(value.get("items")) && value.get("kind") !== "List") return [part];
   const items = fieldsOf(part).get("items");
-  return items === undefined ? [] : itemsOf(items).flatMap(flattenList);
+  return items === undefined ? [] : listItems(items).flatMap(flattenList);
 }
 
-function parseDocument(text: string, place: TextPlace): readonly LocatedValue[] | undefined {
+function parseDocument(text: string, place: TextLocation): readonly LocatedValue[] | undefined {
   const { roots, error } = readTrees(text);
   if (error !== undefined) return undefined;
   try {

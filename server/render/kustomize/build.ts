@@ -1,13 +1,13 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { Refused, type RenderedObject } from "../model.ts";
-import { comparedIn, copyOf } from "./copies.ts";
+import { collectComparedFields, copyOf } from "./copies.ts";
 import { restoreFileNames } from "./errorText.ts";
-import { definitionsIn, holdsDefinitions } from "./inProcess.ts";
+import { holdsDefinitions, renderCrdFiles } from "./inProcess.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
-import { matchOrigins, withOrigins } from "./origins.ts";
+import { attachOrigins, matchOrigins } from "./origins.ts";
 import type { Kustomize } from "./runKustomize.ts";
 import { createSentinels } from "./sentinels.ts";
-import { type NamespaceSetting, withSources } from "./sources.ts";
+import { attachSources, type NamespaceSetting } from "./sources.ts";
 
 export interface KustomizeBuild {
   /** Rejects with `Refused`, whose message names files relative to `repositoryRoot`. */
@@ -19,19 +19,19 @@ export interface KustomizeBuild {
 }
 
 export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
-  const layers = [...layersFrom(root)];
-  const crds = definitionsIn(root, layers);
+  const layers = [...listLayers(root)];
+  const crds = renderCrdFiles(root, layers);
   const isLeftOut = crds === undefined ? (): boolean => false : holdsDefinitions;
 
   async function runWithSentinels(keys: boolean) {
-    const sentinels = createSentinels({ keys, ...comparedIn(layers) });
+    const sentinels = createSentinels({ keys, ...collectComparedFields(layers) });
     return { sentinels, ...(await kustomize.build(copyOf(root, isLeftOut, sentinels))) };
   }
 
   async function locateByAnnotations(objects: readonly Value[]): Promise<readonly RenderedObject[]> {
     const copy = copyOf(root, isLeftOut, "origins");
     const built = await kustomize.build(copy);
-    return withOrigins(objects, "objects" in built ? built.objects : [], copy.originOf, root);
+    return attachOrigins(objects, "objects" in built ? built.objects : [], copy.originOf, root);
   }
 
   async function locateFields(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[]> {
@@ -40,7 +40,7 @@ export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
     const traced = "objects" in first ? first : await runWithSentinels(false);
     const located =
       "objects" in traced
-        ? withSources(objects, traced.objects, traced.sentinels, namespacesIn(layers))
+        ? attachSources(objects, traced.objects, traced.sentinels, namespacesIn(layers))
         : await locateByAnnotations(objects);
     return [...(crds ?? []), ...located];
   }
@@ -67,7 +67,7 @@ function namespacesIn(layers: readonly Layer[]): readonly NamespaceSetting[] {
   return layers.flatMap((layer) => {
     const part = layer.fields.get("namespace");
     if (part === undefined) return [];
-    const below = [...layersFrom(layer)].flatMap(({ file, resources }) => [file, ...resources.map((one) => one.file)]);
+    const below = [...listLayers(layer)].flatMap(({ file, resources }) => [file, ...resources.map((one) => one.file)]);
     const files = new Set(below);
     // A component also modifies resources that other layers list.
     return [{ part, reaches: (file: string) => layer.isComponent || files.has(file) }];
@@ -75,7 +75,7 @@ function namespacesIn(layers: readonly Layer[]): readonly NamespaceSetting[] {
 }
 
 /** All layers, each once, the outermost first. */
-export function layersFrom(root: Layer): ReadonlySet<Layer> {
+export function listLayers(root: Layer): ReadonlySet<Layer> {
   const all = new Set([root]);
   for (const layer of all) for (const below of [...layer.resources, ...layer.components]) if (isLayer(below)) all.add(below);
   return all;

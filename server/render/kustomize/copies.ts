@@ -5,9 +5,9 @@
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { documentsIn, fieldsOf, itemsOf, type LocatedValue, textInside } from "../locatedValues.ts";
+import { extractEmbeddedText, fieldsOf, type LocatedValue, listItems, parseLocatedDocuments } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
-import { fileSource, isInline } from "./kustomizationFields.ts";
+import { isInline, parseFileSource } from "./kustomizationFields.ts";
 import { isLayer, type Layer, type NamedFile } from "./layerModel.ts";
 import type { Sentinels } from "./sentinels.ts";
 
@@ -26,10 +26,10 @@ export interface Copy {
  * annotations that tell it.
  */
 export function copyOf(root: Layer, isLeftOut: (documents: readonly LocatedValue[]) => boolean, sentinels?: Sentinels | "origins"): Copy {
-  return writtenCopy(root, isLeftOut, sentinels === "origins" ? undefined : sentinels, sentinels === "origins");
+  return createPlainCopy(root, isLeftOut, sentinels === "origins" ? undefined : sentinels, sentinels === "origins");
 }
 
-function writtenCopy(
+function createPlainCopy(
   root: Layer,
   isLeftOut: (documents: readonly LocatedValue[]) => boolean,
   sentinels: Sentinels | undefined,
@@ -42,7 +42,7 @@ function writtenCopy(
 
   /** Counts JSON patch `copy` operations, each of which can double an object's size. */
   function countCopies(patches: readonly LocatedValue[]): void {
-    copies += patches.flatMap(itemsOf).filter(({ value }) => stringAt(value, "op") === "copy").length;
+    copies += patches.flatMap(listItems).filter(({ value }) => stringAt(value, "op") === "copy").length;
     if (copies > maxCopies) throw new Refused("tooLarge", `its patches copy more than ${maxCopies} times`, root.file);
   }
 
@@ -73,32 +73,32 @@ function writtenCopy(
       return input(name, "patch", (by, { documents }) => by.documents(documents, "patches"));
     };
     const patchText = (part: LocatedValue): Value => {
-      const { text, place } = textInside(part);
-      const documents = documentsIn(text, place);
+      const { text, place } = extractEmbeddedText(part);
+      const documents = parseLocatedDocuments(text, place);
       countCopies(documents);
       return sentinels === undefined ? part.value : sentinels.documents(documents, "patches");
     };
     const marked = (part: LocatedValue): Value => sentinels?.value(part) ?? part.value;
-    const markedFields = (part: LocatedValue): Value => changed(part, marked);
+    const markedFields = (part: LocatedValue): Value => mapFieldValues(part, marked);
     const patch = (entry: LocatedValue): Value =>
-      changed(entry, (part, name) => (name === "path" ? patchFile(part.value) : name === "patch" ? patchText(part) : part.value));
+      mapFieldValues(entry, (part, name) => (name === "path" ? patchFile(part.value) : name === "patch" ? patchText(part) : part.value));
     const options = (part: LocatedValue): Value =>
-      changed(part, (below, name) => (name === "labels" || name === "annotations" ? markedFields(below) : below.value));
+      mapFieldValues(part, (below, name) => (name === "labels" || name === "annotations" ? markedFields(below) : below.value));
 
     const literal = (part: LocatedValue): Value => {
       const [key = ""] = String(part.value).split("=", 1);
       return sentinels === undefined ? part.value : `${key}=${sentinels.literal(part)}`;
     };
     const content = (part: LocatedValue): Value => {
-      const { key, path } = fileSource(String(part.value));
+      const { key, path } = parseFileSource(String(part.value));
       return `${key}=${String(input(path, "content", (by, file) => by.content(file)))}`;
     };
     const variables = (part: LocatedValue): Value => input(part.value, "variables", (by, file) => by.variables(file));
     const generator = (entry: LocatedValue): Value => {
-      const written = changed(entry, (part, name) => {
-        if (name === "literals") return itemsOf(part).map(literal);
-        if (name === "files") return itemsOf(part).map(content);
-        if (name === "envs") return itemsOf(part).map(variables);
+      const written = mapFieldValues(entry, (part, name) => {
+        if (name === "literals") return listItems(part).map(literal);
+        if (name === "files") return listItems(part).map(content);
+        if (name === "envs") return listItems(part).map(variables);
         if (name === "env") return variables(part);
         return name === "options" ? options(part) : part.value;
       });
@@ -107,8 +107,8 @@ function writtenCopy(
       return new Map([...written, ["literals", [...(Array.isArray(literals) ? (literals as Value[]) : []), `${sentinels.key(entry)}=`]]]);
     };
     const image = (entry: LocatedValue): Value =>
-      changed(entry, (part, name) => (name === "newTag" || name === "digest" || name === "tagSuffix" ? marked(part) : part.value));
-    const count = (entry: LocatedValue): Value => changed(entry, (part, name) => (name === "count" ? marked(part) : part.value));
+      mapFieldValues(entry, (part, name) => (name === "newTag" || name === "digest" || name === "tagSuffix" ? marked(part) : part.value));
+    const count = (entry: LocatedValue): Value => mapFieldValues(entry, (part, name) => (name === "count" ? marked(part) : part.value));
     const inTransformer = (part: LocatedValue, name: string): Value => {
       if (name === "labels" || name === "annotations") return markedFields(part);
       return name === "imageTag" ? image(part) : name === "replica" ? count(part) : part.value;
@@ -117,7 +117,7 @@ function writtenCopy(
     const transformer = ({ value }: LocatedValue): Value => {
       const { id, documents = [] } = layer.inputs.get(String(value)) ?? {};
       const name = `transformer${id}.yaml`;
-      files.set(`${nameOf(layer)}/${name}`, documents.map((one) => `${printJson(changed(one, inTransformer))}\n`).join("---\n"));
+      files.set(`${nameOf(layer)}/${name}`, documents.map((one) => `${printJson(mapFieldValues(one, inTransformer))}\n`).join("---\n"));
       return `./${name}`;
     };
 
@@ -125,11 +125,11 @@ function writtenCopy(
       isLayer(one) ? `../${nameOf(one)}` : put(one, "object", (by) => by.documents(one.documents, "objects"));
     const resources = layer.resources.filter((one) => isLayer(one) || !isLeftOut(one.documents));
     const written = new Map<string, Value>([
-      ["resources", (tellsOrigins ? resources : withFilesJoined(resources)).map(resource)],
+      ["resources", (tellsOrigins ? resources : joinConsecutiveFiles(resources)).map(resource)],
       ["components", layer.components.map((one) => `../${nameOf(one)}`)],
     ]);
     for (const [name, part] of layer.fields) {
-      const entries = (write: (entry: LocatedValue) => Value): Value => itemsOf(part).map(write);
+      const entries = (write: (entry: LocatedValue) => Value): Value => listItems(part).map(write);
       if (part.value === null) continue;
       switch (name) {
         case "resources":
@@ -146,7 +146,7 @@ function writtenCopy(
         case "openapi":
           written.set(
             name,
-            changed(part, ({ value }, key) => (key === "path" ? input(value, "other") : value)),
+            mapFieldValues(part, ({ value }, key) => (key === "path" ? input(value, "other") : value)),
           );
           break;
         case "patches":
@@ -162,7 +162,7 @@ function writtenCopy(
         case "replacements":
           written.set(
             name,
-            entries((entry) => changed(entry, ({ value }, key) => (key === "path" ? input(value, "other") : value))),
+            entries((entry) => mapFieldValues(entry, ({ value }, key) => (key === "path" ? input(value, "other") : value))),
           );
           break;
         case "configMapGenerator":
@@ -185,7 +185,7 @@ function writtenCopy(
         case "labels":
           written.set(
             name,
-            entries((entry) => changed(entry, (below, key) => (key === "pairs" ? markedFields(below) : below.value))),
+            entries((entry) => mapFieldValues(entry, (below, key) => (key === "pairs" ? markedFields(below) : below.value))),
           );
           break;
         case "commonLabels":
@@ -205,7 +205,7 @@ function writtenCopy(
 }
 
 /** Concatenates consecutive files, since many small files are slow to write, read and delete. */
-function withFilesJoined(resources: Layer["resources"]): Layer["resources"] {
+function joinConsecutiveFiles(resources: Layer["resources"]): Layer["resources"] {
   const groups: (Layer | NamedFile | [NamedFile, ...NamedFile[]])[] = [];
   for (const one of resources) {
     const last = groups.at(-1);
@@ -230,7 +230,7 @@ function isSameAmongOthers({ text, documents }: NamedFile): boolean {
 }
 
 /** Transforms each field value of a map. */
-function changed(part: LocatedValue, change: (field: LocatedValue, name: string) => Value): Value {
+function mapFieldValues(part: LocatedValue, change: (field: LocatedValue, name: string) => Value): Value {
   if (!isMap(part.value)) return part.value;
   return new Map([...fieldsOf(part)].map(([name, field]) => [name, change(field, name)]));
 }
@@ -240,7 +240,10 @@ function nameOf({ id }: Layer): string {
 }
 
 /** Collects the fields and delimiters that sentinels must preserve because the tree matches on them. */
-export function comparedIn(layers: Iterable<Layer>): { readonly kept: ReadonlySet<string>; readonly delimiters: readonly string[] } {
+export function collectComparedFields(layers: Iterable<Layer>): {
+  readonly kept: ReadonlySet<string>;
+  readonly delimiters: readonly string[];
+} {
   const kept = new Set<string>();
   const delimiters = new Set<string>();
   const look = (value: Value): void => {

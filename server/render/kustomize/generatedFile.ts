@@ -1,6 +1,6 @@
 /** Passes rendered objects through kustomize as a file that exists only in memory. A field that kustomize leaves alone keeps its source. */
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { documentsIn, wholeFile } from "../locatedValues.ts";
+import { locateWholeFile, parseLocatedDocuments } from "../locatedValues.ts";
 import type { RenderedObject, Source } from "../model.ts";
 import { locateFields } from "./sources.ts";
 
@@ -21,7 +21,7 @@ export function createGeneratedFile(file: string, objects: readonly RenderedObje
   const text = objects.map(({ value }) => `${printJson(value)}\n`).join("---\n");
   // In JSON no two values start at the same offset.
   const origins = new Map<number, Origin>();
-  for (const [index, document] of documentsIn(text, wholeFile(file, text)).entries()) {
+  for (const [index, document] of parseLocatedDocuments(text, locateWholeFile(file, text)).entries()) {
     for (const [field, { value }] of locateFields(document)) origins.set(value.start, { object: objects[index], field });
   }
   return { file, text, restore: (built) => restoreSources(built, file, origins) };

@@ -4,7 +4,7 @@ import { isMap, stringAt, textsAt, type Value, valueAt } from "../../../shared/f
 import { pathExists } from "../../files/repository.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
-import { fieldsOf, itemsOf, type LocatedValue, mapOf, placeOf } from "../locatedValues.ts";
+import { assembleMap, fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import type { RenderedObject, Rendering } from "../model.ts";
 import { refuseAt, throwRefusal } from "../refusals.ts";
 import type { Renderer } from "../renderer.ts";
@@ -56,7 +56,7 @@ export function createChartInflater(
       const isSkipped = ({ value }: RenderedObject): boolean =>
         valueAt(entry.value, "skipTests") === true && /\btest\b/.test(stringAt(value, "metadata", "annotations", "helm.sh/hook") ?? "");
       const objects = rendering.objects.filter((one) => !isSkipped(one)).map((one) => ({ ...one, value: markGenerated(one.value, true) }));
-      const line = entry.text.lines().positionAt(placeOf(entry).value.start);
+      const line = entry.text.lines().positionAt(locateValue(entry).value.start);
       const generated = createGeneratedFile(`${entry.text.file}:${line.line + 1}:${line.column + 1}`, objects);
       charts.push({ rendering, generated });
       return generated;
@@ -115,7 +115,7 @@ async function locateChart({ entry, text, chartHome }: ChartEntry): Promise<Pick
       "Add repo, or correct helmGlobals.chartHome",
       "helm",
     );
-  const { file, value: range } = placeOf(fields.get("version") ?? fields.get("name") ?? entry);
+  const { file, value: range } = locateValue(fields.get("version") ?? fields.get("name") ?? entry);
   return {
     chart: "",
     remote: { source: { kind: "chart", repository, chart, ...(version && { version }) }, declaredAt: { file, range, text } },
@@ -126,7 +126,7 @@ async function listValues({ entry, text, locate }: ChartEntry): Promise<readonly
   const fields = fieldsOf(entry);
   const [named, inline, additional] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map((key) => fields.get(key));
   const main = named?.value ? [await locate(named)] : [];
-  const more = await Promise.all((additional === undefined ? [] : itemsOf(additional)).map(locate));
+  const more = await Promise.all((additional === undefined ? [] : listItems(additional)).map(locate));
   if (inline === undefined || fieldsOf(inline).size === 0) return [...main, ...more];
   const mode = stringAt(entry.value, "valuesMerge");
   if (mode === "replace") return [{ part: inline, text }, ...more];
@@ -137,7 +137,7 @@ async function listValues({ entry, text, locate }: ChartEntry): Promise<readonly
 /** kustomize's merge consumes a null, so that it never removes a default of the chart. */
 function withoutNulls(part: LocatedValue): LocatedValue {
   const fields = [...fieldsOf(part)].filter(([, { value }]) => value !== null);
-  return isMap(part.value) ? mapOf(new Map(fields.map(([key, field]) => [key, withoutNulls(field)])), part) : part;
+  return isMap(part.value) ? assembleMap(new Map(fields.map(([key, field]) => [key, withoutNulls(field)])), part) : part;
 }
 
 /** Older versions of kustomize do not remove the annotation themselves. */

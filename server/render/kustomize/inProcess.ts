@@ -5,13 +5,13 @@
  */
 import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { targetOf } from "../../../shared/yaml/node.ts";
-import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
-import { pointer, Refused, type RenderedObject, type Source } from "../model.ts";
+import { fieldsOf, type LocatedValue, listItems } from "../locatedValues.ts";
+import { appendToPointer, Refused, type RenderedObject, type Source } from "../model.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
 import { imageName } from "./sentinels.ts";
-import { sourceOfPart } from "./sources.ts";
+import { toValueSource } from "./sources.ts";
 
 /** Fields that change no object. */
 const harmless: ReadonlySet<string> = new Set([
@@ -28,7 +28,7 @@ const harmlessToDefinitions: ReadonlySet<string> = new Set([
 ]);
 
 /** An object that is being transformed. */
-export interface Growing {
+export interface TransformedObject {
   value: Value;
   readonly sources: Map<string, Source>;
 }
@@ -38,15 +38,15 @@ const beyondUs = new Error("kustomize is needed");
 
 /** The objects, or undefined where kustomize is needed. */
 export function renderInProcess(root: Layer): readonly RenderedObject[] | undefined {
-  return tried(() => grow(root, [], false));
+  return tryRender(() => renderLayer(root, [], false));
 }
 
 /**
  * Renders only the files that hold nothing but CRDs. They are large and rarely modified, and kustomize is several times faster
  * without them. Returns undefined if one needs kustomize.
  */
-export function definitionsIn(root: Layer, layers: readonly Layer[]): readonly RenderedObject[] | undefined {
-  return layers.some(namesDefinitions) ? undefined : tried(() => grow(root, [], true));
+export function renderCrdFiles(root: Layer, layers: readonly Layer[]): readonly RenderedObject[] | undefined {
+  return layers.some(mayTargetCrds) ? undefined : tryRender(() => renderLayer(root, [], true));
 }
 
 /** Whether a file contains only CRDs. */
@@ -59,7 +59,7 @@ function isDefinition(object: Value): boolean {
 }
 
 /** Whether a patch or replacement may target a CRD: it names that kind, or no kind. */
-function namesDefinitions({ fields, inputs }: Layer): boolean {
+function mayTargetCrds({ fields, inputs }: Layer): boolean {
   const isFor = (target: Value | undefined): boolean => /^$|Custom|[^A-Za-z]/.test(stringAt(target, "kind") ?? "");
   const documents = [...inputs.values()].flatMap((file) => file.documents.map(({ value }) => value));
   const entries = ["patches", "patchesJson6902"].flatMap((name) => listAt(fields, name));
@@ -82,7 +82,7 @@ function listAt(fields: ReadonlyMap<string, LocatedValue>, name: string): readon
   return isList(value) ? value : [];
 }
 
-function tried(work: () => readonly Growing[]): readonly RenderedObject[] | undefined {
+function tryRender(work: () => readonly TransformedObject[]): readonly RenderedObject[] | undefined {
   try {
     const objects = work();
     refuseTwins(objects);
@@ -94,7 +94,7 @@ function tried(work: () => readonly Growing[]): readonly RenderedObject[] | unde
 }
 
 /** Rejects duplicate objects here, since kustomize's own error would name our temporary copies. */
-function refuseTwins(objects: readonly Growing[]): void {
+function refuseTwins(objects: readonly TransformedObject[]): void {
   const files = new Map<string, string>();
   for (const { value, sources } of objects) {
     const { file = "" } = sources.get("") ?? {};
@@ -114,20 +114,20 @@ function idOf(object: Value): string {
 }
 
 /** Renders a layer. `before`: for a component, the including layer's objects, which it also modifies. */
-function grow(layer: Layer, before: readonly Growing[], onlyDefinitions: boolean): readonly Growing[] {
+function renderLayer(layer: Layer, before: readonly TransformedObject[], onlyDefinitions: boolean): readonly TransformedObject[] {
   const isIdle = (name: string): boolean => harmless.has(name) || (onlyDefinitions && harmlessToDefinitions.has(name));
   const changes = [...layer.fields].filter(([name, { value }]) => !isIdle(name) && !isEmpty(value));
   if (changes.some(([name]) => !understood.has(name))) throw beyondUs;
   const own = layer.resources.flatMap((one) => {
-    if (isLayer(one)) return grow(one, [], onlyDefinitions);
-    return onlyDefinitions && !holdsDefinitions(one.documents) ? [] : one.documents.map(objectOf);
+    if (isLayer(one)) return renderLayer(one, [], onlyDefinitions);
+    return onlyDefinitions && !holdsDefinitions(one.documents) ? [] : one.documents.map(toTransformedObject);
   });
-  let objects: readonly Growing[] = [...before, ...own];
-  for (const component of layer.components) objects = grow(component, objects, onlyDefinitions);
+  let objects: readonly TransformedObject[] = [...before, ...own];
+  for (const component of layer.components) objects = renderLayer(component, objects, onlyDefinitions);
   for (const [name, part] of changes) {
     if (name === "namespace") for (const object of objects) setNamespace(object, part);
-    if (name === "labels") for (const entry of itemsOf(part)) setLabels(objects, entry, onlyDefinitions);
-    if (name === "images") for (const entry of itemsOf(part)) for (const object of objects) setImage(object, entry);
+    if (name === "labels") for (const entry of listItems(part)) setLabels(objects, entry, onlyDefinitions);
+    if (name === "images") for (const entry of listItems(part)) for (const object of objects) setImage(object, entry);
   }
   return objects;
 }
@@ -136,7 +136,7 @@ function isEmpty(value: Value): boolean {
   return value === null || value === "" || (isList(value) && value.length === 0) || (isMap(value) && value.size === 0);
 }
 
-function objectOf(part: LocatedValue): Growing {
+function toTransformedObject(part: LocatedValue): TransformedObject {
   const { value } = part;
   const [kind, name] = [stringAt(value, "kind") ?? "", stringAt(value, "metadata", "name") ?? ""];
   // kustomize flattens Lists, which is not implemented here.
@@ -155,9 +155,9 @@ function addSources(part: LocatedValue, at: string, sources: Map<string, Source>
   // kustomize parses some scalars differently: `yes` is a string, a date is a timestamp, and folded text gains line breaks.
   if (node.kind === "scalar" && node.style === "plain" && /^(?:y|n|yes|no|on|off|[\d-]+-\d+.*|0\d.*)$/i.test(node.text)) throw beyondUs;
   if (node.kind === "scalar" && node.style === "folded" && /\n\s/.test(node.text)) throw beyondUs;
-  sources.set(at, sourceOfPart(part, part.value));
-  for (const [name, field] of fieldsOf(part)) addSources(field, pointer(at, name), sources);
-  for (const [index, item] of itemsOf(part).entries()) {
+  sources.set(at, toValueSource(part, part.value));
+  for (const [name, field] of fieldsOf(part)) addSources(field, appendToPointer(at, name), sources);
+  for (const [index, item] of listItems(part).entries()) {
     if (item.value === null) throw beyondUs;
     addSources(item, `${at}/${index}`, sources);
   }
@@ -166,13 +166,13 @@ function addSources(part: LocatedValue, at: string, sources: Map<string, Source>
 /** Kinds with namespace references that kustomize also rewrites. */
 const namesNamespaces = /^(?:(?:Cluster)?RoleBinding|\w+WebhookConfiguration|APIService|CustomResourceDefinition|PersistentVolume)$/;
 
-function setNamespace(object: Growing, part: LocatedValue): void {
+function setNamespace(object: TransformedObject, part: LocatedValue): void {
   const [apiVersion, kind] = [stringAt(object.value, "apiVersion") ?? "", stringAt(object.value, "kind") ?? ""];
   const namespace = part.value;
-  if (apiVersion === "v1" && kind === "Namespace") setAt(object, ["metadata", "name"], namespace, sourceOfPart(part, namespace));
+  if (apiVersion === "v1" && kind === "Namespace") setAt(object, ["metadata", "name"], namespace, toValueSource(part, namespace));
   if (namesNamespaces.test(kind) && refersElsewhere(object.value, namespace)) throw beyondUs;
-  if (bundledKind(apiVersion, kind)?.namespaced !== false)
-    setAt(object, ["metadata", "namespace"], namespace, sourceOfPart(part, namespace));
+  if (findBundledKind(apiVersion, kind)?.namespaced !== false)
+    setAt(object, ["metadata", "namespace"], namespace, toValueSource(part, namespace));
 }
 
 /** Whether a value references an object in another or an unspecified namespace. `name`: the value's key. */
@@ -184,17 +184,17 @@ function refersElsewhere(value: Value, namespace: Value, name = ""): boolean {
   return [...value].some(([key, below]) => refersElsewhere(below, namespace, key));
 }
 
-function setLabels(objects: readonly Growing[], entry: LocatedValue, onlyDefinitions: boolean): void {
+function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, onlyDefinitions: boolean): void {
   const fields = fieldsOf(entry);
   const isPlain = [...fields].every(([name, { value }]) => name === "pairs" || isEmpty(value) || value === false);
   if (!isPlain && !(onlyDefinitions && !fields.has("fields"))) throw beyondUs;
   const pairs = fields.get("pairs");
   if (pairs === undefined) return;
   for (const [name, label] of fieldsOf(pairs))
-    for (const object of objects) setAt(object, ["metadata", "labels", name], label.value, sourceOfPart(label, label.value));
+    for (const object of objects) setAt(object, ["metadata", "labels", name], label.value, toValueSource(label, label.value));
 }
 
-function setImage(object: Growing, entry: LocatedValue): void {
+function setImage(object: TransformedObject, entry: LocatedValue): void {
   if (isDefinition(object.value)) return;
   const fields = fieldsOf(entry);
   const text = (name: string): string => {
@@ -205,19 +205,19 @@ function setImage(object: Growing, entry: LocatedValue): void {
   const [name, newName, newTag, digest] = [text("name"), text("newName"), text("newTag"), text("digest")];
   // kustomize treats the image name as a regular expression.
   if (fields.has("tagSuffix") || name === "" || !/^[\w./:-]+$/.test(name)) throw beyondUs;
-  for (const { path, image } of imagesIn(object.value, [], "")) {
+  for (const { path, image } of listImages(object.value, [], "")) {
     const own = imageName(image);
     if (own !== name) continue;
     const version = newTag + digest === "" ? image.slice(own.length) : `${newTag && ":"}${newTag}${digest && "@"}${digest}`;
     const renamed = newName || own;
     const part = fields.get(newTag !== "" ? "newTag" : digest !== "" ? "digest" : "newName");
     const value = renamed + version;
-    if (part !== undefined && value !== image) setAt(object, path, value, sourceOfPart(part, value));
+    if (part !== undefined && value !== image) setAt(object, path, value, toValueSource(part, value));
   }
 }
 
 /** Yields the images of all containers at any depth. `name`: the value's key. */
-function* imagesIn(
+function* listImages(
   value: Value,
   path: readonly string[],
   name: string,
@@ -230,21 +230,21 @@ function* imagesIn(
     if (typeof image === "string") yield { path: [...path, String(key), "image"], image };
     // A volume can be an image too.
     if (key === "reference" && name === "image") throw beyondUs;
-    yield* imagesIn(below, [...path, String(key)], typeof key === "string" ? key : "");
+    yield* listImages(below, [...path, String(key)], typeof key === "string" ? key : "");
   }
 }
 
 /** Sets a value, creating missing parent maps. */
-export function setAt(object: Growing, path: readonly string[], value: Value, source: Source): void {
+export function setAt(object: TransformedObject, path: readonly string[], value: Value, source: Source): void {
   const write = (at: Value | undefined, depth: number, above: string): Value => {
     const name = path[depth];
     if (!object.sources.has(above)) object.sources.set(above, source);
     if (name === undefined) return value;
-    const below = pointer(above, name);
+    const below = appendToPointer(above, name);
     if (isList(at)) return at.map((item, index) => (String(index) === name ? write(item, depth + 1, below) : item));
     if (at !== undefined && at !== null && !isMap(at)) throw beyondUs;
     return new Map([...(at ?? []), [name, write(at?.get(name), depth + 1, below)]]);
   };
   object.value = write(object.value, 0, "");
-  object.sources.set(path.reduce(pointer, ""), source);
+  object.sources.set(path.reduce(appendToPointer, ""), source);
 }

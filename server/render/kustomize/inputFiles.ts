@@ -2,12 +2,12 @@
 import { realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { cached } from "../../common/maps.ts";
+import { getOrCompute } from "../../common/maps.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
-import { foldersFrom, isWithin } from "../../files/findFiles.ts";
-import { codeOf, inTime, readRegularFile } from "../../files/regularFile.ts";
+import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
+import { getErrorCode, readRegularFile, withDiskTimeout } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
-import { documentsIn, type LocatedValue, placeOf, wholeFile } from "../locatedValues.ts";
+import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments } from "../locatedValues.ts";
 import { type Refusal, Refused } from "../model.ts";
 import type { NamedFile, ReadOptions } from "./layerModel.ts";
 
@@ -30,7 +30,7 @@ export async function createInputFiles(
   { top, open = new Map<string, string>() }: ReadOptions,
   fetchedRootOf: (file: string) => string | undefined,
 ): Promise<InputFiles> {
-  const realTop = await inTime(() => realpath(top)).catch(() => top);
+  const realTop = await withDiskTimeout(() => realpath(top)).catch(() => top);
   const texts = new Map<string, string>();
   const known = new Map<string, Promise<NamedFile>>();
   // Time in this queue does not count against the timeout for the disk.
@@ -41,23 +41,23 @@ export async function createInputFiles(
     const name = path.basename(file);
     const unsaved = open.get(file);
     // A file that was never saved has no real path.
-    const there = inTime(() => realpath(file)).catch((error: unknown) =>
+    const there = withDiskTimeout(() => realpath(file)).catch((error: unknown) =>
       unsaved === undefined ? Promise.reject(error) : realFolderOf(file),
     );
-    const real = await there.catch((error: unknown) => refuse("broken", `${name} ${unreadWords(error)}`, by, file));
+    const real = await there.catch((error: unknown) => refuse("broken", `${name} ${describeReadError(error)}`, by, file));
     const root = fetchedRootOf(file);
-    if (!isWithin(real, root === undefined ? realTop : await inTime(() => realpath(root)).catch(() => root)))
+    if (!isWithin(real, root === undefined ? realTop : await withDiskTimeout(() => realpath(root)).catch(() => root)))
       refuse("outside", `${name} lies outside of the repository`, by, file);
     const content =
       unsaved === undefined
-        ? await readRegularFile(file, maxBytes).catch((error: unknown) => refuse("broken", `${name} ${unreadWords(error)}`, by, file))
+        ? await readRegularFile(file, maxBytes).catch((error: unknown) => refuse("broken", `${name} ${describeReadError(error)}`, by, file))
         : Buffer.from(unsaved);
     bytes += content.length;
     if (bytes > maxBytes || known.size > maxFiles)
       refuse("tooLarge", "the files of this kustomization are too many or too large", by, file);
     const text = unsaved ?? decodeText(content);
     texts.set(file, text);
-    const documents = isYaml ? documentsIn(text, wholeFile(file, text)) : [];
+    const documents = isYaml ? parseLocatedDocuments(text, locateWholeFile(file, text)) : [];
     for (const { value } of documents) values += countValues(value, maxValues - values);
     if (values >= maxValues) refuse("tooLarge", "with its aliases this file is too large", undefined, file);
     return { file, id: ids++, content, text, documents };
@@ -65,38 +65,38 @@ export async function createInputFiles(
 
   return {
     texts,
-    read: (file, isYaml, by) => cached(known, `${isYaml} ${file}`, () => reads.run(() => read(file, isYaml, by))),
+    read: (file, isYaml, by) => getOrCompute(known, `${isYaml} ${file}`, () => reads.run(() => read(file, isYaml, by))),
     add(file, text) {
       texts.set(file, text);
-      return { file, id: ids++, content: Buffer.from(text), text, documents: documentsIn(text, wholeFile(file, text)) };
+      return { file, id: ids++, content: Buffer.from(text), text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
     },
     nextId: () => ids++,
   };
 }
 
 export function refuse(code: Refusal["code"], message: string, by: LocatedValue | undefined, file?: string): never {
-  const place = by && placeOf(by);
+  const place = by && locateValue(by);
   throw new Refused(code, message, place?.file ?? file ?? "", place?.value);
 }
 
 /** Describes a read error, as a phrase that follows the file name. */
-export function unreadWords(error: unknown): string {
-  const code = codeOf(error);
+export function describeReadError(error: unknown): string {
+  const code = getErrorCode(error);
   if (code === "ENOENT" || code === "ENOTDIR") return "is not there";
   return code === "EFBIG" ? "is too large" : `cannot be read (${code})`;
 }
 
 /** Resolves symlinks for an unsaved file, whose folder may not exist yet either. */
 async function realFolderOf(file: string): Promise<string> {
-  for (const folder of foldersFrom(path.dirname(file))) {
-    const real = await inTime(() => realpath(folder)).catch(() => undefined);
+  for (const folder of listFolderAndAncestors(path.dirname(file))) {
+    const real = await withDiskTimeout(() => realpath(folder)).catch(() => undefined);
     if (real !== undefined) return real;
   }
   return file;
 }
 
 export async function isFile(file: string): Promise<boolean> {
-  return inTime(() => stat(file)).then(
+  return withDiskTimeout(() => stat(file)).then(
     (stats) => !stats.isDirectory(),
     () => false,
   );

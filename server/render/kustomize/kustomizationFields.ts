@@ -4,12 +4,12 @@
  */
 import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { fieldsOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
+import { fieldsOf, type LocatedValue, listItems } from "../locatedValues.ts";
 import type { Refusal } from "../model.ts";
 import { refuse } from "./inputFiles.ts";
 
 /** A path that a kustomization references. */
-export interface Named {
+export interface PathReference {
   /** The path as written in the kustomization. */
   readonly path: string;
   /** `yaml`: a patch or the like. `raw`: what a generator reads. */
@@ -87,7 +87,7 @@ export function refuseUnknown(fields: ReadonlyMap<string, LocatedValue>): void {
       refuse("broken", "its buildMetadata would write into each object where it comes from", part);
     const keys = knownKeys.get(name);
     if (keys === undefined) continue;
-    for (const entry of isMap(part.value) ? [part] : itemsOf(part)) {
+    for (const entry of isMap(part.value) ? [part] : listItems(part)) {
       for (const [key, at] of fieldsOf(entry)) if (!keys.includes(key)) refuse("broken", `"${key}" is not a key of ${name}`, at);
     }
   }
@@ -97,23 +97,23 @@ function isEmpty(value: Value): boolean {
   return value === null || (isList(value) && value.length === 0);
 }
 
-export function namedIn(fields: ReadonlyMap<string, LocatedValue>): readonly Named[] {
+export function listReferences(fields: ReadonlyMap<string, LocatedValue>): readonly PathReference[] {
   const entries = (...names: readonly string[]): readonly LocatedValue[] =>
     names.flatMap((name) => {
       const part = fields.get(name);
-      return part === undefined ? [] : itemsOf(part);
+      return part === undefined ? [] : listItems(part);
     });
   const named = (
-    role: Named["role"],
+    role: PathReference["role"],
     parts: readonly (LocatedValue | undefined)[],
     pathIn = (text: string): string => text,
-  ): readonly Named[] =>
+  ): readonly PathReference[] =>
     parts.flatMap((part) => (typeof part?.value === "string" && part.value !== "" ? { path: pathIn(part.value), role, part } : []));
   const below = (name: string, parts: readonly LocatedValue[]): readonly (LocatedValue | undefined)[] =>
     parts.map((part) => fieldsOf(part).get(name));
   const generators = entries("configMapGenerator", "secretGenerator");
   const lists = (name: string): readonly LocatedValue[] =>
-    below(name, generators).flatMap((part) => (part === undefined ? [] : itemsOf(part)));
+    below(name, generators).flatMap((part) => (part === undefined ? [] : listItems(part)));
   const openapi = fields.get("openapi");
   return [
     ...named("resource", entries("resources", "bases")),
@@ -121,7 +121,7 @@ export function namedIn(fields: ReadonlyMap<string, LocatedValue>): readonly Nam
     // Raw inputs come first, so that a file that is also a patch is read as a patch.
     ...named("raw", openapi === undefined ? [] : [fieldsOf(openapi).get("path")]),
     ...named("raw", [...lists("envs"), ...below("env", generators)]),
-    ...named("raw", lists("files"), (text) => fileSource(text).path),
+    ...named("raw", lists("files"), (text) => parseFileSource(text).path),
     ...named("yaml", entries("crds", "configurations", "transformers")),
     ...named(
       "yaml",
@@ -137,7 +137,7 @@ export function isInline(value: Value): boolean {
 }
 
 /** An entry of a generator's `files`: the path, and the key that its content gets. */
-export function fileSource(text: string): { readonly key: string; readonly path: string } {
+export function parseFileSource(text: string): { readonly key: string; readonly path: string } {
   const at = text.indexOf("=");
   return at < 0 ? { key: path.posix.basename(text), path: text } : { key: text.slice(0, at), path: text.slice(at + 1) };
 }

@@ -5,12 +5,12 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt } from "../../../shared/fieldpath/value.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
-import { inTime } from "../../files/regularFile.ts";
-import { documentsIn, fieldsOf, inPlaceOf, itemsOf, type LocatedValue } from "../locatedValues.ts";
+import { withDiskTimeout } from "../../files/regularFile.ts";
+import { fieldsOf, type LocatedValue, listItems, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import type { ChartInflater } from "./helmCharts.ts";
-import { createInputFiles, isFile, maxBytes, refuse, unreadWords } from "./inputFiles.ts";
-import { isHarmlessTransformer, isInline, isRemote, type Named, namedIn, refuseUnknown } from "./kustomizationFields.ts";
+import { createInputFiles, describeReadError, isFile, maxBytes, refuse } from "./inputFiles.ts";
+import { isHarmlessTransformer, isInline, isRemote, listReferences, type PathReference, refuseUnknown } from "./kustomizationFields.ts";
 import { type BuildOverrides, isLayer, type Layer, type NamedFile, type ReadOptions } from "./layerModel.ts";
 import { createRemoteEntries, type RemoteEntries } from "./remoteEntries.ts";
 
@@ -101,7 +101,7 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
   const conflicting = new Set<string>();
   const leftOut: Refused[] = [];
 
-  async function locate({ path: name, part }: Named, folder: string): Promise<string> {
+  async function locate({ path: name, part }: PathReference, folder: string): Promise<string> {
     if (isRemote(name)) return remotes.resolve(name, part);
     if (path.isAbsolute(name)) refuse("outside", `${name} is an absolute path`, part);
     const target = path.resolve(folder, name);
@@ -121,7 +121,7 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
     const locateValues = async (part: LocatedValue): Promise<string> =>
       (await input({ path: String(part.value), role: "raw", part }, folder))[1].file;
     const files: NamedFile[] = [];
-    for (const entry of list === undefined ? [] : itemsOf(list)) {
+    for (const entry of list === undefined ? [] : listItems(list)) {
       if (charts === undefined) refuse("helm", "its Helm charts are not rendered", entry);
       if (conflicting.has(folder) && !stringAt(entry.value, "namespace"))
         refuse("helm", "the chart inherits several namespaces in one build", entry);
@@ -138,7 +138,7 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
     namespaces.set(to, namespace);
   }
 
-  async function input(one: Named, folder: string): Promise<readonly [string, NamedFile]> {
+  async function input(one: PathReference, folder: string): Promise<readonly [string, NamedFile]> {
     const file = await locate(one, folder);
     if (!options.loadsOutsideRoot && !isRemote(one.path) && !isWithin(file, folder))
       refuse("outside", `kubectl refuses ${one.path}, which lies outside of the kustomization's folder`, one.part);
@@ -146,7 +146,7 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
   }
 
   async function refusePlugin(part: LocatedValue, folder: string): Promise<void> {
-    const one: Named = { path: String(part.value), role: "yaml", part };
+    const one: PathReference = { path: String(part.value), role: "yaml", part };
     const isOneFile = typeof part.value === "string" && !isInline(part.value) && (await isFile(await locate(one, folder)));
     const [, file] = isOneFile ? await input(one, folder) : [];
     if (file?.documents.every(({ value }) => isHarmlessTransformer(value)) !== true)
@@ -163,10 +163,13 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
     const [name, other] = kustomizationNames.filter((_, index) => there[index]);
     if (name === undefined) {
       if (overrides?.listResources === undefined) {
-        const problem = await inTime(() => stat(folder)).then(() => "has no kustomization.yaml", unreadWords);
+        const problem = await withDiskTimeout(() => stat(folder)).then(() => "has no kustomization.yaml", describeReadError);
         refuse("broken", `${path.basename(folder)} ${problem}`, by ?? overrides?.at, folder);
       }
-      const [made] = documentsIn(printJson(new Map([["resources", await overrides.listResources()]])), inPlaceOf(overrides.at));
+      const [made] = parseLocatedDocuments(
+        printJson(new Map([["resources", await overrides.listResources()]])),
+        locateGeneratedText(overrides.at),
+      );
       return { file: path.join(folder, "kustomization.yaml"), id: nextId(), fields: made === undefined ? new Map() : fieldsOf(made) };
     }
     if (other !== undefined) refuse("broken", `${path.basename(folder)} has both ${name} and ${other}`, by, folder);
@@ -186,8 +189,8 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
       const fields = overrides?.edit(own) ?? own;
       refuseUnknown(fields);
       const transformers = fields.get("transformers");
-      for (const entry of transformers === undefined ? [] : itemsOf(transformers)) await refusePlugin(entry, folder);
-      const named = namedIn(fields);
+      for (const entry of transformers === undefined ? [] : listItems(transformers)) await refusePlugin(entry, folder);
+      const named = listReferences(fields);
       const folders: (readonly [string, LocatedValue])[] = [];
       const components: string[] = [];
       for (const one of named.filter(({ role }) => role === "component")) {

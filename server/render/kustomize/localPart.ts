@@ -4,7 +4,15 @@
  * dropped.
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { documentsIn, fieldsOf, itemsOf, type LocatedValue, listOf, placeOf, textInside } from "../locatedValues.ts";
+import {
+  extractEmbeddedText,
+  fieldsOf,
+  type LocatedValue,
+  listItems,
+  listOf,
+  locateValue,
+  parseLocatedDocuments,
+} from "../locatedValues.ts";
 import type { Refusal } from "../model.ts";
 import { isInline } from "./kustomizationFields.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
@@ -21,9 +29,9 @@ export interface LocalPart {
 const farReaching: readonly string[] = ["namePrefix", "nameSuffix", "replacements", "vars", "configurations", "openapi", "transformers"];
 
 /** Returns undefined if all local objects may depend on remote ones. */
-export function localPart(root: Layer, layers: readonly Layer[]): LocalPart | undefined {
+export function extractLocalPart(root: Layer, layers: readonly Layer[]): LocalPart | undefined {
   if (layers.some(({ fields }) => farReaching.some((name) => !isNothing(fields.get(name)?.value)))) return undefined;
-  const here = new Set(layers.flatMap(namesIn));
+  const here = new Set(layers.flatMap(listLocalNames));
   const isHere = (object: Value): boolean => here.has(`${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`);
   const names = new Set([...here].map((one) => one.replace(/^\S* /, "")));
   const hasName = (name: Value | undefined): boolean => names.has(String(name));
@@ -35,7 +43,7 @@ export function localPart(root: Layer, layers: readonly Layer[]): LocalPart | un
     if (name === "replicas") return hasName(valueAt(entry.value, "name"));
     if (name.endsWith("Generator")) return isNothing(valueAt(entry.value, "behavior")) || hasName(valueAt(entry.value, "name"));
     if (isMap(valueAt(entry.value, "target"))) return true;
-    const patches = patchesIn(layer, entry).map(({ value }) => isHere(value));
+    const patches = listPatches(layer, entry).map(({ value }) => isHere(value));
     if (patches.includes(true) && patches.includes(false)) isMixed = true;
     return !patches.includes(false);
   }
@@ -44,9 +52,9 @@ export function localPart(root: Layer, layers: readonly Layer[]): LocalPart | un
     return new Map(
       [...layer.fields].map(([name, part]) => {
         if (!selective.includes(name)) return [name, part];
-        const wanted = itemsOf(part).filter((entry) => {
+        const wanted = listItems(part).filter((entry) => {
           const isLeft = isWanted(layer, name, entry);
-          if (!isLeft) leftOut.push(refusalOf(entry, "it is for an object that lies elsewhere, which is not read"));
+          if (!isLeft) leftOut.push(describeRemoteParts(entry, "it is for an object that lies elsewhere, which is not read"));
           return isLeft;
         });
         return [name, listOf(wanted, part)];
@@ -66,13 +74,13 @@ export function localPart(root: Layer, layers: readonly Layer[]): LocalPart | un
     return made;
   };
   const local = localOf(root);
-  return isMixed ? undefined : { root: local, leftOut, namesElsewhere: (object) => referenceBeyond(object, "", here) };
+  return isMixed ? undefined : { root: local, leftOut, namesElsewhere: (object) => findRemoteReference(object, "", here) };
 }
 
 const selective: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
 
-export function refusalOf(part: LocatedValue, reason: string): Refusal {
-  const { file, value } = placeOf(part);
+export function describeRemoteParts(part: LocatedValue, reason: string): Refusal {
+  const { file, value } = locateValue(part);
   return { code: "remote", message: reason, file, range: value };
 }
 
@@ -80,22 +88,22 @@ function isNothing(value: Value | undefined): boolean {
   return value === undefined || value === null || value === "" || (isList(value) && value.length === 0);
 }
 
-function patchesIn({ inputs }: Layer, entry: LocatedValue): readonly LocatedValue[] {
+function listPatches({ inputs }: Layer, entry: LocatedValue): readonly LocatedValue[] {
   const inline = isMap(entry.value) ? fieldsOf(entry).get("patch") : isInline(entry.value) ? entry : undefined;
   if (inline !== undefined) {
-    const { text, place } = textInside(inline);
-    return documentsIn(text, place);
+    const { text, place } = extractEmbeddedText(inline);
+    return parseLocatedDocuments(text, place);
   }
   const file = isMap(entry.value) ? stringAt(entry.value, "path") : entry.value;
   return (typeof file === "string" && inputs.get(file)?.documents) || [];
 }
 
 /** Names the objects that a layer itself lists or generates, such as "ConfigMap settings". */
-function namesIn({ resources, fields }: Layer): readonly string[] {
+function listLocalNames({ resources, fields }: Layer): readonly string[] {
   const listed = resources.flatMap((one) => (isLayer(one) ? [] : one.documents));
   const generated = (name: string, kind: string): readonly string[] => {
     const part = fields.get(name);
-    const entries = part === undefined ? [] : itemsOf(part).filter(({ value }) => isNothing(valueAt(value, "behavior")));
+    const entries = part === undefined ? [] : listItems(part).filter(({ value }) => isNothing(valueAt(value, "behavior")));
     return entries.map(({ value }) => `${kind} ${stringAt(value, "name")}`);
   };
   return [
@@ -114,8 +122,8 @@ const kindsByKey: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Finds a reference to a non-local object. `key`: the value's key. */
-function referenceBeyond(value: Value, key: string, here: ReadonlySet<string>): string | undefined {
-  if (isList(value)) return firstOf(value, (item) => referenceBeyond(item, key, here));
+function findRemoteReference(value: Value, key: string, here: ReadonlySet<string>): string | undefined {
+  if (isList(value)) return firstOf(value, (item) => findRemoteReference(item, key, here));
   if (!isMap(value)) return undefined;
   const [kind, name, secret] = [kindsByKey.get(key), stringAt(value, "name"), stringAt(value, "secretName")];
   // An Ingress references a Service in its own namespace, and a subject may be a user.
@@ -124,7 +132,7 @@ function referenceBeyond(value: Value, key: string, here: ReadonlySet<string>): 
     ...(kind === undefined || name === undefined || !isReference ? [] : [`${kind} ${name}`]),
     ...(secret === undefined ? [] : [`Secret ${secret}`]),
   ];
-  return named.find((one) => !here.has(one)) ?? firstOf([...value], ([below, field]) => referenceBeyond(field, below, here));
+  return named.find((one) => !here.has(one)) ?? firstOf([...value], ([below, field]) => findRemoteReference(field, below, here));
 }
 
 function firstOf<T>(all: readonly T[], find: (one: T) => string | undefined): string | undefined {

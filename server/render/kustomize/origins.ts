@@ -6,12 +6,12 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
-import { pointer, type RenderedObject, type Source } from "../model.ts";
+import { fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { appendToPointer, type RenderedObject, type Source } from "../model.ts";
 import { isLayer, type Layer, type NamedFile } from "./layerModel.ts";
 
 /** `annotated`: the same objects with origin annotations, empty if that build failed too. `originOf` resolves a copied path. */
-export function withOrigins(
+export function attachOrigins(
   plain: readonly Value[],
   annotated: readonly Value[],
   originOf: (path: string) => Layer | NamedFile | undefined,
@@ -22,7 +22,7 @@ export function withOrigins(
     const [, path = ""] = /^(?:path|configuredIn): (.*)$/m.exec(text) ?? [];
     const origin = originOf(path) ?? root;
     const sources = new Map<string, Source>([["", { ...unknown, file: origin.file }]]);
-    const part = isLayer(origin) ? undefined : documentOf(value, origin.documents);
+    const part = isLayer(origin) ? undefined : findSourceDocument(value, origin.documents);
     if (part !== undefined) addEqual(value, part, "", sources);
     return { value, sources };
   });
@@ -40,7 +40,7 @@ export function matchOrigins(objects: readonly Value[], layers: readonly Layer[]
     const [best, next] = candidates.sort((a, b) => b.name.length - a.name.length);
     if (best === undefined || next?.name.length === best.name.length || used.has(best)) return undefined;
     used.add(best);
-    matched.push({ value, sources: new Map([["", { ...placeOf(best.part), isText: false, around: undefined }]]) });
+    matched.push({ value, sources: new Map([["", { ...locateValue(best.part), isText: false, around: undefined }]]) });
   }
   return matched;
 }
@@ -56,7 +56,7 @@ function listDeclarations({ resources, fields }: Layer): readonly Declaration[] 
   const generated = (field: string, kind: string): readonly Declaration[] =>
     [fields.get(field) ?? []]
       .flat()
-      .flatMap(itemsOf)
+      .flatMap(listItems)
       .map((part) => ({ kind, name: stringAt(part.value, "name") ?? "", part }));
   const written = resources
     .flatMap((one) => (isLayer(one) ? [] : one.documents))
@@ -68,7 +68,7 @@ function listDeclarations({ resources, fields }: Layer): readonly Declaration[] 
 const unknown = { value: { start: 0, end: 0 }, key: undefined, isText: false, around: undefined };
 
 /** Finds an object's source document. The rendered name may have a prefix and a suffix. */
-function documentOf(object: Value, documents: readonly LocatedValue[]): LocatedValue | undefined {
+function findSourceDocument(object: Value, documents: readonly LocatedValue[]): LocatedValue | undefined {
   const name = stringAt(object, "metadata", "name") ?? "";
   const nameOf = ({ value }: LocatedValue): string => stringAt(value, "metadata", "name") ?? "";
   return documents
@@ -79,15 +79,15 @@ function documentOf(object: Value, documents: readonly LocatedValue[]): LocatedV
 function addEqual(value: Value, part: LocatedValue, at: string, sources: Map<string, Source>): void {
   const isWhole = isMap(value) || isList(value);
   if (!isWhole && !equalValues(value, part.value)) return;
-  sources.set(at, { ...placeOf(part), isText: false, around: undefined });
+  sources.set(at, { ...locateValue(part), isText: false, around: undefined });
   if (isMap(value)) {
     for (const [name, field] of fieldsOf(part)) {
       const below = value.get(name);
-      if (below !== undefined) addEqual(below, field, pointer(at, name), sources);
+      if (below !== undefined) addEqual(below, field, appendToPointer(at, name), sources);
     }
   }
   if (!isList(value)) return;
-  const items = itemsOf(part);
+  const items = listItems(part);
   if (items.length === value.length)
     for (const [index, item] of items.entries()) addEqual(value[index] ?? null, item, `${at}/${index}`, sources);
 }

@@ -2,7 +2,7 @@
 import { isWithin } from "../../files/findFiles.ts";
 import { joinWithin } from "../../files/repository.ts";
 import type { RemoteSource } from "../../sources/model.ts";
-import { type LocatedValue, placeOf } from "../locatedValues.ts";
+import { type LocatedValue, locateValue } from "../locatedValues.ts";
 import { type Refusal, Refused, type Rendering, type Source } from "../model.ts";
 import { refuseAt } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
@@ -24,7 +24,7 @@ export function createRemoteEntries({ sources, signal }: RenderContext): RemoteE
       const { source, folder } = parseRemoteEntry(address);
       const found = await sources?.resolve(source, signal);
       if (found === undefined) {
-        const { file, value } = placeOf(at);
+        const { file, value } = locateValue(at);
         throw new Refused("remote", `${address} is elsewhere, and nothing is fetched. Copy it into the repository`, file, value);
       }
       if (found.state === "missing") refuseAt(at, found.reason, found.nextStep, "remote");
@@ -43,7 +43,7 @@ export function createRemoteEntries({ sources, signal }: RenderContext): RemoteE
 
 /** Moves locations below a fetched path to the line that names it, so that no finding or fix points into the cache. */
 export function relocateInto(rendering: Rendering, root: string, at: LocatedValue): Rendering {
-  const place = placeOf(at);
+  const place = locateValue(at);
   const fetched = new Set([...rendering.files.keys()].filter((file) => isWithin(file, root)));
   const moveSource = (source: Source): Source =>
     fetched.has(source.file)

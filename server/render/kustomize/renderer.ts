@@ -9,17 +9,17 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { createLatestResultCache } from "../../common/lruCache.ts";
 import { createChartRenderer } from "../helm/renderer.ts";
-import { fieldsOf, itemsOf, type LocatedValue, placeOf } from "../locatedValues.ts";
+import { fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { type Refusal, Refused, type RenderedObject, type Rendering } from "../model.ts";
 import { toRefusal } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
-import { createBuild, layersFrom } from "./build.ts";
+import { createBuild, listLayers } from "./build.ts";
 import { createChartInflater } from "./helmCharts.ts";
 import { renderInProcess } from "./inProcess.ts";
 import type { Layer, ReadOptions } from "./layerModel.ts";
 import { type ExternalInputs, readLayers } from "./layers.ts";
-import { type LocalPart, localPart } from "./localPart.ts";
+import { extractLocalPart, type LocalPart } from "./localPart.ts";
 import { createRemoteEntries } from "./remoteEntries.ts";
 import { createKustomize } from "./runKustomize.ts";
 
@@ -38,7 +38,7 @@ export function createRenderer(): Renderer<string, RenderOptions> {
 
   async function renderTree(folder: string, options: RenderOptions, external: ExternalInputs): Promise<Rendering> {
     const { root, files, leftOut } = await readLayers(folder, options, external);
-    const layers = [...layersFrom(root)];
+    const layers = [...listLayers(root)];
     const asApplied = (objects: readonly RenderedObject[], more: readonly Refusal[] = []): Rendering => ({
       objects,
       files,
@@ -46,7 +46,7 @@ export function createRenderer(): Renderer<string, RenderOptions> {
       ...(leftOut && { leftOut: [leftOut.refusal, ...more.map((gap) => ({ ...leftOut.refusal, ...gap }))] }),
     });
     const plainly = renderInProcess(root);
-    const local = leftOut === undefined || plainly !== undefined ? undefined : localPart(root, layers);
+    const local = leftOut === undefined || plainly !== undefined ? undefined : extractLocalPart(root, layers);
     if (leftOut !== undefined && (plainly ?? []).length === 0 && local === undefined) throw leftOut;
     if (plainly !== undefined) return asApplied(plainly);
     if (!options.trusted)
@@ -55,7 +55,7 @@ export function createRenderer(): Renderer<string, RenderOptions> {
     // Units that build a folder as it is written share one build.
     const name = root.isEdited ? `${folder}\n${options.cacheKey}` : folder;
     const { trace = "fields", top } = options;
-    const digest = digestOf(layers, files);
+    const digest = digestInputs(layers, files);
     const locate = (depth: typeof trace): Promise<readonly RenderedObject[]> =>
       locatedBuilds(`${name}\n${depth}`, digest, async () => {
         const build = createBuild(built, createKustomize(options));
@@ -67,8 +67,8 @@ export function createRenderer(): Renderer<string, RenderOptions> {
     const objects = await known.catch((error: unknown) => {
       throw error instanceof Refused && error.refusal.code === "failed" ? leftOut : error;
     });
-    const unsure = objects.flatMap((object) => unsureOf(object, local) ?? []);
-    const sure = objects.filter((object) => unsureOf(object, local) === undefined);
+    const unsure = objects.flatMap((object) => explainUncertainty(object, local) ?? []);
+    const sure = objects.filter((object) => explainUncertainty(object, local) === undefined);
     if (sure.length === 0) throw leftOut;
     return asApplied(sure, [...local.leftOut, ...unsure]);
   }
@@ -83,12 +83,12 @@ export function createRenderer(): Renderer<string, RenderOptions> {
 }
 
 /** Whether any local objects can be rendered without the remote resources. */
-export function standsAlone(root: Layer): boolean {
-  return (renderInProcess(root) ?? []).length > 0 || localPart(root, [...layersFrom(root)]) !== undefined;
+export function canRenderLocalPart(root: Layer): boolean {
+  return (renderInProcess(root) ?? []).length > 0 || extractLocalPart(root, [...listLayers(root)]) !== undefined;
 }
 
 /** Explains why an object's rendering is uncertain, if it depends on a remote object. */
-function unsureOf({ value, sources }: RenderedObject, { namesElsewhere }: LocalPart): Refusal | undefined {
+function explainUncertainty({ value, sources }: RenderedObject, { namesElsewhere }: LocalPart): Refusal | undefined {
   const [name, source] = [namesElsewhere(value), sources.get("")];
   if (name === undefined) return undefined;
   const message = `it names ${name}, which may come from elsewhere under another name`;
@@ -96,20 +96,20 @@ function unsureOf({ value, sources }: RenderedObject, { namesElsewhere }: LocalP
 }
 
 /** Equal for equal files, and equal edits of the deployer. */
-function digestOf(layers: readonly Layer[], files: ReadonlyMap<string, string>): string {
+function digestInputs(layers: readonly Layer[], files: ReadonlyMap<string, string>): string {
   const hash = createHash("sha256");
   for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(`${file}\0${text.length}\0${text}`);
   // Hash the raw bytes too, since inputs may be binary.
   for (const { inputs } of layers)
     for (const { file, content } of inputs.values()) hash.update(`${file}\0${content.length}\0`).update(content);
   const add = (part: LocatedValue): void => {
-    const { file, value } = placeOf(part);
+    const { file, value } = locateValue(part);
     hash.update(`${file}\0${value.start}\0${isMap(part.value) || isList(part.value) ? "" : printJson(part.value)}\0`);
     for (const [name, field] of fieldsOf(part)) {
       hash.update(`${name}\0`);
       add(field);
     }
-    for (const item of itemsOf(part)) add(item);
+    for (const item of listItems(part)) add(item);
   };
   for (const [name, part] of layers[0]?.fields ?? []) {
     hash.update(`${name}\0`);

@@ -6,12 +6,12 @@
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { fieldsOf, itemsOf, type LocatedValue, type Place, placeOf, placeOfEnd } from "../locatedValues.ts";
+import { fieldsOf, type LocatedValue, listItems, locateSuffix, locateValue, type ValueLocation } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import type { NamedFile } from "./layerModel.ts";
 
 /** The source that a sentinel identifies. */
-export interface Marked extends Place {
+export interface SentinelSource extends ValueLocation {
   /** The original value in the source. */
   readonly written: Value;
   /** Absent if the source is raw text rather than a YAML value. */
@@ -43,9 +43,9 @@ export interface Sentinels {
   /** Rewrites an env file with a sentinel for each value. */
   variables(file: NamedFile): string;
   /** Finds the sentinels in a value, in order. */
-  in(value: Value): readonly Marked[];
+  in(value: Value): readonly SentinelSource[];
   /** Returns the source of a key if it is a sentinel. */
-  ofKey(name: string): Marked | undefined;
+  ofKey(name: string): SentinelSource | undefined;
 }
 
 const [before, after] = ["ownsource", "z"];
@@ -73,7 +73,7 @@ const identities: ReadonlySet<string> = new Set(["apiVersion", "kind", "apiGroup
 const names: ReadonlySet<string> = new Set(["name", "namespace", "generateName"]);
 
 /** A value's position in its object, as needed to decide whether it can be replaced. */
-interface Where {
+interface ValuePosition {
   readonly name: string;
   readonly parent: string;
   readonly inItem: boolean;
@@ -81,18 +81,18 @@ interface Where {
 }
 
 export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Sentinels {
-  const marked: Marked[] = [];
+  const marked: SentinelSource[] = [];
 
-  function add(one: Marked): number {
+  function add(one: SentinelSource): number {
     if (marked.length >= maxMarks) throw new Refused("tooLarge", "this kustomization is too large", one.file);
     return marked.push(one) - 1;
   }
   function addPart(part: LocatedValue, isMerged = false): number {
-    return add({ ...placeOf(part), written: part.value, part, ...(isMerged && { isMerged }) });
+    return add({ ...locateValue(part), written: part.value, part, ...(isMerged && { isMerged }) });
   }
   const textOf = (id: number): string => `${before}${id}${after}`;
 
-  function isKept(value: Value, { name, parent, inItem }: Where): boolean {
+  function isKept(value: Value, { name, parent, inItem }: ValuePosition): boolean {
     if (value === null || name.startsWith("$") || identities.has(name) || kept.has(name) || kept.has(parent)) return true;
     if (parent === "metadata" && names.has(name)) return true;
     if (parent === "annotations" && /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(name)) return true;
@@ -110,10 +110,10 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
     return delimiter === undefined ? textOf(id) : value.split(delimiter).fill(textOf(id)).join(delimiter);
   }
 
-  function walk(part: LocatedValue, where: Where): Value {
+  function walk(part: LocatedValue, where: ValuePosition): Value {
     const { value } = part;
     const { name, isMerged } = where;
-    if (isList(value)) return itemsOf(part).map((item) => walk(item, { name: "", parent: name, inItem: true, isMerged }));
+    if (isList(value)) return listItems(part).map((item) => walk(item, { name: "", parent: name, inItem: true, isMerged }));
     if (!isMap(value)) return isKept(value, where) ? value : scalar(part, name, isMerged);
     const map = new Map<string, Value>();
     const below = { parent: name, inItem: name === "", isMerged };
@@ -140,7 +140,7 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
       documents
         .map((part) => {
           const isMerged = what === "patches";
-          return isList(part.value) ? itemsOf(part).flatMap(operation) : walk(part, { name: "", parent: "", inItem: false, isMerged });
+          return isList(part.value) ? listItems(part).flatMap(operation) : walk(part, { name: "", parent: "", inItem: false, isMerged });
         })
         .map((value) => `${printJson(value)}\n`)
         .join("---\n"),
@@ -150,7 +150,7 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
       const text = String(part.value);
       const start = text.indexOf("=") + 1;
       const value = text.slice(start);
-      const place = placeOfEnd(part, start);
+      const place = locateSuffix(part, start);
       // kustomize strips quotes around a literal's value.
       if (place === undefined || /^(["']).*\1$/s.test(value)) return textOf(addPart(part));
       return textOf(add({ ...place, key: { start: place.value.start - start, end: place.value.start - 1 }, written: value }));

@@ -5,9 +5,19 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
-import { fieldsOf, inPlaceOf, itemsOf, type LocatedValue, listOf, mapOf, placeOf, type TextPlace, wholeFile } from "../locatedValues.ts";
-import { pointer, type RenderedObject, type Rendering, type Source } from "../model.ts";
-import type { Marked, Sentinels } from "./sentinels.ts";
+import {
+  assembleMap,
+  fieldsOf,
+  type LocatedValue,
+  listItems,
+  listOf,
+  locateGeneratedText,
+  locateValue,
+  locateWholeFile,
+  type TextLocation,
+} from "../locatedValues.ts";
+import { appendToPointer, type RenderedObject, type Rendering, type Source } from "../model.ts";
+import type { SentinelSource, Sentinels } from "./sentinels.ts";
 
 /** A kustomization's `namespace`. It can't be a sentinel, since objects are matched by it. */
 export interface NamespaceSetting {
@@ -16,31 +26,36 @@ export interface NamespaceSetting {
   reaches(file: string): boolean;
 }
 
-export function withSources(
+export function attachSources(
   plain: readonly Value[],
   marked: readonly Value[],
   sentinels: Sentinels,
   /** The outermost first. */
   namespaces: readonly NamespaceSetting[],
 ): readonly RenderedObject[] {
-  const byName = new Map(marked.map((object) => [identityOf(object, false), object]));
-  const withoutHash = new Map(marked.map((object) => [identityOf(object, true), object]));
+  const byName = new Map(marked.map((object) => [identifyAcrossBuilds(object, false), object]));
+  const withoutHash = new Map(marked.map((object) => [identifyAcrossBuilds(object, true), object]));
   return plain.map((value) => {
-    const twin = byName.get(identityOf(value, false)) ?? withoutHash.get(identityOf(value, true));
-    return { value, sources: twin === undefined ? new Map() : sourcesOf(value, twin, sentinels, namespaces) };
+    const twin = byName.get(identifyAcrossBuilds(value, false)) ?? withoutHash.get(identifyAcrossBuilds(value, true));
+    return { value, sources: twin === undefined ? new Map() : collectSources(value, twin, sentinels, namespaces) };
   });
 }
 
 /** Identifies an object across both builds. A generated name ends in a content hash, which differs in the sentinel build. */
-function identityOf(object: Value, withoutHash: boolean): string {
+function identifyAcrossBuilds(object: Value, withoutHash: boolean): string {
   const name = stringAt(object, "metadata", "name") ?? "";
   const parts = [stringAt(object, "apiVersion"), stringAt(object, "kind"), stringAt(object, "metadata", "namespace")];
   return [...parts, withoutHash ? name.replace(/-[a-z0-9]{10}$/, "") : name].join(" ");
 }
 
-function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces: readonly NamespaceSetting[]): ReadonlyMap<string, Source> {
+function collectSources(
+  object: Value,
+  twin: Value,
+  sentinels: Sentinels,
+  namespaces: readonly NamespaceSetting[],
+): ReadonlyMap<string, Source> {
   const sources = new Map<string, Source>();
-  const marksIn = (value: Value | undefined): readonly Marked[] =>
+  const marksIn = (value: Value | undefined): readonly SentinelSource[] =>
     isMap(value) ? [...value.keys()].flatMap((name) => sentinels.ofKey(name) ?? []) : [];
   // A generated object has sentinels only in its data.
   const generated = marksIn(valueAt(twin, "data"));
@@ -50,7 +65,7 @@ function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces:
   const origin = marksIn(twin)[0] ?? generated[0];
 
   /** `around`: the sources of the enclosing map. */
-  function visit(value: Value, other: Value | undefined, at: string, name: string, around: readonly Marked[]): Source | undefined {
+  function visit(value: Value, other: Value | undefined, at: string, name: string, around: readonly SentinelSource[]): Source | undefined {
     const source = isMap(value) || isList(value) ? collection(value, other, at, name, around) : scalar(value, other, at, name, around);
     if (source !== undefined) sources.set(at, source);
     return source;
@@ -61,14 +76,14 @@ function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces:
     other: Value | undefined,
     at: string,
     name: string,
-    around: readonly Marked[],
+    around: readonly SentinelSource[],
   ): Source | undefined {
     const own = marksIn(other);
     let first: Source | undefined;
     if (isMap(value)) {
       const makers = own.length > 0 ? own : at === "" || at === "/metadata" ? generated : [];
       for (const [key, below] of value) {
-        const source = visit(below, isMap(other) ? other.get(key) : undefined, pointer(at, key), key, makers);
+        const source = visit(below, isMap(other) ? other.get(key) : undefined, appendToPointer(at, key), key, makers);
         first ??= source;
       }
     } else {
@@ -79,10 +94,10 @@ function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces:
       }
     }
     const [maker] = own;
-    if (maker !== undefined) return asWritten(maker);
+    if (maker !== undefined) return locateSentinel(maker);
     const written = around.flatMap(({ part }) => {
       const field = part && fieldsOf(part).get(name);
-      return field === undefined ? [] : sourceOfPart(field, field.value);
+      return field === undefined ? [] : toValueSource(field, field.value);
     });
     const holding = written.find(
       (one) => first !== undefined && one.file === first.file && one.value.start <= first.value.start && first.value.end <= one.value.end,
@@ -90,25 +105,26 @@ function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces:
     return holding ?? written.at(-1) ?? first;
   }
 
-  function scalar(value: Value, other: Value | undefined, at: string, name: string, around: readonly Marked[]): Source | undefined {
+  function scalar(value: Value, other: Value | undefined, at: string, name: string, around: readonly SentinelSource[]): Source | undefined {
     const isEncoded = isSecret && at.startsWith("/data/") && typeof other === "string";
     const found = sentinels.in(isEncoded ? Buffer.from(other, "base64").toString("utf8") : (other ?? null));
     const [mark] = found;
     if ((name === "namespace" && mark?.written !== value) || (isNamespace && at === "/metadata/name")) {
       const set = namespaces.find(({ part, reaches }) => part.value === value && origin !== undefined && reaches(origin.file));
-      if (set !== undefined) return sourceOfPart(set.part, value);
+      if (set !== undefined) return toValueSource(set.part, value);
     }
-    if (mark !== undefined) return found.every((one) => one === mark) ? sourceOf(mark, value) : { ...asWritten(mark), around: undefined };
+    if (mark !== undefined)
+      return found.every((one) => one === mark) ? findValueSource(mark, value) : { ...locateSentinel(mark), around: undefined };
     const written = around.flatMap(({ part }) => {
       const field = part && fieldsOf(part).get(name);
-      return field === undefined ? [] : sourceOfPart(field, value);
+      return field === undefined ? [] : toValueSource(field, value);
     });
     const [maker] = generated.length > 0 ? around : [];
     return (
       written.find((one) => one.around?.before === "" && one.around.after === "") ??
       written.find((one) => one.around !== undefined) ??
       // Attribute fields that a generator adds to the generator itself.
-      (maker && { ...asWritten(maker), around: undefined })
+      (maker && { ...locateSentinel(maker), around: undefined })
     );
   }
 
@@ -117,16 +133,17 @@ function sourcesOf(object: Value, twin: Value, sentinels: Sentinels, namespaces:
 }
 
 /** Converts a rendered object to a located value that keeps the source of each field. */
-export function partOfRendered({ value, sources }: RenderedObject, files: Rendering["files"]): LocatedValue {
-  const places = new Map([...files].map(([file, text]) => [file, wholeFile(file, text)]));
+export function toLocatedValue({ value, sources }: RenderedObject, files: Rendering["files"]): LocatedValue {
+  const places = new Map([...files].map(([file, text]) => [file, locateWholeFile(file, text)]));
   const partAt = (below: Value, at: string, around: LocatedValue): LocatedValue => {
     const source = sources.get(at);
     const place = source && places.get(source.file);
     const here: LocatedValue =
       source === undefined || place === undefined
-        ? { ...around, value: below, text: inPlaceOf(around) }
+        ? { ...around, value: below, text: locateGeneratedText(around) }
         : partOfSource(below, source, place, files.get(source.file) ?? "");
-    if (isMap(below)) return mapOf(new Map([...below].map(([name, field]) => [name, partAt(field, pointer(at, name), here)])), here);
+    if (isMap(below))
+      return assembleMap(new Map([...below].map(([name, field]) => [name, partAt(field, appendToPointer(at, name), here)])), here);
     return isList(below)
       ? listOf(
           [...below.entries()].map(([index, item]) => partAt(item, `${at}/${index}`, here)),
@@ -134,13 +151,13 @@ export function partOfRendered({ value, sources }: RenderedObject, files: Render
         )
       : here;
   };
-  return partAt(value, "", { value, node: scalarNode({ start: 0, end: 0 }), key: undefined, text: wholeFile("", "") });
+  return partAt(value, "", { value, node: scalarNode({ start: 0, end: 0 }), key: undefined, text: locateWholeFile("", "") });
 }
 
-function partOfSource(value: Value, { value: range, key, isText, around }: Source, text: TextPlace, content: string): LocatedValue {
+function partOfSource(value: Value, { value: range, key, isText, around }: Source, text: TextLocation, content: string): LocatedValue {
   const style = styles.get(content[range.start] ?? "") ?? "plain";
   const part: LocatedValue = { value, node: scalarNode(range, style, value), key: key && scalarNode(key), text };
-  return !isText && around?.before === "" && around.after === "" ? part : { ...part, text: inPlaceOf(part) };
+  return !isText && around?.before === "" && around.after === "" ? part : { ...part, text: locateGeneratedText(part) };
 }
 
 const styles: ReadonlyMap<string, ScalarStyle> = new Map([
@@ -157,36 +174,36 @@ function scalarNode({ start, end }: Range, style: ScalarStyle = "plain", value: 
 const unchanged = { before: "", after: "" };
 
 /** Returns a sentinel's source location, regardless of how the value was transformed. */
-function asWritten({ file, value, key, part, isMerged }: Marked): Source {
+function locateSentinel({ file, value, key, part, isMerged }: SentinelSource): Source {
   const isText = part === undefined || part.text.isText === true;
   const around = part?.text.isOnePlace === true ? undefined : unchanged;
   return { file, value, key, isText, around, ...(isMerged && { isMerged }) };
 }
 
-function sourceOf(mark: Marked, rendered: Value): Source {
-  const source = asWritten(mark);
-  return { ...source, around: source.around && aroundOf(mark.written, rendered) };
+function findValueSource(mark: SentinelSource, rendered: Value): Source {
+  const source = locateSentinel(mark);
+  return { ...source, around: source.around && findAffixes(mark.written, rendered) };
 }
 
 /** Returns the source of a rendered value, given the located value that produced it. */
-export function sourceOfPart(part: LocatedValue, rendered: Value): Source {
-  return sourceOf({ ...placeOf(part), written: part.value, part }, rendered);
+export function toValueSource(part: LocatedValue, rendered: Value): Source {
+  return findValueSource({ ...locateValue(part), written: part.value, part }, rendered);
 }
 
 /** The sources of an object that is applied as it is written. */
 export function locateFields(object: LocatedValue): ReadonlyMap<string, Source> {
   const sources = new Map<string, Source>();
   const visit = (part: LocatedValue, at: string): void => {
-    sources.set(at, sourceOfPart(part, part.value));
-    for (const [name, field] of fieldsOf(part)) visit(field, pointer(at, name));
-    for (const [index, item] of itemsOf(part).entries()) visit(item, `${at}/${index}`);
+    sources.set(at, toValueSource(part, part.value));
+    for (const [name, field] of fieldsOf(part)) visit(field, appendToPointer(at, name));
+    for (const [index, item] of listItems(part).entries()) visit(item, `${at}/${index}`);
   };
   visit(object, "");
   return sources;
 }
 
 /** Returns the prefix and suffix that rendering added to the source value. */
-function aroundOf(written: Value, rendered: Value): Source["around"] {
+function findAffixes(written: Value, rendered: Value): Source["around"] {
   if (written === rendered) return unchanged;
   if (typeof written !== "string" || typeof rendered !== "string" || written === "") return undefined;
   const start = rendered.indexOf(written);

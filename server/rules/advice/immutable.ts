@@ -2,12 +2,12 @@
 import { isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ImmutableChange } from "../../../shared/ownership/immutable.ts";
 import { currentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { quoteCommand } from "./tool.ts";
 
 export function adviseOnImmutable(snapshot: Snapshot, change: ImmutableChange): string {
   const { apiVersion, kind } = snapshot.object;
-  const risk = bundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisks.get(kind);
+  const risk = findBundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisks.get(kind);
   if (risk !== undefined) return `Keep the live value, or create a new ${kind} under another name: deleting this one ${risk}`;
   if (workloads.includes(kind)) return adviseOnWorkload(snapshot, change);
   const goal = recreationGoals.get(kind) ?? "recreate the object";
@@ -38,7 +38,7 @@ function adviseOnWorkload(snapshot: Snapshot, change: ImmutableChange): string {
   const recreate = snapshot.policy?.advice?.recreate;
   return [
     `To recreate it and keep the pods running, ${describeDeletion(snapshot, ["--cascade=orphan"])}`,
-    ...(change.frozen === ".spec.volumeClaimTemplates" ? ["Existing claims don't change"] : []),
+    ...(change.immutablePath === ".spec.volumeClaimTemplates" ? ["Existing claims don't change"] : []),
     ...(label === undefined
       ? []
       : [`Then delete any old ${snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods"} that the new selector misses`]),
@@ -52,9 +52,9 @@ function describeDeletion(snapshot: Snapshot, flags: readonly string[]): string 
 }
 
 /** The first label that this change adds to the selector or gives another value. */
-export function findNewSelectorLabel({ object, live }: Snapshot, { frozen }: ImmutableChange): string | undefined {
+export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath }: ImmutableChange): string | undefined {
   const [sent, current] = [object.value, currentObject(live)].map((value) => valueAt(value, "spec", "selector", "matchLabels"));
-  if (frozen !== ".spec.selector" || !isMap(sent)) return undefined;
+  if (immutablePath !== ".spec.selector" || !isMap(sent)) return undefined;
   return [...sent].find(([key, value]) => valueAt(current, key) !== value)?.[0];
 }
 

@@ -1,7 +1,7 @@
 import { isList, isMap } from "../../../shared/fieldpath/value.ts";
 import { staysWithout } from "../../../shared/ownership/droppedFields.ts";
 import { type Advice, adviseRemoval } from "../../../shared/ownership/finding.ts";
-import { knownManager } from "../../../shared/ownership/managers.ts";
+import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRequired } from "../../../shared/ownership/withoutField.ts";
@@ -14,7 +14,7 @@ export function adviseOnOverwrite(snapshot: Snapshot, conflict: FieldConflict): 
   const { managers } = conflict;
   const optOut = adviseOptOut(snapshot, managers);
   if (optOut !== undefined) return { advice: optOut };
-  if (managers.every((owner) => knownManager(owner)?.kind === "deployer"))
+  if (managers.every((owner) => findKnownManager(owner)?.kind === "deployer"))
     return { advice: "Deploy this object from one place only, or use the same value in both" };
   return (
     (isStandingWriter(managers) ? adviseLeaving(snapshot, conflict) : undefined) ?? {

@@ -1,12 +1,12 @@
 /** The flags and commands that advice quotes. A deployer's own options are in `ApplyPolicy.advice`. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { commandLine, kubectl, resourceArgument } from "../../../shared/ownership/kubectlCommands.ts";
-import { forcingOf } from "../../../shared/ownership/managers.ts";
+import { composeCommandLine, composeKubectl, formatResourceArgument } from "../../../shared/ownership/kubectlCommands.ts";
+import { getForceMethod } from "../../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 
 /** The flag or option that overrides conflicts, on one line; undefined where none is known. */
 export function getForceOption({ applier }: Snapshot): string | undefined {
-  const forcing = applier.decided ? forcingOf(applier.manager) : undefined;
+  const forcing = applier.decided ? getForceMethod(applier.manager) : undefined;
   return forcing?.by === "kubectl" ? "--force-conflicts" : forcing?.text.replace(/\s+/g, " ");
 }
 
@@ -20,9 +20,9 @@ type Arguments = readonly string[];
 export function quoteCommand({ live, kind }: Snapshot, build: (resource: string) => readonly Arguments[]): string | undefined {
   if (live.state !== "live") return undefined;
   const target = { source: live.source, namespace: kind.namespaced ? stringAt(live.live.object, "metadata", "namespace") : undefined };
-  const resource = resourceArgument(live);
+  const resource = formatResourceArgument(live);
   const calls = build(resource).map((args) =>
-    (args.includes("--local") ? commandLine(["kubectl", ...args]) : kubectl(target, args))?.trimEnd(),
+    (args.includes("--local") ? composeCommandLine(["kubectl", ...args]) : composeKubectl(target, args))?.trimEnd(),
   );
   const line = calls.join(" | ");
   // Messages are shown with their whitespace collapsed, and a backtick would end the quotation early.

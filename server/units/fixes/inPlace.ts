@@ -6,9 +6,9 @@ import { printFlow } from "../../../shared/manifest/printYaml.ts";
 import { getValue } from "../../../shared/manifest/setValue.ts";
 import { writeValues } from "../../../shared/manifest/writeValues.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { moved } from "../../analysis/locations.ts";
+import { shiftRange } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
-import { objectsIn, pathOf, writtenIn } from "../sourceLocations.ts";
+import { findDeclarationInFile, listRenderedIndexes, toFieldPath } from "../sourceLocations.ts";
 import { removeFromSource } from "./removals.ts";
 import { type RenderedFix, stripAround, suitsAllUses, type ValueChange } from "./renderedFix.ts";
 
@@ -18,7 +18,7 @@ export function editInPlace(fix: RenderedFix, file: OpenFile): readonly TextEdit
   if (changes.length === 0 || changes.some(({ at }) => object.sources.get(at)?.isDeclaration)) return undefined;
   if (changes.some(({ isNew }) => isNew)) return addValues(fix, file);
   const { type } = snapshot.kind;
-  const removed = changes.flatMap(({ at, value }) => (value === undefined ? [pathOf(object.value, at, type)] : []));
+  const removed = changes.flatMap(({ at, value }) => (value === undefined ? [toFieldPath(object.value, at, type)] : []));
   const { edits, refused } = removeFromSource(build, file, object, removed, type);
   const replaced = changes.map((change) => (change.value === undefined ? [] : replaceScalar(fix, file, change, change.value)));
   return refused.length > 0 ? undefined : allOrNothing([edits, ...replaced]);
@@ -40,19 +40,19 @@ function replaceScalar(fix: RenderedFix, file: OpenFile, { at, keys }: ValueChan
 /** New values go into the object or its patch, provided that no other file contributes to the same field. */
 function addValues({ build, object, snapshot, fixed, changes }: RenderedFix, file: OpenFile): readonly TextEdit[] | undefined {
   const { type } = snapshot.kind;
-  const { written, part } = writtenIn(file, object) ?? {};
+  const { written, part } = findDeclarationInFile(file, object) ?? {};
   // Don't edit a patch that targets several objects.
-  if (written === undefined || part === undefined || objectsIn(build, file, part).length !== 1) return undefined;
+  if (written === undefined || part === undefined || listRenderedIndexes(build, file, part).length !== 1) return undefined;
   const writings = allOrNothing(
     changes.map(({ at, value }) => {
-      const path = pathOf(fixed, at, type);
+      const path = toFieldPath(fixed, at, type);
       const [here = null, built = null] = [written.value, object.value].map((one) => valueAtPath(one, path, type));
       // An item that a patch leaves out comes back from the base.
       const losesItems = isList(built) && isList(value) && value.length < built.length && object.sources.get("")?.file !== file.path;
       return value !== undefined && equalValues(here, built) && !losesItems ? [{ path, value }] : undefined;
     }),
   );
-  return writings && writeValues(written, writings, type)?.map(({ range, newText }) => ({ range: moved(range, part.start), newText }));
+  return writings && writeValues(written, writings, type)?.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText }));
 }
 
 function allOrNothing<T>(lists: readonly (readonly T[] | undefined)[]): readonly T[] | undefined {

@@ -8,9 +8,9 @@ import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { getValue, type Keys, readSection, setValue, withValue } from "../../../shared/manifest/setValue.ts";
 import { partsOf, typeAtPath } from "../../../shared/typed/atPath.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
-import { withField } from "../../fixes/titles.ts";
+import { fitFieldIntoTitle } from "../../fixes/titles.ts";
 import type { RenderedObject } from "../../render/model.ts";
-import { pathOf } from "../sourceLocations.ts";
+import { toFieldPath } from "../sourceLocations.ts";
 import { type Override, type RenderedFix, toPointer, type ValueChange } from "./renderedFix.ts";
 
 type Texts = ReadonlyMap<string, string>;
@@ -34,9 +34,11 @@ export function patchOverlay(fix: RenderedFix, texts: Texts): Override | undefin
   if (!changes.every((change) => isPatchable(fix, overlay, change))) return undefined;
   const patched = extendPatch(fix, overlay, identity, texts) ?? addPatch(fix, overlay, identity, texts);
   const isRemoval = changes.every(({ value }) => value === undefined);
-  const field = pathOf(isRemoval ? object.value : fixed, first.at, snapshot.kind.type).filter(({ kind }) => kind !== "index");
+  const field = toFieldPath(isRemoval ? object.value : fixed, first.at, snapshot.kind.type).filter(({ kind }) => kind !== "index");
   const unit = build.name.length > 24 ? `…${build.name.slice(-23)}` : build.name;
-  return patched && { ...patched, title: withField(field, (name) => `${isRemoval ? "Remove" : "Use the live"} ${name} in ${unit} only`) };
+  return (
+    patched && { ...patched, title: fitFieldIntoTitle(field, (name) => `${isRemoval ? "Remove" : "Use the live"} ${name} in ${unit} only`) }
+  );
 }
 
 function readDocuments(file: string, texts: Texts): readonly PatchLocation[] {
@@ -115,7 +117,7 @@ function listMergePatches(overlay: PatchLocation, texts: Texts): readonly PatchL
 function findKeysInPatch({ object, snapshot }: RenderedFix, patch: Value, change: ValueChange): Keys | undefined {
   if (isCollection(change.value)) return undefined;
   const { type } = snapshot.kind;
-  const field = pathOf(object.value, change.at, type);
+  const field = toFieldPath(object.value, change.at, type);
   const keys: (string | number)[] = [];
   for (const [depth, key] of change.keys.entries()) {
     const wanted = field[depth];

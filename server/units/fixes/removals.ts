@@ -4,11 +4,11 @@ import { type DroppedFields, dropFields } from "../../../shared/manifest/dropFie
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { partsOf, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { moved } from "../../analysis/locations.ts";
+import { shiftRange } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
-import { type RenderedObject, type Source, sourceAt } from "../../render/model.ts";
+import { findFieldSource, type RenderedObject, type Source } from "../../render/model.ts";
 import type { Build } from "../builds.ts";
-import { writtenIn } from "../sourceLocations.ts";
+import { findDeclarationInFile } from "../sourceLocations.ts";
 
 /** In the object's own file the lines go. In a patch the value becomes null, since the base's value would come back otherwise. */
 export function removeFromSource(
@@ -19,13 +19,13 @@ export function removeFromSource(
   type: SchemaType,
 ): DroppedFields {
   if (paths.length === 0) return { edits: [], refused: [] };
-  const { written, part } = writtenIn(file, object) ?? {};
+  const { written, part } = findDeclarationInFile(file, object) ?? {};
   if (written !== undefined && part !== undefined && object.sources.get("")?.file === file.path) {
     const shared = new Set(paths.filter((path) => !isOnlyWrittenIn(file, object, path, type)));
     const own = paths.filter((path) => !shared.has(path));
     const { edits, refused } = dropFields(written, own, type);
     return {
-      edits: edits.map(({ range, newText }) => ({ range: moved(range, part.start), newText })),
+      edits: edits.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText })),
       refused: [...refused, ...[...shared].map((path) => ({ path, reason: "another file sets a part of it" }))],
     };
   }
@@ -34,7 +34,7 @@ export function removeFromSource(
       (other) => other === object || ![...other.sources.values()].some((one) => one.file === file.path && one.value.start === start),
     );
   const nulls = paths.map((path) => {
-    const source = sourceAt(object, path, type);
+    const source = findFieldSource(object, path, type);
     return { path, edits: source?.isMerged && source.file === file.path && isForOneObject(source) ? writeNull(source) : undefined };
   });
   return {
@@ -49,7 +49,7 @@ function writeNull({ key, value, around }: Source): readonly TextEdit[] | undefi
 }
 
 function isOnlyWrittenIn(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): boolean {
-  const source = sourceAt(object, path, type);
+  const source = findFieldSource(object, path, type);
   if (source !== undefined && (source.writtenBy ?? source).file !== file.path) return false;
   const parts = partsOf(valueAtPath(object.value, path, type), typeAtPath(type, path));
   return parts.every(({ element }) => isOnlyWrittenIn(file, object, [...path, element], type));

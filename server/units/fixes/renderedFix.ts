@@ -8,10 +8,10 @@ import type { Keys } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { Analysis } from "../../analysis/analysis.ts";
-import { moved } from "../../analysis/locations.ts";
-import { pointer, type RenderedObject, type Source } from "../../render/model.ts";
+import { shiftRange } from "../../analysis/locations.ts";
+import { appendToPointer, type RenderedObject, type Source } from "../../render/model.ts";
 import type { Build } from "../builds.ts";
-import { pathOf } from "../sourceLocations.ts";
+import { toFieldPath } from "../sourceLocations.ts";
 
 export interface RenderedFix {
   readonly analysis: Analysis;
@@ -46,13 +46,13 @@ export function readRenderedFix(analysis: Analysis, build: Build, document: numb
   const [part, object] = [build.file.parts[document], build.rendering.objects[document]];
   const snapshot = part && analysis.snapshots(build.file, part)[0];
   if (part === undefined || object === undefined || snapshot === undefined) return undefined;
-  const within = edits.map(({ range, newText }) => ({ range: moved(range, -part.start), newText }));
+  const within = edits.map(({ range, newText }) => ({ range: shiftRange(range, -part.start), newText }));
   const fixed = parseDocument(applyEdits(part.text, within)).objects[0]?.value;
   return fixed === undefined ? undefined : { analysis, build, object, snapshot, fixed, changes: listChanges(object.value, fixed, []) };
 }
 
 export function toPointer(keys: Keys): string {
-  return keys.map(String).reduce((at, key) => pointer(at, key), "");
+  return keys.map(String).reduce((at, key) => appendToPointer(at, key), "");
 }
 
 function listChanges(before: Value | undefined, after: Value | undefined, keys: Keys): readonly ValueChange[] {
@@ -93,7 +93,7 @@ export function suitsAllUses({ analysis, build }: RenderedFix, written: Value, i
     const { live, kind } = (part && analysis.snapshots(build.file, part)[0]) ?? {};
     const around = source.around ?? source.chartValue?.around;
     if (around === undefined || kind === undefined || live?.state !== "live") return false;
-    const current = valueAtPath(live.live.object, pathOf(object.value, at, kind.type), kind.type);
+    const current = valueAtPath(live.live.object, toFieldPath(object.value, at, kind.type), kind.type);
     const isPart = around.before + around.after !== "";
     return current !== undefined && equalValues(current, isPart ? `${around.before}${String(written)}${around.after}` : written);
   });
@@ -101,5 +101,5 @@ export function suitsAllUses({ analysis, build }: RenderedFix, written: Value, i
 
 function listFields(value: Value, at: string): readonly (readonly [at: string, value: Value])[] {
   const children = isMap(value) || isList(value) ? [...value.entries()] : [];
-  return [[at, value], ...children.flatMap(([key, child]) => listFields(child, pointer(at, String(key))))];
+  return [[at, value], ...children.flatMap(([key, child]) => listFields(child, appendToPointer(at, String(key))))];
 }

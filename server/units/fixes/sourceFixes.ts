@@ -1,15 +1,15 @@
 /** The fixes of a rendered unit as edits of the user's files: where the field is written, in one overlay's patch, or in the chart's values. */
 import { editBetween } from "../../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { counted } from "../../../shared/ownership/words.ts";
+import { formatCount } from "../../../shared/ownership/words.ts";
 import type { Analysis } from "../../analysis/analysis.ts";
-import { safeFixIn } from "../../analysis/fileFixes.ts";
+import { findSafeFix } from "../../analysis/fileFixes.ts";
 import { touches } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
-import { maxTitle, withField } from "../../fixes/titles.ts";
+import { fitFieldIntoTitle, maxTitle } from "../../fixes/titles.ts";
 import type { LocatedFinding, LocatedFix } from "../../model/session.ts";
 import type { Build } from "../builds.ts";
-import { pairsFrom } from "../sourceLocations.ts";
+import { pairFindingsWithSources } from "../sourceLocations.ts";
 import { editInPlace } from "./inPlace.ts";
 import { patchOverlay } from "./overlayPatch.ts";
 import { type Override, type RenderedFix, readRenderedFix } from "./renderedFix.ts";
@@ -19,14 +19,14 @@ import { overrideValues } from "./valuesOverride.ts";
 const maxFindings = 20;
 
 /** The fixes of the findings that stand in this range of a file. `fixesIn`: the fixes in a range of the rendered text. */
-export function fixesFrom(
+export function listSourceFixes(
   analysis: Analysis,
   build: Build,
   file: OpenFile,
   range: Range,
   fixesIn: (range: Range) => readonly LocatedFix[],
 ): readonly LocatedFix[] {
-  const found = pairsFrom(analysis, build, file).filter(({ here }) => touches(here.range, range));
+  const found = pairFindingsWithSources(analysis, build, file).filter(({ here }) => touches(here.range, range));
   return found.slice(0, maxFindings).flatMap(({ built, here }) => {
     const fixes = fixesIn(built.range).flatMap((fix) => (fix.edits.length === 0 ? [fix] : translateFix(analysis, build, file, built, fix)));
     // An edit of a shared file was simulated for this unit only.
@@ -49,7 +49,7 @@ function translateFix(analysis: Analysis, build: Build, file: OpenFile, finding:
   const inPlace = fixInPlace(rendered, file, finding, fix);
   const isChartDefault = rendered.changes.some(({ at }) => rendered.object.sources.get(at)?.chartValue?.isDefault);
   const needsOverride = inPlace === undefined || others.length > 0 || isChartDefault;
-  const override = needsOverride && followsCluster(fix) ? overrideFix(rendered, build.rendering.files) : undefined;
+  const override = needsOverride && followsCluster(fix) ? buildOverrideFix(rendered, build.rendering.files) : undefined;
   const overrides = override === undefined || (inPlace && override.file === file.path) ? [] : [locateOverride(build, file, fix, override)];
   if (inPlace === undefined) return overrides;
   const preferred = fix.preferred && others.length + overrides.length === 0;
@@ -63,7 +63,13 @@ function fixInPlace(rendered: RenderedFix, file: OpenFile, { path }: LocatedFind
   if (!isNull) return { ...fix, edits };
   // A null in a patch is only worth it for a field that somebody sets on every cluster.
   return fix.preferred
-    ? { ...fix, edits, link: "Write null", title: withField(path, describeNull, fix.remarks), shortTitle: withField(path, describeNull) }
+    ? {
+        ...fix,
+        edits,
+        link: "Write null",
+        title: fitFieldIntoTitle(path, describeNull, fix.remarks),
+        shortTitle: fitFieldIntoTitle(path, describeNull),
+      }
     : undefined;
 }
 
@@ -73,7 +79,7 @@ export function followsCluster({ id, preferred }: LocatedFix): boolean {
 }
 
 /** `texts`: the unit's files, with the overrides that were made before this one. Values of a Secret are never copied. */
-export function overrideFix(fix: RenderedFix, texts: ReadonlyMap<string, string>): Override | undefined {
+export function buildOverrideFix(fix: RenderedFix, texts: ReadonlyMap<string, string>): Override | undefined {
   const { release } = fix.build;
   if (fix.snapshot.object.hidesValues) return undefined;
   return release === undefined ? patchOverlay(fix, texts) : overrideValues(fix, release, texts);
@@ -91,18 +97,18 @@ function describeNull(name: string): string {
 
 function nameOtherUsers({ title, shortTitle = title }: LocatedFix, others: readonly string[]): string {
   if (others.length === 0) return title;
-  const suffix = `, also for ${others.length === 1 ? others.join() : counted(others.length, "other")}`;
+  const suffix = `, also for ${others.length === 1 ? others.join() : formatCount(others.length, "other")}`;
   return (title.length + suffix.length <= maxTitle ? title : shortTitle) + suffix;
 }
 
 /** The safe fixes that an edit of this file makes, one per object. None if other units are made from the file too. */
-export function fixAllFrom(analysis: Analysis, build: Build, file: OpenFile, asked: boolean): readonly LocatedFix[] {
+export function listSafeSourceFixes(analysis: Analysis, build: Build, file: OpenFile, asked: boolean): readonly LocatedFix[] {
   if (listOtherUsers(build, file).length > 0) return [];
-  const pairs = pairsFrom(analysis, build, file);
+  const pairs = pairFindingsWithSources(analysis, build, file);
   const done = new Set<string>();
   return [...new Set(pairs.map(({ built }) => built.document))].flatMap((document) => {
     const found = pairs.filter(({ built }) => built.document === document);
-    const fix = safeFixIn(
+    const fix = findSafeFix(
       analysis,
       build.file,
       document,

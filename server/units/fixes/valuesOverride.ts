@@ -2,11 +2,11 @@
 import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getValue, type Keys, readSection, setValue } from "../../../shared/manifest/setValue.ts";
-import { counted, shortValue } from "../../../shared/ownership/words.ts";
+import { formatCount, shortenValue } from "../../../shared/ownership/words.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
-import { withText } from "../../fixes/titles.ts";
+import { fitTextIntoTitle } from "../../fixes/titles.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
-import { placeOf } from "../../render/locatedValues.ts";
+import { locateValue } from "../../render/locatedValues.ts";
 import type { Source } from "../../render/model.ts";
 import type { Build } from "../builds.ts";
 import { type Override, type RenderedFix, stripAround, suitsAllUses, toPointer, type ValueChange } from "./renderedFix.ts";
@@ -35,13 +35,13 @@ export function overrideValues(fix: RenderedFix, release: Release, texts: Readon
   for (const { keys, value } of settings)
     text = text === undefined ? undefined : setValue(text, target.offset, [...target.keys, ...keys], value);
   const names = [...new Set(settings.map(describeSetting))];
-  const what = names.length === 1 ? names.join() : counted(names.length, "value");
-  const title = withText(`${what} in ${path.basename(target.file)}`, (shown) => `Set ${shown}`);
+  const what = names.length === 1 ? names.join() : formatCount(names.length, "value");
+  const title = fitTextIntoTitle(`${what} in ${path.basename(target.file)}`, (shown) => `Set ${shown}`);
   return text === undefined ? undefined : { title, file: target.file, text };
 }
 
 function describeSetting({ keys, value }: Setting): string {
-  return isMap(value) || isList(value) ? `the live ${keys.join(".")}` : `${keys.join(".")}: ${shortValue(value, 24)}`;
+  return isMap(value) || isList(value) ? `the live ${keys.join(".")}` : `${keys.join(".")}: ${shortenValue(value, 24)}`;
 }
 
 /** The chart value behind a change: the field's own, or that of a list or map around it that the template copies whole. */
@@ -75,7 +75,7 @@ function findValues(build: Build, release: Release): ValuesLocation | undefined 
 function locateValues(values: ValuesSource, files: ReadonlyMap<string, string>): ValuesLocation | undefined {
   if (typeof values === "string") return files.has(values) ? { file: values, offset: files.get(values)?.length ?? 0, keys: [] } : undefined;
   if (!("part" in values)) return undefined;
-  const { file, value: range } = placeOf(values.part);
+  const { file, value: range } = locateValue(values.part);
   const section = readSection(files.get(file) ?? "", range.start);
   if (section?.root === undefined) return undefined;
   const keys = findKeys(section.root, range.start - section.start);

@@ -2,7 +2,7 @@
 
 import { field } from "../../fieldpath/pathElement.ts";
 import type { ValueMap } from "../../fieldpath/value.ts";
-import { getStructName, type InvalidField, isUnset, missing, type Node } from "./model.ts";
+import { getStructName, type InvalidField, isUnset, type Node, reportMissing } from "./model.ts";
 
 /** The alternative fields of union structs, by unversioned type name. */
 export const alternatives: Readonly<Record<string, readonly string[]>> = {
@@ -47,5 +47,5 @@ export function* validateExclusions(node: Node, value: ValueMap): Iterable<Inval
   const [first, second] = ("oneOf" in rule ? rule.oneOf : [rule.field, rule.excludes]).filter((key) => !isUnset(value.get(key)));
   if (first === undefined || second === undefined) return;
   const problem = { kind: "excluded", by: [...node.path, field(first)], label: "is" in rule ? `${first}: ${rule.is}` : first } as const;
-  yield { ...missing(node, second, ""), problem };
+  yield { ...reportMissing(node, second, ""), problem };
 }

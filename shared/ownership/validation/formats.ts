@@ -5,8 +5,8 @@
 import { fieldPath } from "../../fieldpath/pathElement.ts";
 import { type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import type { ManifestObject } from "../../manifest/model.ts";
-import { bundledKind } from "../../schema/bundled.ts";
-import { getStructName, type InvalidField, missing, type Node, type Problem } from "./model.ts";
+import { findBundledKind } from "../../schema/bundled.ts";
+import { getStructName, type InvalidField, type Node, type Problem, reportMissing } from "./model.ts";
 
 /** Undefined where the value is valid, unset, or of a type that the schema rejects anyway. */
 type Format = (value: Value) => Problem | undefined;
@@ -101,7 +101,7 @@ export function* validateFormats(node: Node, struct: ValueMap): Iterable<Invalid
   for (const [key, format] of Object.entries(formatsByStruct.get(getStructName(node.type)) ?? {})) {
     const value = struct.get(key);
     const problem = value === undefined || value === valueAt(node.live, key) ? undefined : format(value);
-    if (problem !== undefined) yield { ...missing(node, key, ""), problem };
+    if (problem !== undefined) yield { ...reportMissing(node, key, ""), problem };
   }
 }
 
@@ -134,6 +134,6 @@ export function validateObjectName({ apiVersion, kind, name = "" }: ManifestObje
   // Aggregated API servers have their own rules, and their kinds look like custom resources here.
   const mayBeAggregated = apiVersion.includes(".openshift.io/") || /[:@]/.test(name);
   const customFormat = mayBeAggregated ? undefined : subdomain;
-  const problem = (bundledKind(apiVersion, kind) === undefined ? customFormat : nameFormatsByKind.get(kind))?.(name);
+  const problem = (findBundledKind(apiVersion, kind) === undefined ? customFormat : nameFormatsByKind.get(kind))?.(name);
   return problem === undefined ? [] : [{ path: fieldPath("metadata", "name"), name: "metadata.name", problem, answer: "" }];
 }

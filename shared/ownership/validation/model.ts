@@ -44,7 +44,7 @@ export interface Node {
   readonly live: Value | undefined;
 }
 
-export function childOf({ path, name, live }: Node, key: string, value: Value, type: SchemaType): Node {
+export function getChild({ path, name, live }: Node, key: string, value: Value, type: SchemaType): Node {
   return {
     path: [...path, field(key)],
     name: name === "" ? key : `${name}.${key}`,
@@ -54,12 +54,12 @@ export function childOf({ path, name, live }: Node, key: string, value: Value, t
   };
 }
 
-export function missing({ path, name }: Node, key: string, answer: string): InvalidField {
+export function reportMissing({ path, name }: Node, key: string, answer: string): InvalidField {
   return { path: [...path, field(key)], name: name === "" ? key : `${name}.${key}`, problem: { kind: "missing" }, answer };
 }
 
 /** The nodes of a list's items, each paired with its live item. */
-export function itemsOf({ path, name, type, live }: Node, items: ValueList): readonly Node[] {
+export function listItemNodes({ path, name, type, live }: Node, items: ValueList): readonly Node[] {
   return partsOf(items, type).flatMap(({ element, value, type: below }, index) => {
     const other = live === undefined ? undefined : valueBelow(live, element, type);
     return below === undefined ? [] : [{ path: [...path, element], name: `${name}[${index}]`, type: below, value, live: other }];
@@ -72,19 +72,19 @@ export function isUnset(value: Value | undefined): boolean {
 
 export type Validator = (node: Node, value: ValueMap) => Iterable<InvalidField>;
 
-export function inside(node: Node | undefined, key: string): Node | undefined {
+export function getDescendant(node: Node | undefined, key: string): Node | undefined {
   const value = node && valueAt(node.value, key);
   const type = node && fieldType(node.type, key);
-  return node === undefined || value === undefined || type === undefined ? undefined : childOf(node, key, value, type);
+  return node === undefined || value === undefined || type === undefined ? undefined : getChild(node, key, value, type);
 }
 
 export function listIn(node: Node, value: ValueMap, key: string): readonly Node[] {
   const [items, type] = [value.get(key), fieldType(node.type, key)];
-  return isList(items) && type !== undefined ? itemsOf(childOf(node, key, items, type), items) : [];
+  return isList(items) && type !== undefined ? listItemNodes(getChild(node, key, items, type), items) : [];
 }
 
 /** Rejects duplicate names in a list whose merge key is not the name. */
-export function sameNames(key: string): Validator {
+export function requireUniqueNames(key: string): Validator {
   return function* (node, value) {
     const seen = new Map<Value, Node>();
     for (const item of listIn(node, value, key)) {
@@ -93,21 +93,21 @@ export function sameNames(key: string): Validator {
       const first = seen.get(name);
       const problem = { kind: "sameName", value: name, other: [...(first?.path ?? []), field("name")] } as const;
       if (first === undefined) seen.set(name, item);
-      else yield { ...missing(item, "name", `Duplicate value: ${quote(String(name))}`), problem };
+      else yield { ...reportMissing(item, "name", `Duplicate value: ${quote(String(name))}`), problem };
     }
   };
 }
 
 /** Requires at least one of these fields. */
-export function anyOf(fields: readonly string[], answer: string): Validator {
+export function requireAnyOf(fields: readonly string[], answer: string): Validator {
   return function* ({ path, name }, value) {
     if (fields.every((key) => isUnset(value.get(key)))) yield { path, name, problem: { kind: "noneOf", fields }, answer };
   };
 }
 
-export function needed(...keys: readonly string[]): Validator {
+export function requireFields(...keys: readonly string[]): Validator {
   return function* (node, value) {
-    for (const key of keys) if (isUnset(value.get(key))) yield missing(node, key, "Required value");
+    for (const key of keys) if (isUnset(value.get(key))) yield reportMissing(node, key, "Required value");
   };
 }
 

@@ -4,25 +4,25 @@ import { compareQuantities } from "../../apply/quantity.ts";
 import { field } from "../../fieldpath/pathElement.ts";
 import { quote } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
-import { childOf, type InvalidField, isUnset, listIn, missing, type Node, sameNames, type Validator } from "./model.ts";
+import { getChild, type InvalidField, isUnset, listIn, type Node, reportMissing, requireUniqueNames, type Validator } from "./model.ts";
 
-export function* servicePorts(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateServicePorts(node: Node, value: ValueMap): Iterable<InvalidField> {
   const ports = listIn(node, value, "ports");
   if (ports.length === 0 && value.get("type") !== "ExternalName" && value.get("clusterIP") !== "None")
-    yield missing(node, "ports", "Required value");
+    yield reportMissing(node, "ports", "Required value");
   for (const port of ports) {
     const other = ports.find((one) => one !== port);
     if (other === undefined || !isUnset(valueAt(port.value, "name"))) continue;
-    yield { ...missing(port, "name", "Required value"), problem: { kind: "unnamedPort", other: [...other.path, field("name")] } };
+    yield { ...reportMissing(port, "name", "Required value"), problem: { kind: "unnamedPort", other: [...other.path, field("name")] } };
   }
-  yield* sameNames("ports")(node, value);
+  yield* requireUniqueNames("ports")(node, value);
 }
 
 /** Only NodePort and LoadBalancer Services have node ports, and neither can be headless. */
 export function* validateServiceType(node: Node, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
   const refuse = (at: Node, key: string, found: Value): InvalidField => ({
-    ...missing(at, key, ""),
+    ...reportMissing(at, key, ""),
     problem: { kind: "notAllowed", value: found, keyword: "serviceType", bound: type ?? null, answer: "" },
   });
   if ((type === "NodePort" || type === "LoadBalancer") && value.get("clusterIP") === "None") yield refuse(node, "clusterIP", "None");
@@ -33,27 +33,27 @@ export function* validateServiceType(node: Node, value: ValueMap): Iterable<Inva
 }
 
 /** An RBAC rule needs resources or non-resource URLs. */
-export function* resources(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateRuleResources(node: Node, value: ValueMap): Iterable<InvalidField> {
   const isEmpty = (key: string): boolean => (value.get(key) as ValueList | undefined)?.length === 0 || isUnset(value.get(key));
   if (!isEmpty("nonResourceURLs")) return;
-  if (isEmpty("apiGroups")) yield missing(node, "apiGroups", "Required value: resource rules must supply at least one api group");
-  if (isEmpty("resources")) yield missing(node, "resources", "Required value: resource rules must supply at least one resource");
+  if (isEmpty("apiGroups")) yield reportMissing(node, "apiGroups", "Required value: resource rules must supply at least one api group");
+  if (isEmpty("resources")) yield reportMissing(node, "resources", "Required value: resource rules must supply at least one resource");
 }
 
 /** `more`: operators allowed in addition to the standard ones. Their value counts are not checked. */
-export function selectorValues(more: readonly string[]): Validator {
+export function validateSelectorValues(more: readonly string[]): Validator {
   const known = ["In", "NotIn", "Exists", "DoesNotExist", ...more];
   return function* (node, value) {
     const [operator, values] = [value.get("operator"), value.get("values") ?? []];
     if (typeof operator !== "string" || operator === "" || !isList(values)) return;
     const notAllowed = (key: string, found: Value, keyword: string, bound: Value, answer: string): InvalidField => ({
-      ...missing(node, key, answer),
+      ...reportMissing(node, key, answer),
       problem: { kind: "notAllowed", value: found, keyword, bound, answer },
     });
     if (!known.includes(operator)) {
       yield notAllowed("operator", operator, "enum", known, `Invalid value: ${quote(operator)}: not a valid selector operator`);
     } else if (["In", "NotIn"].includes(operator) && values.length === 0) {
-      yield missing(node, "values", "Required value: must be specified when `operator` is 'In' or 'NotIn'");
+      yield reportMissing(node, "values", "Required value: must be specified when `operator` is 'In' or 'NotIn'");
     } else if (["Exists", "DoesNotExist"].includes(operator) && values.length > 0) {
       yield notAllowed(
         "values",
@@ -67,7 +67,7 @@ export function selectorValues(more: readonly string[]): Validator {
 }
 
 /** A PersistentVolumeClaim must request storage. For an existing claim the server reports further errors. */
-export function* storage(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateStorageRequest(node: Node, value: ValueMap): Iterable<InvalidField> {
   const resources = value.get("resources");
   if (!isMap(resources) || !isUnset(valueAt(resources, "requests", "storage"))) return;
   const path = [...node.path, ...["resources", "requests", "storage"].map(field)];
@@ -75,7 +75,7 @@ export function* storage(node: Node, value: ValueMap): Iterable<InvalidField> {
 }
 
 /** A claim's storage request cannot shrink, even if its capacity is larger, and cannot change before the claim is bound. */
-export function* size(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateClaimSize(node: Node, value: ValueMap): Iterable<InvalidField> {
   const steps = ["spec", "resources", "requests", "storage"];
   const [now, before, capacity, phase] = [
     valueAt(value, ...steps),
@@ -93,49 +93,52 @@ export function* size(node: Node, value: ValueMap): Iterable<InvalidField> {
 }
 
 /** An Ingress needs a default backend or rules. */
-export function* backends(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateIngressBackends(node: Node, value: ValueMap): Iterable<InvalidField> {
   if (!isUnset(value.get("defaultBackend")) || listIn(node, value, "rules").length > 0) return;
-  yield missing(node, isUnset(valueAt(node.live ?? null, "defaultBackend")) ? "rules" : "defaultBackend", "");
+  yield reportMissing(node, isUnset(valueAt(node.live ?? null, "defaultBackend")) ? "rules" : "defaultBackend", "");
 }
 
-export function* backend(node: Node, value: ValueMap): Iterable<InvalidField> {
-  if (isUnset(value.get("service")) && isUnset(value.get("resource"))) yield missing(node, "service", "");
+export function* validateIngressBackend(node: Node, value: ValueMap): Iterable<InvalidField> {
+  if (isUnset(value.get("service")) && isUnset(value.get("resource"))) yield reportMissing(node, "service", "");
 }
 
 /** The server reports a missing port at the enclosing backend. */
-export function* backendPort(node: Node, value: ValueMap): Iterable<InvalidField> {
-  if (["name", "number"].every((key) => isUnset(valueAt(value, "port", key)))) yield missing(node, "port", "");
+export function* validateBackendPort(node: Node, value: ValueMap): Iterable<InvalidField> {
+  if (["name", "number"].every((key) => isUnset(valueAt(value, "port", key)))) yield reportMissing(node, "port", "");
 }
 
 /** Each limit type may occur only once. */
-export function* limitTypes(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateLimitTypes(node: Node, value: ValueMap): Iterable<InvalidField> {
   const seen = new Set<Value | undefined>();
   for (const limit of listIn(node, value, "limits")) {
     const type = valueAt(limit.value, "type");
     if (typeof type === "string" && seen.has(type)) {
       const answer = `Duplicate value: ${quote(type)}`;
-      yield { ...missing(limit, "type", answer), problem: { kind: "notAllowed", value: type, keyword: "once", bound: type, answer } };
+      yield { ...reportMissing(limit, "type", answer), problem: { kind: "notAllowed", value: type, keyword: "once", bound: type, answer } };
     }
     seen.add(type);
   }
 }
 
 /** Service accounts in a cluster-scoped binding need a namespace. */
-export function* accounts(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateBindingSubjects(node: Node, value: ValueMap): Iterable<InvalidField> {
   for (const subject of listIn(node, value, "subjects")) {
     const isAccount = valueAt(subject.value, "kind") === "ServiceAccount";
-    if (isAccount && isUnset(valueAt(subject.value, "namespace"))) yield missing(subject, "namespace", "Required value");
+    if (isAccount && isUnset(valueAt(subject.value, "namespace"))) yield reportMissing(subject, "namespace", "Required value");
   }
 }
 
 /** Validates the field types in a CRD. The server reports them at a different path than the file's. */
-export function* schemaType(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateCrdSchemaType(node: Node, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type") ?? "";
   const [around] = node.path.slice(-2);
   const isField = around?.kind === "field" && around.name === "properties";
   if (typeof type === "string" && type !== "" && !schemaTypes.includes(type))
-    yield { ...missing(node, "type", ""), problem: { kind: "notAllowed", value: type, keyword: "enum", bound: schemaTypes, answer: "" } };
-  else if (type === "" && isField && !isFreeSchema(node, value)) yield missing(node, "type", "");
+    yield {
+      ...reportMissing(node, "type", ""),
+      problem: { kind: "notAllowed", value: type, keyword: "enum", bound: schemaTypes, answer: "" },
+    };
+  else if (type === "" && isField && !isFreeSchema(node, value)) yield reportMissing(node, "type", "");
   // The schema of the CRD kind does not declare these children as schemas, so descend explicitly.
   for (const key of ["items", "additionalProperties"]) yield* schemasBelow(node, key, value.get(key));
 }
@@ -149,36 +152,36 @@ function isFreeSchema({ path }: Node, value: ValueMap): boolean {
 
 function* schemasBelow(node: Node, key: string, value: Value | undefined): Iterable<InvalidField> {
   if (!isMap(value)) return;
-  const below = childOf(node, key, value, node.type);
+  const below = getChild(node, key, value, node.type);
   if (below.live === value) return;
-  yield* schemaType(below, value);
+  yield* validateCrdSchemaType(below, value);
   const fields = value.get("properties");
   if (!isMap(fields)) return;
-  const around = childOf(below, "properties", fields, node.type);
+  const around = getChild(below, "properties", fields, node.type);
   for (const [name, field] of fields) yield* schemasBelow(around, name, field);
 }
 
 const schemaTypes = ["array", "boolean", "integer", "number", "object", "string"];
 
 /** If the service's name or namespace is missing, the server's error names the other field. */
-export function* webhookService(node: Node, value: ValueMap): Iterable<InvalidField> {
-  if (isUnset(value.get("name"))) yield { ...missing(node, "name", "Required value"), name: `${node.name}.namespace` };
-  if (isUnset(value.get("namespace"))) yield { ...missing(node, "namespace", "Required value"), name: `${node.name}.name` };
+export function* validateWebhookService(node: Node, value: ValueMap): Iterable<InvalidField> {
+  if (isUnset(value.get("name"))) yield { ...reportMissing(node, "name", "Required value"), name: `${node.name}.namespace` };
+  if (isUnset(value.get("namespace"))) yield { ...reportMissing(node, "namespace", "Required value"), name: `${node.name}.name` };
 }
 
-export function priority(key: string, max: number): Validator {
+export function validatePriority(key: string, max: number): Validator {
   return function* (node, value) {
     const number = value.get(key) ?? 0;
     const answer = `Invalid value: ${number}: must be positive and less than ${max}`;
-    if (number === 0) yield missing(node, key, answer);
+    if (number === 0) yield reportMissing(node, key, answer);
     else if (typeof number === "number" && number > max) {
-      yield { ...missing(node, key, answer), problem: { kind: "notAllowed", value: number, keyword: "maximum", bound: max, answer } };
+      yield { ...reportMissing(node, key, answer), problem: { kind: "notAllowed", value: number, keyword: "maximum", bound: max, answer } };
     }
   };
 }
 
 /** Validates a namespace's Pod Security labels. */
-export function* podSecurity(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validatePodSecurityLabels(node: Node, value: ValueMap): Iterable<InvalidField> {
   for (const mode of ["enforce", "audit", "warn"]) {
     const label = `pod-security.kubernetes.io/${mode}`;
     const level = valueAt(value, "metadata", "labels", label);
@@ -192,7 +195,7 @@ export function* podSecurity(node: Node, value: ValueMap): Iterable<InvalidField
 const securityLevels = ["privileged", "baseline", "restricted"];
 
 /** Validates the labels of an object or pod template. */
-export function* labels(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateLabels(node: Node, value: ValueMap): Iterable<InvalidField> {
   const [own, before] = [value.get("labels"), valueAt(node.live ?? null, "labels") ?? null];
   for (const [label, text] of isMap(own) ? own : []) {
     if (typeof text !== "string" || text === valueAt(before, label)) continue;

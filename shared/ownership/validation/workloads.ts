@@ -7,11 +7,11 @@ import { field } from "../../fieldpath/pathElement.ts";
 import { quote } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import { fieldType } from "../../schema/resolve.ts";
-import { childOf, type InvalidField, inside, isUnset, listIn, missing, type Node, type Validator } from "./model.ts";
+import { getChild, getDescendant, type InvalidField, isUnset, listIn, type Node, reportMissing, type Validator } from "./model.ts";
 
 /** A volume mount must refer to a pod volume or a StatefulSet claim template. */
-export function mounts(...toPod: readonly string[]): Validator {
-  return (node, value) => mountsIn(toPod.reduce<Node | undefined>(inside, node), value);
+export function validateVolumeMounts(...toPod: readonly string[]): Validator {
+  return (node, value) => mountsIn(toPod.reduce<Node | undefined>(getDescendant, node), value);
 }
 
 function* mountsIn(pod: Node | undefined, value: ValueMap): Iterable<InvalidField> {
@@ -27,14 +27,14 @@ function* mountsIn(pod: Node | undefined, value: ValueMap): Iterable<InvalidFiel
       for (const mount of listIn(container, container.value, "volumeMounts")) {
         const name = valueAt(mount.value, "name");
         if (name === undefined || known.has(name)) continue;
-        yield { ...missing(mount, "name", `Not found: ${quote(String(name))}`), problem: { kind: "noSuchVolume", value: name } };
+        yield { ...reportMissing(mount, "name", `Not found: ${quote(String(name))}`), problem: { kind: "noSuchVolume", value: name } };
       }
     }
   }
 }
 
 /** A workload's selector must fit its own template. */
-export function* selected(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateSelector(node: Node, value: ValueMap): Iterable<InvalidField> {
   const wanted = valueAt(value, "selector", "matchLabels") ?? valueAt(value, "selector");
   const labels = valueAt(value, "template", "metadata", "labels") ?? null;
   for (const [label, own] of isMap(wanted) ? wanted : []) {
@@ -48,7 +48,7 @@ export function* selected(node: Node, value: ValueMap): Iterable<InvalidField> {
 }
 
 /** A container's resource requests must not exceed its limits. */
-export function* requests(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateRequests(node: Node, value: ValueMap): Iterable<InvalidField> {
   const [asked, limits] = [valueAt(value, "resources", "requests"), valueAt(value, "resources", "limits") ?? null];
   for (const [resource, amount] of isMap(asked) ? asked : []) {
     const limit = valueAt(limits, resource);
@@ -60,19 +60,19 @@ export function* requests(node: Node, value: ValueMap): Iterable<InvalidField> {
   }
 }
 
-export function* containerNames(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateContainerNames(node: Node, value: ValueMap): Iterable<InvalidField> {
   const containers = listIn(node, value, "containers");
   for (const first of listIn(node, value, "initContainers")) {
     const name = valueAt(first.value, "name");
     const other = containers.find((one) => valueAt(one.value, "name") === name);
     if (name === undefined || other === undefined) continue;
     const problem = { kind: "sameName", value: name, other: [...other.path, field("name")] } as const;
-    yield { ...missing(first, "name", `Duplicate value: ${quote(String(name))}`), problem };
+    yield { ...reportMissing(first, "name", `Duplicate value: ${quote(String(name))}`), problem };
   }
 }
 
 /** Host ports must be unique within a pod. */
-export function* hostPorts(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateHostPorts(node: Node, value: ValueMap): Iterable<InvalidField> {
   const seen = new Set<string>();
   for (const container of listIn(node, value, "containers")) {
     for (const port of isMap(container.value) ? listIn(container, container.value, "ports") : []) {
@@ -81,14 +81,14 @@ export function* hostPorts(node: Node, value: ValueMap): Iterable<InvalidField> 
       const text = [valueAt(port.value, "protocol") ?? "TCP", valueAt(port.value, "hostIP") ?? "", own].join("/");
       const answer = `Duplicate value: ${quote(text)}`;
       const problem = { kind: "notAllowed", value: own, keyword: "once", bound: own, answer } as const;
-      if (seen.has(text)) yield { ...missing(port, "hostPort", answer), problem };
+      if (seen.has(text)) yield { ...reportMissing(port, "hostPort", answer), problem };
       seen.add(text);
     }
   }
 }
 
 /** The allowed restart policies depend on the workload kind. */
-export function restarts(allowed: readonly string[]): Validator {
+export function validateRestartPolicy(allowed: readonly string[]): Validator {
   return function* (node, value) {
     const policy = valueAt(value, "template", "spec", "restartPolicy") ?? "Always";
     if (!isMap(valueAt(value, "template", "spec")) || allowed.includes(String(policy))) return;
@@ -103,38 +103,44 @@ export function restarts(allowed: readonly string[]): Validator {
   };
 }
 
-export function* replicas(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateReplicaRange(node: Node, value: ValueMap): Iterable<InvalidField> {
   const [min, max] = [value.get("minReplicas"), value.get("maxReplicas")];
   if (typeof min !== "number" || typeof max !== "number" || max === 0 || min <= max) return;
   const answer = `Invalid value: ${max}: must be greater than or equal to \`minReplicas\``;
   yield {
-    ...missing(node, "maxReplicas", answer),
+    ...reportMissing(node, "maxReplicas", answer),
     problem: { kind: "notAllowed", value: max, keyword: "minimum", bound: min, answer },
   };
 }
 
-export function* targetType(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateMetricTargetType(node: Node, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
   if (typeof type !== "string" || type === "" || targetTypes.includes(type)) return;
   const answer = `Invalid value: ${quote(type)}: must be either Utilization, Value, or AverageValue`;
-  yield { ...missing(node, "type", answer), problem: { kind: "notAllowed", value: type, keyword: "enum", bound: targetTypes, answer } };
+  yield {
+    ...reportMissing(node, "type", answer),
+    problem: { kind: "notAllowed", value: type, keyword: "enum", bound: targetTypes, answer },
+  };
 }
 
 const targetTypes = ["Utilization", "Value", "AverageValue"];
 
-export function* utilization(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateUtilization(node: Node, value: ValueMap): Iterable<InvalidField> {
   const [target, type] = [value.get("target"), fieldType(node.type, "target")];
   if (!isMap(target) || type === undefined || target.has("averageValue") || target.has("averageUtilization")) return;
   const answer = "Required value: must set either a target raw value or a target utilization";
-  yield missing(childOf(node, "target", target, type), "averageUtilization", answer);
+  yield reportMissing(getChild(node, "target", target, type), "averageUtilization", answer);
 }
 
 /** A Job's completions are immutable unless it is an Indexed Job. */
-export function* completions(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateCompletions(node: Node, value: ValueMap): Iterable<InvalidField> {
   const [now = null, before] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
   if (isMap(now) || isList(now) || typeof before !== "number" || now === before || value.get("completionMode") === "Indexed") return;
   const answer = `Invalid value: ${now}: field is immutable`;
-  yield { ...missing(node, "completions", answer), problem: { kind: "notAllowed", value: now, keyword: "frozen", bound: before, answer } };
+  yield {
+    ...reportMissing(node, "completions", answer),
+    problem: { kind: "notAllowed", value: now, keyword: "immutable", bound: before, answer },
+  };
 }
 
 /** Validates a cron schedule, with less detail than the server's error. Counterpart in Go: robfig/cron's ParseStandard. */
@@ -147,7 +153,10 @@ export function* schedule(node: Node, value: ValueMap): Iterable<InvalidField> {
     parts.every((part, index) => part.split(",").every((one) => one === "" || isTimes(one, index)))
   )
     return;
-  yield { ...missing(node, "schedule", ""), problem: { kind: "notAllowed", value: text, keyword: "schedule", bound: null, answer: "" } };
+  yield {
+    ...reportMissing(node, "schedule", ""),
+    problem: { kind: "notAllowed", value: text, keyword: "schedule", bound: null, answer: "" },
+  };
 }
 
 /** The ranges for minute, hour, day, month and weekday. Names are not checked. */

@@ -5,8 +5,8 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
-import { type DefaultsTable, type Entry, siblingFeature } from "../../../shared/ownership/defaults.ts";
-import { goFieldsOf } from "../../../shared/schema/goFields.ts";
+import { classifySibling, type DefaultsTable, type Entry } from "../../../shared/ownership/defaults.ts";
+import { getGoFields } from "../../../shared/schema/goFields.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { elementType, fieldType, resolve } from "../../../shared/schema/resolve.ts";
 
@@ -41,7 +41,7 @@ export function observe(kind: string, root: SchemaType, sent: Value, got: Value,
         const outcome = b.get(field);
         const other = c.get(field);
         // An empty value that the Go type always writes is no default.
-        const zero = same(outcome, goFieldsOf(type.type).written.get(field));
+        const zero = same(outcome, getGoFields(type.type).written.get(field));
         seen.push({
           kind,
           type: name,
@@ -138,7 +138,7 @@ function ruleFor(seen: readonly Observation[], depth = 2): Entry {
   const copied = siblings.find((sibling) => seen.every(({ siblings, outcome }) => same(outcome, siblings.get(sibling))));
   if (copied !== undefined) return { as: copied };
   for (let more = 0; more < depth; more++) {
-    for (const feature of [presence, siblingFeature]) {
+    for (const feature of [presence, classifySibling]) {
       for (const sibling of siblings) {
         const cases = grouped(seen, ({ siblings }) => feature(sibling, siblings.get(sibling)));
         const rules = new Map([...cases].map(([key, some]) => [key, ruleFor(some, more)]));
@@ -150,7 +150,7 @@ function ruleFor(seen: readonly Observation[], depth = 2): Entry {
 }
 
 function presence(name: string, value: Value | undefined): string {
-  return siblingFeature(name, value) === "absent" ? "absent" : "present";
+  return classifySibling(name, value) === "absent" ? "absent" : "present";
 }
 
 function plainJson(value: Value): unknown {

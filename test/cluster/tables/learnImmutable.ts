@@ -25,7 +25,7 @@ export function learnImmutable(version: string, seen: readonly Tried[]): Immutab
     const states = [...new Set(seen.filter((one) => one.kind === kind).map(({ when }) => when))];
     for (const state of states) {
       const ofState = seen.filter((one) => one.kind === kind && one.when === state);
-      const found = frozen(ofState);
+      const found = findImmutablePaths(ofState);
       if (Object.keys(found).length > 0) kinds[state === undefined ? kind : `${kind} ${state}`] = found;
     }
   }
@@ -42,7 +42,7 @@ interface Node {
   addable: boolean;
 }
 
-function frozen(seen: readonly Tried[]): Record<string, readonly string[]> {
+function findImmutablePaths(seen: readonly Tried[]): Record<string, readonly string[]> {
   const root = newNode();
   for (const { path, mode, refused } of seen) {
     let at = root;
@@ -60,7 +60,7 @@ function frozen(seen: readonly Tried[]): Record<string, readonly string[]> {
   const found: Record<string, string[]> = {};
   const visit = (node: Node, path: string): void => {
     const reasons = reasonsBelow(node).filter((reason) => isFinal.test(reason));
-    if (path !== "" && !path.endsWith("[]") && reasons.length > 0 && isFrozen(node)) {
+    if (path !== "" && !path.endsWith("[]") && reasons.length > 0 && isImmutable(node)) {
       const reason = [...new Set(reasons)].sort((a, b) => count(reasons, b) - count(reasons, a) || (a < b ? -1 : 1))[0] ?? "";
       found[reason] = [...(found[reason] ?? []), path];
       return;
@@ -79,7 +79,7 @@ function newNode(): Node {
 }
 
 /** Whether something was refused here or below, and nothing accepted. Below, an accepted addition counts too. */
-function isFrozen(node: Node): boolean {
+function isImmutable(node: Node): boolean {
   if (node.accepted || reasonsBelow(node).length === 0) return false;
   return [...node.children.values()].every((child) => !takes(child));
 }

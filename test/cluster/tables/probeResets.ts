@@ -4,7 +4,7 @@
  * Invariant: a refused part proves nothing, and a top-level field without any accepted part is an error.
  */
 import type { ResetsTable } from "../../../shared/apply/resetFields.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { ClusterClient, ClusterObject } from "../connect.ts";
 import { type EveryKind, everyKind, setAt } from "../everyKind.ts";
 import { jsonLines } from "./tries.ts";
@@ -17,7 +17,7 @@ interface WriteKind extends EveryKind {
 /** If several files have a kind, the last one counts. */
 const kinds: ReadonlyMap<string, WriteKind> = new Map(
   [...everyKind, ...jsonLines<WriteKind>("writeKinds.jsonl")]
-    .filter(({ apiVersion, kind }) => bundledKind(apiVersion, kind) !== undefined)
+    .filter(({ apiVersion, kind }) => findBundledKind(apiVersion, kind) !== undefined)
     .map((one) => [`${one.apiVersion} ${one.kind}`, one]),
 );
 
@@ -34,7 +34,7 @@ const endpoints: readonly string[] = ["status", "approval"];
 
 async function rowOf(cluster: ClusterClient, kind: WriteKind): Promise<Readonly<Record<string, readonly string[]>>> {
   const live = await created(cluster, kind);
-  const own = bundledKind(kind.apiVersion, kind.kind)?.subresources ?? [];
+  const own = findBundledKind(kind.apiVersion, kind.kind)?.subresources ?? [];
   const row: Record<string, readonly string[]> = {};
   for (const endpoint of ["", ...endpoints.filter((name) => own.includes(name))]) {
     const seen = new Map<string, boolean | undefined>();

@@ -1,7 +1,7 @@
 /** The objects that are sent to the server to learn its tables: the smallest of each kind, and the same with one more field. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ClusterObject } from "../connect.ts";
 import { type EveryKind, everyKind, setAt } from "../everyKind.ts";
@@ -30,7 +30,7 @@ export const tries: readonly Try[] = [...allTries()];
 
 function* allTries(): Generator<Try> {
   for (const { apiVersion, kind, base, options } of [...everyKind, ...moreKinds]) {
-    const type = bundledKind(apiVersion, kind)?.type;
+    const type = findBundledKind(apiVersion, kind)?.type;
     if (type === undefined) continue;
     const more = extra.filter((one) => one.apiVersion === apiVersion && one.kind === kind).map(({ set }) => Object.entries(set));
     const choices = Object.entries(options).flatMap(([path, values]) => values.map((value): [string, unknown][] => [[path, value]]));

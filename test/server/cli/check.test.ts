@@ -101,7 +101,7 @@ describe("exit codes", () => {
   test.each<[string, string, number, RegExp]>([
     ["an object that does not parse", "apiVersion: v1\nkind: Pod\nspec: [", 2, /^error: <stdin>: line 3: /],
     ["a bad document beside a good one", `${manifest}---\napiVersion: v1\nkind: Pod\nspec: [`, 2, /^error: <stdin>: line 8: /],
-    ["nothing", "", 2, /^error: cannot read <stdin>: it is empty; did the command before it fail\?\n$/],
+    ["nothing", "", 2, /^error: cannot read <stdin>: it is empty; did the previous command fail\?\n$/],
     ["no Kubernetes object", "a: 1", 0, /^not checked: <stdin>:1; no Kubernetes object\n$/],
     [
       "an object that is not among the saved ones",

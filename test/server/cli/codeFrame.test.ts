@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { codeFrame } from "../../../server/cli/codeFrame.ts";
-import { lineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { formatCodeFrame } from "../../../server/cli/codeFrame.ts";
+import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 
 const plain = { gutter: (text: string) => text, squiggle: (text: string) => text };
 
 /** The frame of the first place of `marked` in the text. */
 function frame(text: string, marked: string): string[] {
-  return codeFrame(lineIndex(text), { start: text.indexOf(marked), end: text.indexOf(marked) + marked.length }, plain);
+  return formatCodeFrame(createLineIndex(text), { start: text.indexOf(marked), end: text.indexOf(marked) + marked.length }, plain);
 }
 
 describe("codeFrame", () => {

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { ClusterAnswer } from "../../../server/cluster/ports.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
@@ -12,7 +12,7 @@ const annotation = `  annotations: {kubectl.kubernetes.io/last-applied-configura
 
 /** A live ConfigMap that kubectl applied client-side; comments say who set which data. */
 function live(name: string, data: string, annotations = annotation): ClusterAnswer {
-  const type = bundledKind("v1", "ConfigMap")?.type;
+  const type = findBundledKind("v1", "ConfigMap")?.type;
   if (type === undefined) throw new Error("no schema");
   const head = `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  namespace: shop\n  resourceVersion: "7"\n`;
   const object = readOwnerComments(`${head}${annotations}data:\n${data}`, type, undefined);

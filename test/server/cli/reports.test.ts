@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { jsonReport } from "../../../server/cli/jsonReport.ts";
+import { buildJsonReport } from "../../../server/cli/jsonReport.ts";
 import type { PlanRun } from "../../../server/cli/model.ts";
-import { notes } from "../../../server/cli/notes.ts";
-import { textReport } from "../../../server/cli/textReport.ts";
+import { listNotes } from "../../../server/cli/notes.ts";
+import { printTextReport } from "../../../server/cli/textReport.ts";
 import { createFilesUnit } from "../../../server/deployers/applyUnit.ts";
 import type { PlannedFinding, PlannedObject } from "../../../server/model/plan.ts";
 import { assemblePlan } from "../../../server/plan/fragment.ts";
@@ -98,7 +98,7 @@ function checked({ name = "a.yaml", findings = [], objects = [report(decided, li
 
 describe("textReport", () => {
   test("prints place, severity, message and code, a frame, notes and a sum; no hints", () => {
-    expect(textReport(checked({ findings: [conflict, hint] }), false)).toBe(
+    expect(printTextReport(checked({ findings: [conflict, hint] }), false)).toBe(
       `a.yaml:2:8: error: held by kube-controller-manager [apply-conflict]
   Deployment shop/web .spec.replicas
   1 | # 😀
@@ -115,7 +115,7 @@ Apply will fail: 1 error
   test("after the findings of an object stands what the API server answers, lines and all", () => {
     const refused = { ...report(decided, live), range: { start: 7, end: 28 }, serverMessage: "Apply failed:\n- .a\n- .b\u001b" };
     const accepted = { ...fine, range: { start: 0, end: 6 } };
-    const lines = textReport(checked({ findings: [conflict], objects: [accepted, refused] }), false).split("\n");
+    const lines = printTextReport(checked({ findings: [conflict], objects: [accepted, refused] }), false).split("\n");
     expect(lines.slice(7)).toEqual([
       "",
       "Deployment shop/web: kubectl will answer:",
@@ -140,18 +140,18 @@ Apply will fail: 1 error
       "3 objects in 1 file: 3 not checked (no schema; 1 for other reasons)\n",
     ],
   ])("sums up %#", (parts, sum) => {
-    expect(textReport(checked(parts), false)).toBe(sum);
+    expect(printTextReport(checked(parts), false)).toBe(sum);
   });
 
   test("colours only when asked to", () => {
     const esc = "\u001b[";
-    expect(textReport(checked({ findings: [conflict] }), true)).toContain(`${esc}1m${esc}31m^^^^^^^^`);
-    expect(textReport(checked({ findings: [conflict] }), false)).not.toContain(esc);
+    expect(printTextReport(checked({ findings: [conflict] }), true)).toContain(`${esc}1m${esc}31m^^^^^^^^`);
+    expect(printTextReport(checked({ findings: [conflict] }), false)).not.toContain(esc);
   });
 
   test("no control character of a message or file name reaches the terminal", () => {
     const evil = checked({ name: "a\u001b.yaml", findings: [{ ...conflict, detail: "live value \u001b[2J" }] });
-    expect(textReport(evil, false)).not.toContain("\u001b");
+    expect(printTextReport(evil, false)).not.toContain("\u001b");
   });
 });
 
@@ -176,7 +176,7 @@ describe("jsonReport", () => {
       certainty: { kind: "serverDecides", reason: "admission" },
     };
     const { decided: _, ...as } = decided;
-    expect(JSON.parse(JSON.stringify(jsonReport(file)))).toEqual({
+    expect(JSON.parse(JSON.stringify(buildJsonReport(file)))).toEqual({
       findings: [finding, { ...finding, severity: "hint", code: "some-hint" }],
       objects: [
         { object, file: "a.yaml", as, live: "live", verdict: "conflict", message: "Apply failed with 1 conflict: …" },
@@ -271,6 +271,6 @@ describe("notes", () => {
       ["error: a.yaml: line 2: a tab"],
     ],
   ])("tell %s", (_, parts, lines) => {
-    expect(notes(checked(parts), "live")).toEqual(lines);
+    expect(listNotes(checked(parts), "live")).toEqual(lines);
   });
 });

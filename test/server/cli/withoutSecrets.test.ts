@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withoutSecrets } from "../../../server/plan/redactSource.ts";
+import { redactSecrets } from "../../../server/plan/redactSource.ts";
 
 test("of a Secret keys, names and marks are shown, each at its place", () => {
   const text = `# hunter2
@@ -19,7 +19,7 @@ Data:
   token: "hunter2"
 token: hunter2
 `;
-  expect(withoutSecrets(text)).toBe(`• •••••••
+  expect(redactSecrets(text)).toBe(`• •••••••
 apiVersion: v1
 kind: Secret
 metadata:
@@ -41,17 +41,17 @@ token: •••••••
 test("what holds no Secret is shown as it is, beside one too", () => {
   const other =
     "# of the shop\nkind: Deployment\napiVersion: apps/v1\nmetadata: {name: a}\nspec: {template: {spec: {volumes: [{secret: {secretName: b}}]}}}\n";
-  expect(withoutSecrets(other)).toBe(other);
+  expect(redactSecrets(other)).toBe(other);
   const broken = "kind: Deployment\nspec:\n  volumes:\n  - secret: {secretName: b\n";
-  expect(withoutSecrets(broken)).toBe(broken);
+  expect(redactSecrets(broken)).toBe(broken);
   const secret = "---\nkind: Secret\napiVersion: v1\nmetadata: {name: b}\ndata: {a: aHVudGVyMg==}\n";
-  expect(withoutSecrets(other + secret)).toBe(`${other}---\nkind: Secret\napiVersion: v1\nmetadata: •name: b•\ndata: •a: •••••••••••••\n`);
+  expect(redactSecrets(other + secret)).toBe(`${other}---\nkind: Secret\napiVersion: v1\nmetadata: •name: b•\ndata: •a: •••••••••••••\n`);
 });
 
 test("in a list on one line too", () => {
   const secret = '{"kind":"Secret","apiVersion":"v1","metadata":{"name":"b"},"data":{"a":"aHVudGVyMg=="}}';
   const other = '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"c"}}';
-  const shown = withoutSecrets(`{"kind":"List","apiVersion":"v1","items":[${secret}, ${other}]}`);
+  const shown = redactSecrets(`{"kind":"List","apiVersion":"v1","items":[${secret}, ${other}]}`);
   expect(shown).toContain(other);
   expect(shown).not.toContain("aHVud");
 });

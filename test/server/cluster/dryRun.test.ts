@@ -2,12 +2,12 @@ import { expect, test } from "vitest";
 import type { Connection } from "../../../server/cluster/connection.ts";
 import { createDryRuns } from "../../../server/cluster/dryRun.ts";
 import type { ApiAnswer, ApiRequest } from "../../../server/cluster/model.ts";
-import type { Place } from "../../../server/cluster/objectPlace.ts";
 import type { OpenApi } from "../../../server/cluster/openapi.ts";
 import type { DryRunAnswer } from "../../../server/cluster/ports.ts";
+import type { RestLocation } from "../../../server/cluster/restLocation.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 
-const place: Place = {
+const place: RestLocation = {
   key: { apiVersion: "apps/v1", kind: "Deployment", namespace: "shop", name: "web" },
   resource: "deployments",
   collection: "/apis/apps/v1/namespaces/shop/deployments",

@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { helmReleases, releasedManifest } from "../../../server/cluster/helmReleases.ts";
+import { listHelmReleases, releasedManifest } from "../../../server/cluster/helmReleases.ts";
 import type { ApiAnswer } from "../../../server/cluster/model.ts";
 import type { ReleaseAnswer } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -88,7 +88,7 @@ test("the releases that Deployments are marked with; where not all may be listed
     if (!url.includes("/namespaces/")) return { state: "denied", message: "no" };
     return secrets(deployment("web", "shop-1.0.0"), deployment("web", "shop-1.0.0"), deployment("cache"), deployment(undefined));
   };
-  expect(await helmReleases({ get }, "shop", new AbortController().signal)).toEqual([
+  expect(await listHelmReleases({ get }, "shop", new AbortController().signal)).toEqual([
     { name: "cache", namespace: "shop", chart: undefined },
     { name: "web", namespace: "shop", chart: "shop-1.0.0" },
   ]);

@@ -2,7 +2,7 @@
 import net from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { createCluster } from "../../../server/cluster/cluster.ts";
-import { fileContents } from "../../../server/cluster/fileContents.ts";
+import { createFileContents } from "../../../server/cluster/fileContents.ts";
 import type { Limits } from "../../../server/cluster/model.ts";
 import type { Cluster, ClusterAnswer, ClusterTarget, ObjectKey } from "../../../server/cluster/ports.ts";
 import type { SchemaFiles } from "../../../server/cluster/schemaFiles.ts";
@@ -172,5 +172,5 @@ function drip(step: () => unknown): () => void {
 }
 
 test("a kubeconfig's files that are devices are not read", async () => {
-  await expect(fileContents().text("/dev/zero")).rejects.toMatchObject({ code: "ENOTFILE", path: "/dev/zero" });
+  await expect(createFileContents().text("/dev/zero")).rejects.toMatchObject({ code: "ENOTFILE", path: "/dev/zero" });
 });

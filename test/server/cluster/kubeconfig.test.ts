@@ -1,7 +1,7 @@
 import os from "node:os";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKubeconfigs, kubeconfigFiles, readKubeconfig, resolveTarget } from "../../../server/cluster/kubeconfig.ts";
+import { createKubeconfigs, listKubeconfigFiles, readKubeconfig, resolveTarget } from "../../../server/cluster/kubeconfig.ts";
 import { folderWith } from "../../support/folder.ts";
 import { kubeconfigCases } from "../../support/kubeconfigCases.ts";
 
@@ -12,7 +12,7 @@ test.each(kubeconfigCases)("$name", ({ files, list, means, refused }) => {
   const listed = list.map((element) =>
     element === "" || path.isAbsolute(element) || element.startsWith("~") ? element : path.join(root, element),
   );
-  const read = readKubeconfig(kubeconfigFiles(undefined, { KUBECONFIG: listed.join(path.delimiter) }));
+  const read = readKubeconfig(listKubeconfigFiles(undefined, { KUBECONFIG: listed.join(path.delimiter) }));
   if ("problem" in read) {
     expect(read.problem).toMatch(refused ?? /^no problem$/);
     expect(read.problem).not.toMatch(/secret-word/);
@@ -74,5 +74,5 @@ test.each<[string | undefined, Record<string, string>, readonly string[]]>([
   ["/set", { KUBECONFIG: "a/config" }, ["/set"]],
   ["~/set", {}, [path.join(os.homedir(), "set")]],
 ])("files of setting %j and environment %j", (setting, env, files) => {
-  expect(kubeconfigFiles(setting, env)).toEqual(files);
+  expect(listKubeconfigFiles(setting, env)).toEqual(files);
 });

@@ -3,7 +3,7 @@ import { createOpenApi, type OpenApi } from "../../../server/cluster/openapi.ts"
 import type { SchemaFiles } from "../../../server/cluster/schemaFiles.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
 import { openApiDocument } from "../../conformance/data.ts";
@@ -180,7 +180,7 @@ test("a server of the bundled version has the bundled types, another its own", a
       "Deployment",
       never,
     );
-  const bundled = bundledKind("apps/v1", "Deployment")?.type;
+  const bundled = findBundledKind("apps/v1", "Deployment")?.type;
   expect(await asked(apps)).toBe(bundled);
   const other = await asked(apps.replaceAll('"minReadySeconds"', '"leastReadySeconds"'));
   expect(other).not.toBe(bundled);

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from "vitest";
-import { clusterEntry } from "../../../server/cluster/kubeconfigFile.ts";
-import { routeOf } from "../../../server/cluster/route.ts";
+import { parseClusterEntry } from "../../../server/cluster/kubeconfigFile.ts";
+import { resolveRoute } from "../../../server/cluster/route.ts";
 import { type ApiServer, certificateFile, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
 import { type PlayedProxy, type ProxyOptions, startHttpProxy, startSocksProxy } from "../../support/proxies.ts";
@@ -149,15 +149,15 @@ test.each<[string, object, string | undefined]>([
   ["https://[fd00::1]:6443", { ...env, NO_PROXY: "fd00::/8" }, undefined],
   ["https://[fd00::1]:6443", { ...env, NO_PROXY: "[fd00::1]:6443" }, undefined],
 ])("the proxy to %s with %j is %s", (server, environment, proxy) => {
-  const cluster = clusterEntry("c", new Map([["server", server]]), "/", []);
-  const found = routeOf({ cluster, user: undefined }, environment as Record<string, string>);
+  const cluster = parseClusterEntry("c", new Map([["server", server]]), "/", []);
+  const found = resolveRoute({ cluster, user: undefined }, environment as Record<string, string>);
   expect("value" in found && found.value.proxy?.href).toBe(proxy);
 });
 
 test("a proxy of the cluster wins over every exception; one that is none is a problem without its password", () => {
   const withProxy = (url: string): unknown => {
     const fields = { server: "https://localhost", "proxy-url": url };
-    return routeOf({ cluster: clusterEntry("c", new Map(Object.entries(fields)), "/", []), user: undefined }, { NO_PROXY: "*" });
+    return resolveRoute({ cluster: parseClusterEntry("c", new Map(Object.entries(fields)), "/", []), user: undefined }, { NO_PROXY: "*" });
   };
   expect(withProxy("http://mine:1")).toMatchObject({ value: { proxy: new URL("http://mine:1") } });
   expect(withProxy("me:secret-word@mine")).toEqual({ problem: 'proxy-url of cluster "c" is no http://, https:// or socks5://HOST:PORT' });

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createSchemaFiles, schemaFolder } from "../../../server/cluster/schemaFiles.ts";
+import { createSchemaFiles, findSchemaCacheFolder } from "../../../server/cluster/schemaFiles.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -100,10 +100,10 @@ test("what nobody read for a month goes, drafts after a day; files of others sta
 
 test("the folder is the one of the system for such files", () => {
   const name = path.join("kubernetes-field-ownership", "schemas");
-  expect(schemaFolder({}, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
-  expect(schemaFolder({ XDG_CACHE_HOME: "/fast" }, "linux", "/home/me")).toBe(path.join("/fast", name));
-  expect(schemaFolder({ XDG_CACHE_HOME: "relative" }, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
-  expect(schemaFolder({ XDG_CACHE_HOME: "/fast" }, "darwin", "/Users/me")).toBe(path.join("/Users/me", "Library", "Caches", name));
-  expect(schemaFolder({}, "win32", "/me")).toBe(path.join("/me", "AppData", "Local", name));
-  expect(schemaFolder({ LOCALAPPDATA: path.resolve("/data") }, "win32", "/me")).toBe(path.join(path.resolve("/data"), name));
+  expect(findSchemaCacheFolder({}, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
+  expect(findSchemaCacheFolder({ XDG_CACHE_HOME: "/fast" }, "linux", "/home/me")).toBe(path.join("/fast", name));
+  expect(findSchemaCacheFolder({ XDG_CACHE_HOME: "relative" }, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
+  expect(findSchemaCacheFolder({ XDG_CACHE_HOME: "/fast" }, "darwin", "/Users/me")).toBe(path.join("/Users/me", "Library", "Caches", name));
+  expect(findSchemaCacheFolder({}, "win32", "/me")).toBe(path.join("/me", "AppData", "Local", name));
+  expect(findSchemaCacheFolder({ LOCALAPPDATA: path.resolve("/data") }, "win32", "/me")).toBe(path.join(path.resolve("/data"), name));
 });

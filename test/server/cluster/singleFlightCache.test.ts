@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { type SingleFlightCache, singleFlightCache } from "../../../server/cluster/singleFlightCache.ts";
+import { createSingleFlightCache, type SingleFlightCache } from "../../../server/cluster/singleFlightCache.ts";
 import { collectGarbage } from "../../support/collectGarbage.ts";
 
 interface Answer {
@@ -37,7 +37,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
 test("one flight for all who ask, remembered for its time", async () => {
-  const { ask, land } = numbered(singleFlightCache<Answer>(() => 1_000, 1));
+  const { ask, land } = numbered(createSingleFlightCache<Answer>(() => 1_000, 1));
   const both = Promise.all([ask(), ask()]);
   await land();
   expect(await both).toEqual([1, 1]);
@@ -50,7 +50,7 @@ test("one flight for all who ask, remembered for its time", async () => {
 });
 
 test("a flight that nobody waits for any more is aborted, and the next one is another", async () => {
-  const { ask, land, aborted } = numbered(singleFlightCache<Answer>(() => 1_000, 1));
+  const { ask, land, aborted } = numbered(createSingleFlightCache<Answer>(() => 1_000, 1));
   const leaving = new AbortController();
   const left = ask(leaving.signal);
   leaving.abort();
@@ -62,7 +62,7 @@ test("a flight that nobody waits for any more is aborted, and the next one is an
 });
 
 test("after all are forgotten who waits gets the old answer, and who asks then a new one that is remembered", async () => {
-  const memory = singleFlightCache<Answer>(() => 1_000, 1);
+  const memory = createSingleFlightCache<Answer>(() => 1_000, 1);
   const { ask, land, aborted } = numbered(memory);
   const leaving = new AbortController();
   const [old, left] = [ask(), ask(leaving.signal)];
@@ -75,7 +75,7 @@ test("after all are forgotten who waits gets the old answer, and who asks then a
 });
 
 test("an outdated answer is forgotten once, however many found it so", async () => {
-  const memory = singleFlightCache<Answer>(() => 1_000, 1);
+  const memory = createSingleFlightCache<Answer>(() => 1_000, 1);
   const fly = vi.fn(async () => ({ number: fly.mock.calls.length }));
   const outdated = await memory.get("key", never, fly);
   const renewed = await Promise.all(
@@ -93,7 +93,7 @@ test.each<[string, (memory: SingleFlightCache<Answer>) => void]>([
   ["forgotten", (memory) => memory.forgetAll()],
   ["out of date", () => vi.advanceTimersByTime(1_000)],
 ])("what is %s leaves the memory with the next answer", async (_, end) => {
-  const memory = singleFlightCache<Answer>(() => 1_000, 100);
+  const memory = createSingleFlightCache<Answer>(() => 1_000, 100);
   const kept: WeakRef<Answer>[] = [];
   for (let number = 0; number < 20; number++) {
     await memory.get(String(number), never, async () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ApplyRequest, DeployerConfig } from "../../../server/deployers/deployer.ts";
 import { resolveApplier, resolvePolicy } from "../../../server/deployers/policy.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { hookReason } from "../../../shared/ownership/deployers.ts";
+import { describeHook } from "../../../shared/ownership/deployers.ts";
 import { type Applier, decodeLive } from "../../../shared/ownership/snapshot.ts";
 import { applier, configOf, objectOf } from "../../support/snapshots.ts";
 
@@ -106,7 +106,7 @@ test.each<[string, string, string | undefined]>([
   ["Helm's", "helm.sh/hook: pre-install", "a hook (helm.sh/hook), which runs once and is gone"],
   ["Argo CD's", "argocd.argoproj.io/hook: Sync", "a hook (argocd.argoproj.io/hook), which runs once and is gone"],
   ["none", "helm.sh/hook-weight: 1", undefined],
-])("hooks: %s", (_, manifest, expected) => expect(hookReason(object(manifest))).toBe(expected));
+])("hooks: %s", (_, manifest, expected) => expect(describeHook(object(manifest))).toBe(expected));
 
 test("Flux takes over what kubectl set, unless it is told to merge", () => {
   expect(takesOverKubectl(flux, object(""), object(""))).toBe(true);

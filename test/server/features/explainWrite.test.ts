@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { explainWrite, fieldLines, writeDocuments } from "../../../server/features/explainWrite.ts";
-import { bodyIn } from "../../../server/queries/writes.ts";
+import { describeChangedFields, explainWrite, writeDocuments } from "../../../server/features/explainWrite.ts";
+import { parseRequestBody } from "../../../server/queries/writes.ts";
 import type { WriteRequest } from "../../../shared/ownership/predictWrite.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -48,7 +48,7 @@ function explained(
   manager = "operator",
 ): { snapshot: Snapshot; explanation: ReturnType<typeof explainWrite> } {
   const [snapshot] = readFixture(source).snapshots;
-  const read = bodyIn(body);
+  const read = parseRequestBody(body);
   if (snapshot === undefined || "problem" in read) throw new Error("no object or no body");
   const [how = "", subresource = ""] = write.split(" ");
   const request = { how: how as WriteRequest["how"], subresource, body: read.body, manager, force: false };
@@ -59,7 +59,7 @@ function explained(
 function said(source: string, write: string, body: string): readonly string[] {
   const { snapshot, explanation } = explained(source, write, body);
   const { summary, refusal, fields, next } = explanation;
-  return [summary, ...(refusal === undefined ? [] : [refusal.message]), ...fieldLines(snapshot, fields), ...next];
+  return [summary, ...(refusal === undefined ? [] : [refusal.message]), ...describeChangedFields(snapshot, fields), ...next];
 }
 
 test.each<[string, string, string, readonly string[]]>([
@@ -191,7 +191,7 @@ test.each<[string, string, readonly string[]]>([
 test("two that are called alike", () => {
   const hpa = deployment.replace("kube-controller-manager", "my-autoscaler");
   const { snapshot, explanation } = explained(hpa, "merge scale", "spec: {replicas: 2}", "kube-controller-manager");
-  expect(fieldLines(snapshot, explanation.fields)).toEqual([
+  expect(describeChangedFields(snapshot, explanation.fields)).toEqual([
     'replicas: 5 becomes 2, set by "kube-controller-manager" (before: "my-autoscaler")',
   ]);
 });

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { hover, hoverLive } from "../../../server/features/hover.ts";
+import { buildHover, buildLiveObjectHover } from "../../../server/features/hover.ts";
 import { check } from "../../../server/rules/check.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -15,7 +15,7 @@ function linesOf(source: string, change: (given: Snapshot) => Snapshot = (given)
   const [given] = snapshots;
   if (given === undefined) return [];
   const seen = change(given);
-  return hover(seen, cursor, check(seen))?.markdown.split("  \n") ?? [];
+  return buildHover(seen, cursor, check(seen))?.markdown.split("  \n") ?? [];
 }
 
 /** What the editor prints above our hover: the messages of the findings under the cursor. */
@@ -97,7 +97,7 @@ data:
 `);
   const [given] = snapshots;
   if (given?.live.state !== "live") throw new Error("the fixture has no live object");
-  const lines = hoverLive(given, given.live.live, cursor)?.markdown.split("  \n");
+  const lines = buildLiveObjectHover(given, given.live.live, cursor)?.markdown.split("  \n");
   expect(lines).toEqual([expect.stringMatching(/^`other` \(Apply\) · last write 3 h/), "Also set by kubectl edit"]);
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type HoverAction, hoverActions } from "../../../server/features/hover.ts";
+import { type HoverAction, selectHoverActions } from "../../../server/features/hover.ts";
 import type { LiveAnswer } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
@@ -32,17 +32,17 @@ test.each<[string, LiveAnswer, readonly HoverAction[], readonly HoverAction[]]>(
   ["pending", { state: "pending" }, [], []],
   ["untrusted", { state: "untrusted", message }, [], []],
 ])("%s", (_, live, object, field) => {
-  expect(hoverActions({ ...base, live }, "object")).toEqual(object);
-  expect(hoverActions({ ...base, live }, "field")).toEqual(field);
+  expect(selectHoverActions({ ...base, live }, "object")).toEqual(object);
+  expect(selectHoverActions({ ...base, live }, "field")).toEqual(field);
 });
 
 test("nothing is to be verified where nobody knows who applies, nor of a client-side apply, nor of a text that is filled in later", () => {
   const undecided = { decided: false, ask: true, candidates: [], evidence: "" } as const;
-  expect(hoverActions({ ...base, applier: undecided }, "object")).toEqual(["allFields", "refresh"]);
-  expect(hoverActions({ ...base, applier: applier("ci", { with: "client-side", force: null }) }, "object")).toEqual([
+  expect(selectHoverActions({ ...base, applier: undecided }, "object")).toEqual(["allFields", "refresh"]);
+  expect(selectHoverActions({ ...base, applier: applier("ci", { with: "client-side", force: null }) }, "object")).toEqual([
     "allFields",
     "refresh",
   ]);
   const [template] = readFixture("\n//- manifest\nkind: ConfigMap\ndata:\n  a: $" + "{VALUE}\n").snapshots;
-  expect(template && hoverActions({ ...template, live: base.live }, "object")).toEqual(["allFields", "refresh"]);
+  expect(template && selectHoverActions({ ...template, live: base.live }, "object")).toEqual(["allFields", "refresh"]);
 });

@@ -2,20 +2,20 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { liveDocument } from "../../../server/features/liveObject.ts";
+import { printLiveDocument } from "../../../server/features/liveObject.ts";
 import { processDigest } from "../../../server/files/processDigest.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { lineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { locate } from "../../../shared/manifest/locate.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
-import { plainName } from "../../../shared/ownership/managers.ts";
-import { mergeKind, ownersAt } from "../../../shared/ownership/owners.ts";
+import { nameManager } from "../../../shared/ownership/managers.ts";
+import { findOwners, mergeKind } from "../../../shared/ownership/owners.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { decodeLive, type LiveObject } from "../../../shared/ownership/snapshot.ts";
-import { listed } from "../../../shared/ownership/words.ts";
+import { formatList } from "../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { partsOf } from "../../../shared/typed/atPath.ts";
 import { documentsOf, kindOf } from "../../support/snapshots.ts";
@@ -30,7 +30,7 @@ const saved = readdirSync(folder)
 function documentOf(object: ManifestObject, asked: FieldPath = []) {
   const live = decodeLive(maskSecret(object.value, processDigest));
   const answer = { state: "live", live, source: { from: "file", file: "live.yaml" }, readAt: 0 } as const;
-  const shown = liveDocument({ object, kind: kindOf(object.apiVersion, object.kind), names, live: answer }, asked);
+  const shown = printLiveDocument({ object, kind: kindOf(object.apiVersion, object.kind), names, live: answer }, asked);
   if (shown === undefined) throw new Error(`${object.kind} ${object.name} is too large`);
   return { live, ...shown };
 }
@@ -59,10 +59,10 @@ function ownersOf(live: LiveObject, at: FieldPath, { kind }: ManifestObject, typ
   const [first, ...rest] = at;
   const asData =
     kind === "Secret" && first?.kind === "field" && first.name === "data"
-      ? ownersAt(live, [field("stringData"), ...rest], type)
+      ? findOwners(live, [field("stringData"), ...rest], type)
       : undefined;
-  const owners = [...ownersAt(live, at, type).owners, ...(asData?.owners ?? [])];
-  return owners.length === 0 ? undefined : listed([...new Set(owners.map(({ entry }) => plainName(entry, names)))], owners.length);
+  const owners = [...findOwners(live, at, type).owners, ...(asData?.owners ?? [])];
+  return owners.length === 0 ? undefined : formatList([...new Set(owners.map(({ entry }) => nameManager(entry, names)))], owners.length);
 }
 
 test("behind each value stands who owns it, whoever that is", () => {
@@ -71,7 +71,7 @@ test("behind each value stands who owns it, whoever that is", () => {
     const { live, text } = documentOf(object);
     const { type } = kindOf(object.apiVersion, object.kind);
     const [shown] = documentsOf(text).flatMap(({ objects }) => objects);
-    const { positionAt } = lineIndex(text);
+    const { positionAt } = createLineIndex(text);
     const lines = text.split("\n");
     for (const leaf of shown === undefined ? [] : leavesOf(shown.value, type, [])) {
       const owners = ownersOf(live, leaf, object, type);
@@ -118,5 +118,5 @@ test("what would take too long to look through is not shown", () => {
     names,
     live,
   };
-  expect(liveDocument(known, [])).toBeUndefined();
+  expect(printLiveDocument(known, [])).toBeUndefined();
 });

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { marked } from "marked";
 import { expect, test } from "vitest";
-import { hover } from "../../../server/features/hover.ts";
-import { code, escaped, strong } from "../../../server/features/markdown.ts";
+import { buildHover } from "../../../server/features/hover.ts";
+import { escapeMarkdown, formatBold, formatCode } from "../../../server/features/markdown.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { LiveAnswer } from "../../../shared/ownership/snapshot.ts";
 import { applier, documentsOf, savedLive, snapshot } from "../../support/snapshots.ts";
@@ -14,7 +14,7 @@ test.each([
   ["``", "``` `` ```"],
   ["two\nlines", "`two lines`"],
   ["a\u202egpj.exe\u0007", "`a\ufffdgpj.exe\ufffd`"],
-])("%j as code", (text, markdown) => expect(code(text)).toBe(markdown));
+])("%j as code", (text, markdown) => expect(formatCode(text)).toBe(markdown));
 
 test.each([
   ["**b** _i_ `c`", "\\*\\*b\\*\\* \\_i\\_ \\`c\\`"],
@@ -24,7 +24,7 @@ test.each([
   ["a\n# b", "a \\# b"],
   ["ops@example.com", "ops&#64;example.com"],
   ["\u2066a\u2069\u200bb", "\ufffda\ufffd\ufffdb"],
-])("%j as words", (text, markdown) => expect(escaped(text)).toBe(markdown));
+])("%j as words", (text, markdown) => expect(escapeMarkdown(text)).toBe(markdown));
 
 /** Pieces that mean something to Markdown, between ordinary ones; in any order. */
 const pieces = ["`", "``", "```", "[", "](command:evil)", "![x](http://e.test)", "<a href='command:evil'>", "<", ">", "\\", "\n", "\n\n"];
@@ -63,11 +63,13 @@ test("whatever others wrote, the only links are ours", () => {
   const link = "[Refresh](command:fieldOwnership.refresh)";
   fc.assert(
     fc.property(fc.array(hostile, { minLength: 2, maxLength: 5 }), (texts) => {
-      const line = texts.map((text, index) => (index % 2 === 0 ? code(text) : escaped(text))).join(" · ");
-      expect(active(`${line}  \n${texts.map(escaped).join(" ")}  \n${link}`)).toEqual([link]);
-      expect(active(`${texts.map((text) => `${escaped(text)}${code(text)}`).join(" ")}${strong(escaped(texts[0] ?? ""))} ${link}`)).toEqual(
-        [link],
-      );
+      const line = texts.map((text, index) => (index % 2 === 0 ? formatCode(text) : escapeMarkdown(text))).join(" · ");
+      expect(active(`${line}  \n${texts.map(escapeMarkdown).join(" ")}  \n${link}`)).toEqual([link]);
+      expect(
+        active(
+          `${texts.map((text) => `${escapeMarkdown(text)}${formatCode(text)}`).join(" ")}${formatBold(escapeMarkdown(texts[0] ?? ""))} ${link}`,
+        ),
+      ).toEqual([link]);
     }),
     { numRuns: 3_000 },
   );
@@ -94,7 +96,7 @@ test("hovers of an object whose every name is hostile hold no link", () => {
       for (const answer of [live, { state: "denied", source, message } as const, { state: "off", message } as const]) {
         const seen = snapshot(document, own, answer, applier(manager));
         const hovers = ["kind", "name", "labels", "here", "data"].map(
-          (word) => hover(seen, document.text.lastIndexOf(word))?.markdown ?? "",
+          (word) => buildHover(seen, document.text.lastIndexOf(word))?.markdown ?? "",
         );
         expect(hovers.flatMap(active)).toEqual([]);
       }

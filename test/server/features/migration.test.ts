@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { moveDocuments } from "../../../server/features/migration.ts";
+import { buildMigrationDocuments } from "../../../server/features/migration.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 /** Lines of both documents: those of one alone with a sign. */
 function diffOf(source: string): string {
   const [snapshot] = readFixture(source).snapshots;
-  const documents = snapshot && moveDocuments(snapshot);
+  const documents = snapshot && buildMigrationDocuments(snapshot);
   if (documents === undefined || "problem" in documents) return documents?.problem ?? "no object";
   const [before, after] = [documents.before.split("\n"), documents.after.split("\n")];
   const added = after.filter((line) => !before.includes(line));

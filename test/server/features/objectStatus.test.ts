@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { objectStatus } from "../../../server/features/objectStatus.ts";
+import { describeObjectStatus } from "../../../server/features/objectStatus.ts";
 import type { Applier, LiveAnswer } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
@@ -74,5 +74,5 @@ test.each<[string, LiveAnswer | undefined, Applier, object]>([
     { state: "notConnected", text: "not connected · prod" },
   ],
 ])("%s", (_, live, who, expected) => {
-  expect(objectStatus({ ...base, applier: who, live: live ?? base.live })).toMatchObject(expected);
+  expect(describeObjectStatus({ ...base, applier: who, live: live ?? base.live })).toMatchObject(expected);
 });

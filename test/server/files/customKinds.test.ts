@@ -1,7 +1,7 @@
 import { rmSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { createCustomKinds, definitionsIn } from "../../../server/files/customKinds.ts";
+import { createCustomKinds, parseCrds } from "../../../server/files/customKinds.ts";
 import { createFiles, type FilesOptions } from "../../../server/files/files.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
@@ -163,7 +163,7 @@ test("where the kinds are given nothing is looked for", async () => {
   };
   expect(await found({})).toBe("atomic");
   expect(await found({ definitions: [] })).toBeUndefined();
-  expect(await found({ definitions: definitionsIn(definition("Gadget", "set"), undefined).definitions })).toBe("associative");
+  expect(await found({ definitions: parseCrds(definition("Gadget", "set"), undefined).definitions })).toBe("associative");
 });
 
 test("Namespaces are found wherever definitions are, and noticed when they come and go", async () => {

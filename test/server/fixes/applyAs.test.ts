@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { offersFor } from "../../../server/fixes/fixes.ts";
+import { listSimulatedFixes } from "../../../server/fixes/fixes.ts";
 import { check } from "../../../server/rules/check.ts";
 import { applied, checkFix, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -69,7 +69,7 @@ data: { a: x, b: old }${live}
   const [given] = snapshots;
   const [finding] = given === undefined ? [] : check(given);
   if (given === undefined || finding === undefined) throw new Error("nothing found");
-  const [offer] = offersFor({ ...finding, snapshot: given });
+  const [offer] = listSimulatedFixes({ ...finding, snapshot: given });
   expect(documentsOf(applied(text, offer?.edits ?? []))[0]?.objects[0]?.directives.manager).toBe("operator");
 });
 

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { fixes, offersFor } from "../../../server/fixes/fixes.ts";
-import { maxTitle, withField, withText, withValue } from "../../../server/fixes/titles.ts";
+import { fixes, listSimulatedFixes } from "../../../server/fixes/fixes.ts";
+import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle, maxTitle } from "../../../server/fixes/titles.ts";
 import { check } from "../../../server/rules/check.ts";
 import { rules } from "../../../server/rules/rules.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -17,14 +17,14 @@ describe.each(readdirSync(folder))("%s", (file) => {
 
   test("at most one is preferred, and stands first", () => {
     for (const target of asked) {
-      const preferred = offersFor(target).map((offer) => offer.preferred);
+      const preferred = listSimulatedFixes(target).map((offer) => offer.preferred);
       expect(preferred.lastIndexOf(true)).toBeLessThanOrEqual(0);
     }
   });
 
   test("each either edits or is copied", () => {
     for (const target of asked) {
-      for (const { edits, copies } of offersFor(target)) expect(edits.length > 0).toBe(copies === undefined);
+      for (const { edits, copies } of listSimulatedFixes(target)) expect(edits.length > 0).toBe(copies === undefined);
     }
   });
 });
@@ -35,12 +35,12 @@ describe("a title fits a menu", () => {
 
   test.each([
     ["on every example", ...titlesOfExamples()],
-    ["with a long field", withField(steps, (name) => `Remove ${name} from the file`, ["5 stays", long])],
-    ["with a long item", withField([{ kind: "key", keys: [{ name: "name", value: long }] }], (name) => `Add ${name} to the file`)],
-    ["with a long text", withText(long, (text) => `Applied by ${text}`)],
+    ["with a long field", fitFieldIntoTitle(steps, (name) => `Remove ${name} from the file`, ["5 stays", long])],
+    ["with a long item", fitFieldIntoTitle([{ kind: "key", keys: [{ name: "name", value: long }] }], (name) => `Add ${name} to the file`)],
+    ["with a long text", fitTextIntoTitle(long, (text) => `Applied by ${text}`)],
     [
       "with long values",
-      ...[undefined, `${long}:1`, long].map((other) => withValue(`${long}:${long}`, other, (value) => `Change to ${value}`)),
+      ...[undefined, `${long}:1`, long].map((other) => fitValueIntoTitle(`${long}:${long}`, other, (value) => `Change to ${value}`)),
     ],
   ])("%s", (_, ...titles) => {
     for (const title of titles) expect(title.length, title).toBeLessThanOrEqual(maxTitle);
@@ -48,9 +48,9 @@ describe("a title fits a menu", () => {
 
   test("and names the end of a long path, and what differs in long values", () => {
     const path = fieldPath("spec", "revisionHistory", "limitOfEverything", "perNamespaceAndCluster");
-    expect(withField(path, (name) => `Remove ${name} from the file`)).toBe("Remove perNamespaceAndCluster from the file");
+    expect(fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`)).toBe("Remove perNamespaceAndCluster from the file");
     const image = "registry.example.dev/shop/web";
-    expect(withValue(`${image}:1.5.0`, `${image}:1.4.1`, (value) => `Change to ${value}`)).toBe("Change to …:1.5.0");
+    expect(fitValueIntoTitle(`${image}:1.5.0`, `${image}:1.4.1`, (value) => `Change to ${value}`)).toBe("Change to …:1.5.0");
   });
 });
 
@@ -58,7 +58,7 @@ function titlesOfExamples(): readonly string[] {
   return readdirSync(folder).flatMap((file) => {
     const { snapshots } = readFixture(readFileSync(path.join(folder, file), "utf8"));
     const targets = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
-    return targets.flatMap((target) => offersFor(target).map(({ title }) => title));
+    return targets.flatMap((target) => listSimulatedFixes(target).map(({ title }) => title));
   });
 }
 

@@ -3,7 +3,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";
 import { type ApplyWorkspaceEditParams, ApplyWorkspaceEditRequest, type Hover } from "vscode-languageserver";
-import { hoverLinks } from "../../../server/lsp/hoverLinks.ts";
+import { formatHoverLinks } from "../../../server/lsp/hoverLinks.ts";
 import { type ApplyFixParams, applyFixRequest, trustedNotification } from "../../../shared/messages.ts";
 import { folderWith } from "../../support/folder.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -90,7 +90,7 @@ test("what others wrote does not get out of a link", () => {
   const title = 'Drop .data["a) [x](command:evil?1 \\"b"] (owned by `m`)';
   const fix = { link: "Remove from file", title };
   const uri = "file:///a%20(b)/web.yaml";
-  const line = hoverLinks({ actions: ["verify", "refresh"], fixes: [fix] }, { uri, position: replicas }, true);
+  const line = formatHoverLinks({ actions: ["verify", "refresh"], fixes: [fix] }, { uri, position: replicas }, true);
   const links = linksOf(line);
   expect(links.map(({ label }) => label)).toEqual(["Remove from file", "Try a dry run", "Refresh"]);
   expect(links[0]?.argument).toEqual({ uri, position: replicas, title });

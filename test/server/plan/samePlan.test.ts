@@ -1,7 +1,7 @@
 /** One apply has one plan, however it is named, and nothing that was not looked at passes as checked. */
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { type JsonReport, jsonReport } from "../../../server/cli/jsonReport.ts";
+import { buildJsonReport, type JsonReport } from "../../../server/cli/jsonReport.ts";
 import { createProgress } from "../../../server/cli/progress.ts";
 import { openSession } from "../../../server/service/factory.ts";
 import { migrateFilesRequest } from "../../../shared/messages.ts";
@@ -60,7 +60,7 @@ async function planInEditor(root: string, file: string): Promise<Pick<JsonReport
   session.open({ uri: file, path: path.join(root, file), text: tree[file] ?? "", version: 1 });
   await session.settled(file);
   const plans = await session.plansOf(file);
-  const { units, findings } = jsonReport({ plans, nameOf: (one) => path.relative(root, one), fileCount: 1, isComplete: true });
+  const { units, findings } = buildJsonReport({ plans, nameOf: (one) => path.relative(root, one), fileCount: 1, isComplete: true });
   return { units, findings };
 }
 

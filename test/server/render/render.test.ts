@@ -4,10 +4,10 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { createRenderer, type RenderOptions } from "../../../server/render/kustomize/renderer.ts";
 import type { RenderedObject, Rendering } from "../../../server/render/model.ts";
-import { sourceAt } from "../../../server/render/model.ts";
+import { findFieldSource } from "../../../server/render/model.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const web = `apiVersion: apps/v1
@@ -73,8 +73,8 @@ images:
     "/spec/template/spec/containers/0/image": 'kustomization.yaml: example.org/web:("2.0")',
     "/spec/template/spec/containers/1/image": 'kustomization.yaml: mirror/log@("sha256:12")',
   });
-  const type = bundledKind("apps/v1", "Deployment")?.type;
-  const replicas = type && sourceAt(deployment as RenderedObject, fieldPath("spec", "replicas"), type);
+  const type = findBundledKind("apps/v1", "Deployment")?.type;
+  const replicas = type && findFieldSource(deployment as RenderedObject, fieldPath("spec", "replicas"), type);
   expect(replicas?.value).toEqual({ start: web.indexOf("3\n"), end: web.indexOf("3\n") + 1 });
 });
 

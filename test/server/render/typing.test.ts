@@ -1,7 +1,7 @@
 /** A text is changed, and the last rendering with it: it must be the one that a new rendering gives. */
 import { expect, test } from "vitest";
 import { createRenderer } from "../../../server/render/kustomize/renderer.ts";
-import { withText } from "../../../server/render/typing.ts";
+import { updateRendering } from "../../../server/render/typing.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const text = `apiVersion: example.org/v1
@@ -29,14 +29,14 @@ test.each([
   const next = text.replace(before, after);
   write("a.yaml", next);
   expect(next).not.toBe(text);
-  expect(withText(last, file, next)).toEqual({ ...(await createRenderer().render(root, options)), isTyped: true });
+  expect(updateRendering(last, file, next)).toEqual({ ...(await createRenderer().render(root, options)), isTyped: true });
 });
 
 test("a line that is deleted has no place, until it is known what is applied without it", async () => {
   const { root, write } = folderWith({ "kustomization.yaml": "resources: [a.yaml]\n" });
   const file = write("a.yaml", text);
   const last = await createRenderer().render(root, { top: root, roots: [root], trusted: false, env: {} });
-  const [object] = withText(last, file, text.replace("  size: 3 # metres\n", "")).objects;
+  const [object] = updateRendering(last, file, text.replace("  size: 3 # metres\n", "")).objects;
   expect(object?.sources.get("/spec/size")?.file).toBe("");
   expect(object?.sources.get("/spec/title")?.file).toBe(file);
 });

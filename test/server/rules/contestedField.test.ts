@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { check } from "../../../server/rules/check.ts";
-import { ownershipChangesAfter } from "../../../shared/ownership/ownershipChanges.ts";
+import { updateOwnershipHistory } from "../../../shared/ownership/ownershipChanges.ts";
 import type { LiveObject, OwnershipChange } from "../../../shared/ownership/snapshot.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -53,7 +53,7 @@ test("whatever happens to an object, little is kept of it", () => {
   };
   let known: readonly OwnershipChange[] = [];
   const versions = Array.from({ length: 6 }, (_, index) => version(`m${index}`));
-  for (const [index, after] of versions.entries()) known = ownershipChangesAfter(known, versions[index - 1] ?? after, after);
+  for (const [index, after] of versions.entries()) known = updateOwnershipHistory(known, versions[index - 1] ?? after, after);
   expect(known).toHaveLength(32);
   expect(known.every(({ between }) => between.length <= 4 && between.every((owner) => !("fields" in owner)))).toBe(true);
 });

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { hover } from "../../../server/features/hover.ts";
+import { buildHover } from "../../../server/features/hover.ts";
 import { rules } from "../../../server/rules/rules.ts";
 import type { LiveAnswer, LiveSource, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -29,7 +29,7 @@ test("the hover over an object's kind names both", () => {
     for (const snapshot of snapshots.filter(({ object, live }) => object.name !== undefined && "source" in live)) {
       const words = snapshot.kind.namespaced ? "since context prod names none" : "context prod";
       const at = text.indexOf("kind:", snapshot.object.range.start);
-      expect(hover(readFrom(snapshot, inNamespace), at)?.markdown, code).toContain(words);
+      expect(buildHover(readFrom(snapshot, inNamespace), at)?.markdown, code).toContain(words);
     }
   }
 });

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { check } from "../../../server/rules/check.ts";
-import { outcomeOf } from "../../../shared/ownership/outcome.ts";
+import { getOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
@@ -21,7 +21,7 @@ test.each(readdirSync(folder).flatMap((file) => appliers.map((as) => [file, as] 
   for (const given of readFixture(readFileSync(path.join(folder, file), "utf8")).snapshots) {
     const snapshot = as === undefined ? given : { ...given, applier: as };
     const found = check(snapshot);
-    const fails = ["conflict", "refused"].includes(outcomeOf(snapshot).verdict);
+    const fails = ["conflict", "refused"].includes(getOutcome(snapshot).verdict);
     if (found.some(({ severity }) => severity === "error")) expect(fails).toBe(true);
     // What only a schema of another version says is a warning, and what kubectl alone refuses a note.
     if (fails) expect(found.filter(({ severity }) => severity !== "hint")).not.toEqual([]);

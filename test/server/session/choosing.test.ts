@@ -1,7 +1,7 @@
 /** Which overlay the live objects tell. */
 import { expect, test } from "vitest";
 import type { GitOpsObject } from "../../../server/files/gitOps.ts";
-import { chosenByCluster } from "../../../server/units/chooseOverlay.ts";
+import { chooseOverlayByCluster } from "../../../server/units/chooseOverlay.ts";
 import { plainValue, type Value } from "../../../shared/fieldpath/value.ts";
 import { decodeLive, type LiveAnswer } from "../../../shared/ownership/snapshot.ts";
 
@@ -92,5 +92,7 @@ test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveAnswer])[],
     undefined,
   ],
 ])("%s", (_, candidates, expected) => {
-  expect(chosenByCluster(candidates.map(([applier, answer]) => ({ by: applier, live: [answer], isElsewhere: false })))).toBe(expected);
+  expect(chooseOverlayByCluster(candidates.map(([applier, answer]) => ({ by: applier, live: [answer], isElsewhere: false })))).toBe(
+    expected,
+  );
 });

@@ -1,6 +1,6 @@
 /** The command that forces an apply names the file, so it is offered only while the file on disk is what the editor shows. */
 import { expect, test } from "vitest";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { liveCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";
 import { now, objectOf } from "../../support/snapshots.ts";
@@ -11,7 +11,7 @@ const live = objectOf(text.replace("ours", "theirs").replace("shop}", `shop, man
 
 async function commandFor(saved: Readonly<Record<string, string>>, opened = text): Promise<string | undefined> {
   const kind = (apiVersion: string, name: string) => {
-    const known = bundledKind(apiVersion, name);
+    const known = findBundledKind(apiVersion, name);
     return known && { ...known, resource: name, verbs: ["get"] };
   };
   const { cluster } = liveCluster(({ name }) => (name === "web" ? live : undefined), kind, now);

@@ -3,7 +3,7 @@ import type { ClusterKind, ClusterTarget } from "../../../server/cluster/ports.t
 import { createGraph } from "../../../server/common/graph.ts";
 import { createKinds, type KindsOptions } from "../../../server/live/kinds.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { schemaFromDefinitions } from "../../../shared/schema/fromOpenApi.ts";
@@ -94,7 +94,7 @@ test("other versions of the kind are known as far as somebody described them", a
 });
 
 test("a built-in kind is not waited for; the server's schema counts as soon as it is there", async () => {
-  const bundled = bundledKind("apps/v1", "Deployment");
+  const bundled = findBundledKind("apps/v1", "Deployment");
   const describes = new Map([["apps/v1 Deployment", gadget(typeOf("other version"))]]);
   const { open, answer } = gate();
   const { kinds, learn, onChange } = start(describes, undefined, open);
@@ -111,7 +111,7 @@ test("a built-in kind is not waited for; the server's schema counts as soon as i
 });
 
 test("a server of the bundled version has the same schema, and it is the server's from then on", async () => {
-  const bundled = bundledKind("apps/v1", "Deployment");
+  const bundled = findBundledKind("apps/v1", "Deployment");
   const { kinds, learn } = start(new Map([["apps/v1 Deployment", gadget(bundled?.type)]]));
   await learn("apps/v1", "Deployment");
   await kinds.settled();

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { createGraph } from "../../../server/common/graph.ts";
-import { OpenFile, partAt, type Surroundings } from "../../../server/documents/openFile.ts";
+import { type FileConfig, findDocumentAt, OpenFile } from "../../../server/documents/openFile.ts";
 
-const surroundings: Surroundings = {
+const surroundings: FileConfig = {
   role: { kind: "manifest" },
   target: { kubeconfig: undefined, context: undefined, namespace: undefined },
   applier: { manager: undefined, with: undefined, force: undefined, partial: undefined, evidence: "" },
@@ -45,7 +45,7 @@ test.each<[string, string, string, readonly (number | undefined)[]]>([
 
 test("the document at an offset", () => {
   const file = open("a\n---\nb\n---\nc");
-  const texts = [0, 1, 2, 7, 8, 13, 99].map((offset) => partAt(file, offset)?.text);
+  const texts = [0, 1, 2, 7, 8, 13, 99].map((offset) => findDocumentAt(file, offset)?.text);
   expect(texts).toEqual(["a\n", "a\n", "---\nb\n", "---\nb\n", "---\nc", "---\nc", "---\nc"]);
-  expect(partAt(open(""), 0)).toBeUndefined();
+  expect(findDocumentAt(open(""), 0)).toBeUndefined();
 });

@@ -93,7 +93,7 @@ test("the menu: why the apply fails, who applies and who else could, and what it
         position: { line: text.split("\n").findIndex((line) => line.includes("b:")) },
       },
     ],
-    appliedBy: { text: "server-side as ci", comment: 0, isRuled: false },
+    appliedBy: { text: "server-side as ci", comment: 0, isSetByProjectConfig: false },
     comparedWith: { text: "test / shop", contexts: ["test", "staging"], insteadOf: "", isChosen: false },
     canCheck: true,
     canConnect: false,
@@ -143,11 +143,11 @@ test("the namespace is the user's to choose where the file names none, and says 
     session.dispose();
     return namespace;
   };
-  expect(await namespaceIn(unnamed)).toEqual({ name: "shop", text: "shop (from context test)", isRuled: false });
+  expect(await namespaceIn(unnamed)).toEqual({ name: "shop", text: "shop (from context test)", isSetByProjectConfig: false });
   expect(await namespaceIn(unnamed, { tree })).toEqual({
     name: "blue",
     text: expect.stringMatching(/^blue \(from \.field-ownership\.yaml/),
-    isRuled: true,
+    isSetByProjectConfig: true,
   });
   expect(await namespaceIn(configMap("new"))).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 /** Laws of the whole way of an apply: records decoded from a stored object, predicted, written back and read again. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { identityText } from "../../../shared/apply/identity.ts";
+import { serializeIdentity } from "../../../shared/apply/identity.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ApplyOutcome, DecodedObject, ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
@@ -86,7 +86,7 @@ describe("laws of the whole chain", () => {
     check((live) => {
       const again = stored(live.object, live.managedFields);
       expect(live.problems).toEqual([]);
-      expect(again.managedFields.map(identityText)).toEqual(live.managedFields.map(identityText));
+      expect(again.managedFields.map(serializeIdentity)).toEqual(live.managedFields.map(serializeIdentity));
       expect(again.managedFields.every(({ fields }, at) => equalSets(fields, live.managedFields[at]?.fields ?? emptySet))).toBe(true);
     }));
 
@@ -130,8 +130,8 @@ describe("laws of the whole chain", () => {
       if (forced.verdict === "refused") return;
       if (forced.verdict !== "accepted") throw new Error(`force: ${forced.verdict}`);
       for (const { manager, path } of outcome.conflicts) {
-        const identity = identityText(manager);
-        const isOther = (entry: ManagedFieldsEntry): boolean => identityText(entry) === identity;
+        const identity = serializeIdentity(manager);
+        const isOther = (entry: ManagedFieldsEntry): boolean => serializeIdentity(entry) === identity;
         const isInvented = live.managedFields.length === 0 && manager.manager === "before-first-apply";
         expect(isInvented || has(owned(live.managedFields, isOther), path)).toBe(true);
         expect(has(owned(forced.managedFields, isOther), path)).toBe(false);

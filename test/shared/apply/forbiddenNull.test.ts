@@ -3,7 +3,7 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { emptySet } from "../../../shared/fieldpath/set.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
-import { kindsOfCrd } from "../../../shared/schema/fromCrd.ts";
+import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { applying, live, owns, value } from "./object.ts";
 
 const strings = { type: "object", additionalProperties: { type: "string" } };
@@ -35,7 +35,7 @@ const crd = {
     ],
   },
 };
-const type = kindsOfCrd(value(crd))[0]?.type ?? deducedType;
+const type = readCrdKinds(value(crd))[0]?.type ?? deducedType;
 const widget = (spec: unknown) => ({ apiVersion: "example.dev/v1", kind: "Widget", metadata: { name: "w" }, spec });
 
 function verdict(before: unknown, config: unknown, ...records: readonly ManagedFieldsEntry[]) {

@@ -6,7 +6,7 @@ import { resetFieldsOf } from "../../../shared/apply/resetFields.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 
 export function value(plain: unknown): Value {
@@ -43,12 +43,12 @@ export function applying(config: unknown, rest: Partial<ApplyRequest> = {}): App
   const apiVersion = stringAt(object, "apiVersion") ?? "";
   const kind = stringAt(object, "kind") ?? "";
   const subresource = rest.subresource ?? "";
-  const known = bundledKind(apiVersion, kind);
+  const known = findBundledKind(apiVersion, kind);
   return predictApply({
     live: undefined,
     config: object,
     type: known?.type ?? deducedType,
-    typeAt: (version) => bundledKind(version, kind)?.type,
+    typeAt: (version) => findBundledKind(version, kind)?.type,
     manager: "me",
     force: false,
     subresource,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { kindsOfCrd } from "../../../shared/schema/fromCrd.ts";
+import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { applying, live, owns, value } from "./object.ts";
 
 const autoscaler = (apiVersion: string, spec: object) => ({ apiVersion, kind: "HorizontalPodAutoscaler", metadata: { name: "h" }, spec });
@@ -66,7 +66,7 @@ describe("built-in kinds, by their schemas alone", () => {
 
 describe("with the live object as served at both versions", () => {
   // v1 knows `image` as a deprecated field; v2 adds `source`, from which v1's `image` is made.
-  const kinds = kindsOfCrd(
+  const kinds = readCrdKinds(
     value({
       spec: {
         group: "example.dev",

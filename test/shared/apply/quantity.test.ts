@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isSameQuantity, storedQuantity } from "../../../shared/apply/quantity.ts";
+import { isSameQuantity, toCanonicalQuantity } from "../../../shared/apply/quantity.ts";
 
 test.each([
   ["1000m", "1"],
@@ -41,8 +41,8 @@ test.each([
   ["-2048Ki", "-2Mi"],
   ["1023Ki", "1023Ki"],
   ["+1197m", "+1197m"],
-])("%s is stored as %s", (text, stored) => expect(storedQuantity(text)).toBe(stored));
+])("%s is stored as %s", (text, stored) => expect(toCanonicalQuantity(text)).toBe(stored));
 
 test.each(["", "1_000", "abc", "10Ei", "-10Ei", "0.0000000001", "21000000P"])("how %s is stored, nobody says", (text) =>
-  expect(storedQuantity(text)).toBeUndefined(),
+  expect(toCanonicalQuantity(text)).toBeUndefined(),
 );

@@ -1,18 +1,18 @@
 import { describe, expect, test } from "vitest";
 import { capManagers } from "../../../shared/apply/capManagers.ts";
-import { conflictCause, conflictMessage, kubectlAdvice } from "../../../shared/apply/conflictText.ts";
-import { ownersOfAll } from "../../../shared/apply/csaUpgrade.ts";
+import { formatConflictCause, formatConflictMessage, kubectlAdvice } from "../../../shared/apply/conflictText.ts";
+import { findOwnersOfAll } from "../../../shared/apply/csaUpgrade.ts";
 import { extractApplied } from "../../../shared/apply/extractApplied.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { resetFieldsOf, writeFilter } from "../../../shared/apply/resetFields.ts";
-import { fromScaleRecords, toScaleRecords } from "../../../shared/apply/scaleRecords.ts";
+import { fromScaleManagedFields, toScaleManagedFields } from "../../../shared/apply/scaleManagedFields.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { emptySet } from "../../../shared/fieldpath/set.ts";
-import { bundledKind, bundledKinds } from "../../../shared/schema/bundled.ts";
+import { findBundledKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import resets from "../../../shared/schema/resetFields.json" with { type: "json" };
 import { live, owners, owns, value } from "./object.ts";
@@ -23,7 +23,7 @@ const configMap = (data: unknown, metadata: object = {}) => ({
   metadata: { name: "c", ...metadata },
   data,
 });
-const configMapType = bundledKind("v1", "ConfigMap")?.type ?? deducedType;
+const configMapType = findBundledKind("v1", "ConfigMap")?.type ?? deducedType;
 
 describe("decoding", () => {
   const entry = { manager: "m", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} };
@@ -73,11 +73,11 @@ test("encoding: appliers first, then by time, manager, version and endpoint", ()
 
 test("a conflict's cause, and kubectl's advice", () => {
   const conflict = { manager: owns("hpa=Update/scale", "{}", "apps/v1"), path: fieldPath("spec", "replicas") };
-  expect(conflictCause(conflict)).toEqual({
+  expect(formatConflictCause(conflict)).toEqual({
     message: 'conflict with "hpa" with subresource "scale" using apps/v1',
     field: ".spec.replicas",
   });
-  expect(conflictMessage([conflict])).toContain("1 conflict: ");
+  expect(formatConflictMessage([conflict])).toContain("1 conflict: ");
   expect(kubectlAdvice.split("\n")).toHaveLength(11);
   expect(kubectlAdvice).toMatch(/^Please review the fields above--they currently have other managers. Here\n/);
 });
@@ -102,9 +102,9 @@ describe("resets", () => {
   });
 
   test("are known of every built-in kind and each of its endpoints that takes an apply", () => {
-    const unknown = bundledKinds().flatMap(({ apiVersion, kind }) => {
+    const unknown = listBundledKinds().flatMap(({ apiVersion, kind }) => {
       const row = new Map(Object.entries(resets.kinds)).get(`${apiVersion} ${kind}`);
-      const endpoints = (bundledKind(apiVersion, kind)?.subresources ?? []).filter((name) => ["status", "approval"].includes(name));
+      const endpoints = (findBundledKind(apiVersion, kind)?.subresources ?? []).filter((name) => ["status", "approval"].includes(name));
       return ["", ...endpoints]
         .filter((name) => row === undefined || !Object.hasOwn(row, name))
         .map((name) => `${apiVersion} ${kind} ${name}`);
@@ -228,12 +228,12 @@ describe("scale", () => {
   ];
 
   test("who owns the replicas owns them there", () => {
-    expect(toScaleRecords(parent, paths).map(({ apiVersion, manager }) => [manager, apiVersion])).toEqual([["me", "autoscaling/v1"]]);
+    expect(toScaleManagedFields(parent, paths).map(({ apiVersion, manager }) => [manager, apiVersion])).toEqual([["me", "autoscaling/v1"]]);
   });
 
   test("a new owner takes the replicas from the parent's", () => {
     const scale = [owns("hpa=Update/scale", '{"f:spec":{"f:replicas":{}}}', "autoscaling/v1")];
-    const after = fromScaleRecords(parent, scale, paths, "apps/v1");
+    const after = fromScaleManagedFields(parent, scale, paths, "apps/v1");
     expect(owners(after)).toEqual([
       'me {"f:spec":{"f:paused":{}}}',
       'other {"f:spec":{"f:paused":{}}}',
@@ -243,14 +243,14 @@ describe("scale", () => {
   });
 
   test("an applier that keeps them keeps its record", () => {
-    expect(owners(fromScaleRecords(parent, toScaleRecords(parent, paths), paths, "apps/v1"))[0]).toBe(
+    expect(owners(fromScaleManagedFields(parent, toScaleManagedFields(parent, paths), paths, "apps/v1"))[0]).toBe(
       'me {"f:spec":{"f:paused":{},"f:replicas":{}}}',
     );
   });
 });
 
 describe("a manager's fields", () => {
-  const service = bundledKind("v1", "Service")?.type ?? deducedType;
+  const service = findBundledKind("v1", "Service")?.type ?? deducedType;
   const object = {
     apiVersion: "v1",
     kind: "Service",
@@ -280,5 +280,5 @@ describe("a manager's fields", () => {
 
 test("owners of all of some paths", () => {
   const entries = [owns("a=Update", '{"f:x":{},"f:y":{}}'), owns("b=Update", '{"f:x":{}}'), owns("c", '{"f:x":{},"f:y":{}}')];
-  expect(ownersOfAll(entries, "Update", [fieldPath("x"), fieldPath("y")]).map(({ manager }) => manager)).toEqual(["a"]);
+  expect(findOwnersOfAll(entries, "Update", [fieldPath("x"), fieldPath("y")]).map(({ manager }) => manager)).toEqual(["a"]);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
-import { lastAppliedOf, refusalOfAnnotations, withLastApplied } from "../../../shared/clientside/lastApplied.ts";
+import { parseLastApplied, refuseOversizedAnnotations, withLastApplied } from "../../../shared/clientside/lastApplied.ts";
 import { plainValue, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 
 const configMap = (content: object, annotations?: object): Value =>
@@ -23,15 +23,15 @@ test.each([
   ["a list", annotated("[]"), { problem: "it is no map" }],
   ["nesting without end", annotated("[".repeat(260_000)), { problem: "nested deeper than 256 levels at offset 257" }],
 ])("what kubectl finds in %s", (_, live, found) => {
-  expect(lastAppliedOf(live)).toEqual(found);
+  expect(parseLastApplied(live)).toEqual(found);
 });
 
 test("an object is refused when its annotations take more than 262,144 bytes together", () => {
   const big = (length: number): Value => configMap({}, { a: "é".repeat(length), b: "b" });
-  expect(refusalOfAnnotations(big(131_070))).toBeUndefined();
-  expect(refusalOfAnnotations(big(131_071))).toBe(
+  expect(refuseOversizedAnnotations(big(131_070))).toBeUndefined();
+  expect(refuseOversizedAnnotations(big(131_071))).toBe(
     'ConfigMap "x" is invalid: metadata.annotations: Too long: may not be more than 262144 bytes',
   );
   const half = configMap({ data: { a: "x".repeat(262_144) } });
-  expect([refusalOfAnnotations(half), refusalOfAnnotations(withLastApplied(half))]).toEqual([undefined, expect.any(String)]);
+  expect([refuseOversizedAnnotations(half), refuseOversizedAnnotations(withLastApplied(half))]).toEqual([undefined, expect.any(String)]);
 });

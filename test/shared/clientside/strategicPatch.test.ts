@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import type { Patched } from "../../../shared/clientside/patching.ts";
-import { strategicApply } from "../../../shared/clientside/strategicApply.ts";
-import { strategicDiff } from "../../../shared/clientside/strategicDiff.ts";
+import { applyStrategicPatch } from "../../../shared/clientside/strategicApply.ts";
+import { createStrategicPatch } from "../../../shared/clientside/strategicDiff.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { ValueMap } from "../../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 
-const pod = bundledKind("v1", "Pod")?.type as SchemaType;
+const pod = findBundledKind("v1", "Pod")?.type as SchemaType;
 
 describe("what is wrong with a patch, and where", () => {
   test.each([
@@ -37,7 +37,7 @@ describe("what is wrong with a patch, and where", () => {
       ".metadata.finalizers: one list with changes and with items to delete (undecided)",
     ],
   ])("%s", (_, current, patch, problem) => {
-    expect(problemOf(strategicApply(map(current), map(patch), pod))).toBe(problem);
+    expect(problemOf(applyStrategicPatch(map(current), map(patch), pod))).toBe(problem);
   });
 });
 
@@ -47,9 +47,9 @@ test("without overwriting, a change of others is a conflict", () => {
     ValueMap,
     ValueMap,
   ];
-  expect(strategicDiff({ original, modified, current }, pod)).toEqual({ value: map('{"spec":{"nodeName":"b"}}') });
+  expect(createStrategicPatch({ original, modified, current }, pod)).toEqual({ value: map('{"spec":{"nodeName":"b"}}') });
   const problem = ".spec.nodeName: the patch conflicts with changes made from original to current";
-  expect(problemOf(strategicDiff({ original, modified, current }, pod, false))).toBe(problem);
+  expect(problemOf(createStrategicPatch({ original, modified, current }, pod, false))).toBe(problem);
 });
 
 function map(text: string): ValueMap {

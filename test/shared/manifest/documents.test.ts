@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
-import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { directivesOf } from "../../../shared/manifest/parseDocument.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { parseDirectives } from "../../../shared/manifest/parseDocument.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
 
 const splits: readonly { readonly text: string; readonly parts: readonly string[] }[] = [
@@ -40,12 +40,12 @@ const directives: readonly { readonly text: string; readonly own: object }[] = [
 ];
 
 test.each(directives)("directives in $text", ({ text, own }) => {
-  expect(directivesOf(text)).toEqual(own);
-  expect(directivesOf(splitDocuments(text)[0]?.text ?? "")).toEqual(own);
+  expect(parseDirectives(text)).toEqual(own);
+  expect(parseDirectives(splitDocuments(text)[0]?.text ?? "")).toEqual(own);
 });
 
 test("what is wrong in one document does not hide the others", () => {
-  const { documents, error } = documentsAsKubectl("resources: [a]\n---\na: [\n---\napiVersion: v1\nkind: Pod\n");
+  const { documents, error } = readDocumentsAsKubectl("resources: [a]\n---\na: [\n---\napiVersion: v1\nkind: Pod\n");
   expect(documents).toHaveLength(2);
   expect(error).toBe("kind is missing");
 });

@@ -1,6 +1,6 @@
 import type { ManifestObject, TextEdit } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 
 /** The first object of a text that must parse. */
@@ -12,7 +12,7 @@ export function objectIn(text: string): ManifestObject {
 }
 
 export function bundledType(apiVersion: string, kind: string): SchemaType {
-  const known = bundledKind(apiVersion, kind);
+  const known = findBundledKind(apiVersion, kind);
   if (known === undefined) throw new Error(`no bundled schema of ${apiVersion} ${kind}`);
   return known.type;
 }

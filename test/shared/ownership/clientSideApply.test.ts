@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { plainValue, valueAt } from "../../../shared/fieldpath/value.ts";
-import { perhapsReset, removalTexts } from "../../../shared/ownership/droppedFields.ts";
+import { describeRemovals, findPossibleResets } from "../../../shared/ownership/droppedFields.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -85,7 +85,7 @@ spec:
   minReadySeconds: 5   # @helm=Update
   replicas: ${replicas}          # @kube-controller-manager=Update/scale
 `);
-  expect(snapshots.flatMap((snapshot) => removalTexts(snapshot, perhapsReset(snapshot)))).toEqual(expected);
+  expect(snapshots.flatMap((snapshot) => describeRemovals(snapshot, findPossibleResets(snapshot)))).toEqual(expected);
 });
 
 test.each([

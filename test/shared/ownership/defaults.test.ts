@@ -6,8 +6,8 @@ import { pathsOf } from "../../../shared/fieldpath/set.ts";
 import { isMap, plainValue } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { defaultAt, withDefaults } from "../../../shared/ownership/defaults.ts";
-import { kindsOfCrd } from "../../../shared/schema/fromCrd.ts";
+import { findDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
+import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { fieldSetOf } from "../../../shared/typed/toFieldSet.ts";
@@ -91,7 +91,7 @@ test.each([
 });
 
 test("a custom resource gets what its definition says, with what lies below", () => {
-  const [kind] = kindsOfCrd(objectOf(definition));
+  const [kind] = readCrdKinds(objectOf(definition));
   const text = "apiVersion: example.dev/v1\nkind: Widget\nspec: {size: 1, plain: x, window: {from: 1}}";
   expect([".spec.size", ".spec.plain", ".spec.window.from"].map((path) => answer(text, path, kind?.type))).toEqual(["3", "none", "8"]);
   const of = { object: { apiVersion: "example.dev/v1", kind: "Widget" }, kind: kindOf("example.dev/v1", "Widget", kind?.type) };
@@ -140,7 +140,7 @@ function answer(text: string, name: string, type?: SchemaType): string {
   const last = path.at(-1);
   const parent = valueAtPath(object.value, path.slice(0, -1), kind.type);
   if (!isMap(parent) || last?.kind !== "field") throw new Error(`no field at ${name}`);
-  const found = defaultAt({ object, kind }, path, new Map([...parent].filter(([key]) => key !== last.name)));
+  const found = findDefault({ object, kind }, path, new Map([...parent].filter(([key]) => key !== last.name)));
   return typeof found === "string" ? found : printJson(found.value);
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { ignoredPaths, withoutIgnored } from "../../../shared/ownership/ignoredFields.ts";
+import { listIgnoredPaths, restoreIgnoredValues } from "../../../shared/ownership/ignoredFields.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -44,7 +44,7 @@ ${deployer}
 /** What is ignored, in the order of the rules. */
 function ignored(manager: string, deployer: string): readonly string[] {
   const [snapshot] = readFixture(fixture(manager, deployer)).snapshots;
-  const found = snapshot === undefined ? [] : ignoredPaths(snapshot).map(printPath);
+  const found = snapshot === undefined ? [] : listIgnoredPaths(snapshot).map(printPath);
   return [...new Set(found)];
 }
 
@@ -110,7 +110,7 @@ test("another deployer's object says nothing", () => {
 test("the live value is sent in place of the file's", () => {
   const rule = `{group: apps, kind: Deployment, jsonPointers: [/spec/replicas, /spec/template/metadata/annotations], jqPathExpressions: ['${containers}[].resources', '${containers}[0].image']}`;
   const [snapshot] = readFixture(fixture("argocd-controller", application(rule))).snapshots;
-  const sent = snapshot === undefined ? "" : printJson(withoutIgnored(snapshot));
+  const sent = snapshot === undefined ? "" : printJson(restoreIgnoredValues(snapshot));
   expect(sent).toContain('"replicas":5');
   expect(sent).toContain('"annotations":{"a/b":"live","more":"x"}');
   expect(sent).toContain(

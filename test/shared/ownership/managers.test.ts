@@ -1,5 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { forces, forcingOf, isManualClient, knownManager, mayApply, plainName, wayOf } from "../../../shared/ownership/managers.ts";
+import {
+  findKnownManager,
+  forcesConflicts,
+  getApplyMethod,
+  getForceMethod,
+  isManualClient,
+  mayApply,
+  nameManager,
+} from "../../../shared/ownership/managers.ts";
 
 const identity = (manager: string, operation: "Apply" | "Update" = "Update", subresource = "") => ({
   manager,
@@ -13,13 +21,15 @@ describe("what is known of a name", () => {
     ["create", "edit", "patch", "replace", "set", "label", "annotate", "taint", "rollout", "run", "expose", "autoscale"].map(
       (verb) => `kubectl-${verb}`,
     ),
-  )("%s does not write its field again", (manager) => expect(knownManager(identity(manager))?.returns).toBe("no"));
+  )("%s does not write its field again", (manager) => expect(findKnownManager(identity(manager))?.returns).toBe("no"));
 
-  test.each(["team-cd", "kubectlish", "__proto__"])("nothing of %s", (manager) => expect(knownManager(identity(manager))).toBeUndefined());
+  test.each(["team-cd", "kubectlish", "__proto__"])("nothing of %s", (manager) =>
+    expect(findKnownManager(identity(manager))).toBeUndefined(),
+  );
 
   test.each(["node-fetch", "okhttp", "Go-http-client", "OpenAPI-Generator", "python-requests", "curl", "manager", "unknown"])(
     "%s is never taken for a controller, whatever it scaled",
-    (name) => expect(knownManager(identity(name, "Update", "scale"))?.returns).toBe("maybe"),
+    (name) => expect(findKnownManager(identity(name, "Update", "scale"))?.returns).toBe("maybe"),
   );
 });
 
@@ -44,7 +54,7 @@ test.each([
   [identity("my-sidecar-injector"), '"my-sidecar-injector"'],
   [identity("ops", "Apply"), '"ops"'],
   [identity("ci-7"), "our pipeline"],
-])("the plain name of %o", (owner, name) => expect(plainName(owner, { aliases: { "ci-*": "our pipeline" } })).toBe(name));
+])("the plain name of %o", (owner, name) => expect(nameManager(owner, { aliases: { "ci-*": "our pipeline" } })).toBe(name));
 
 describe("who applies manifests, how, and by force", () => {
   const no = { applies: false, way: undefined, forces: undefined, toldBy: undefined };
@@ -81,13 +91,13 @@ describe("who applies manifests, how, and by force", () => {
     ["before-first-apply", no],
   ])("%s", (manager, expected) => {
     const applies = mayApply(manager);
-    const way = wayOf(manager);
+    const way = getApplyMethod(manager);
     expect({
       applies,
       byHand: isManualClient(manager),
       way: applies ? way : undefined,
-      forces: applies ? forces(manager, way) : undefined,
-      toldBy: applies ? forcingOf(manager)?.by : undefined,
+      forces: applies ? forcesConflicts(manager, way) : undefined,
+      toldBy: applies ? getForceMethod(manager)?.by : undefined,
     }).toEqual({ byHand: false, ...expected });
   });
 });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { migrationOf } from "../../../shared/ownership/migration.ts";
+import { predictMigration } from "../../../shared/ownership/migration.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 /** What the move does to the fixture's object, with owners of what conflicts. */
 function previewMigration(source: string): unknown {
   const [snapshot] = readFixture(source).snapshots;
-  const move = snapshot && migrationOf(snapshot);
+  const move = snapshot && predictMigration(snapshot);
   if (move === undefined || "problem" in move) return move;
   return {
     conflicts: move.conflicts.map(({ path, managers }) => [printPath(path), ...managers.map(({ manager }) => manager)].join(" ")),

@@ -4,8 +4,8 @@ import { printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 import { recursiveDifference } from "../../../shared/fieldpath/set.ts";
 import type { Value, ValueMap } from "../../../shared/fieldpath/value.ts";
-import { outcomeOf } from "../../../shared/ownership/outcome.ts";
-import { kindsOfCrd } from "../../../shared/schema/fromCrd.ts";
+import { getOutcome } from "../../../shared/ownership/outcome.ts";
+import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { fieldSetOf } from "../../../shared/typed/toFieldSet.ts";
 import { applier, documentsOf, kindOf, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
@@ -24,7 +24,7 @@ function again(
   const [document] = documentsOf(edited);
   const [object] = document?.objects ?? [];
   if (document === undefined || object === undefined) throw new Error("no object");
-  const { verdict, serverMessage } = outcomeOf(
+  const { verdict, serverMessage } = getOutcome(
     snapshot(document, object, savedLive(new Map(live).set("metadata", metadata)), applier("ci"), kind),
   );
   return serverMessage === undefined ? verdict : `${verdict}: ${serverMessage}`;
@@ -77,7 +77,7 @@ test.each<[string, string, string]>([
   ],
 ])("an untouched file changes nothing: %s", (_, text, stored) => expect(again(text, stored)).toBe("unchanged"));
 
-const [widget] = kindsOfCrd(
+const [widget] = readCrdKinds(
   objectOf(`apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: { name: widgets.example.dev }
@@ -117,7 +117,7 @@ test.each([
   const metadata = `name: w, managedFields: [${entry("helm", "mode")}, ${entry("kubectl-edit", "size")}]`;
   const live = savedLive(objectOf(custom("spec: { size: 5, mode: Fast }").replace("name: w", metadata)));
   const verdicts = documentsOf(custom(`spec: { size: ${size}, mode: Safe }`)).flatMap((document) =>
-    document.objects.map((object) => outcomeOf(snapshot(document, object, live, applier("helm", { with: "helm3" }), kind)).verdict),
+    document.objects.map((object) => getOutcome(snapshot(document, object, live, applier("helm", { with: "helm3" }), kind)).verdict),
   );
   expect(verdicts).toEqual([expected]);
 });
@@ -306,5 +306,5 @@ test("a selector that the server copies from the labels fits them", () => {
   const [object] = document?.objects ?? [];
   if (document === undefined || object === undefined) throw new Error("no object");
   const live = { state: "absent", source: { from: "file", file: "live.yaml" } } as const;
-  expect(outcomeOf(snapshot(document, object, live, applier("ci"))).verdict).toBe("creates");
+  expect(getOutcome(snapshot(document, object, live, applier("ci"))).verdict).toBe("creates");
 });

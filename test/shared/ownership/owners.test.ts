@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type FieldPath, fieldPath, keyElement } from "../../../shared/fieldpath/pathElement.ts";
-import { ownersAt } from "../../../shared/ownership/owners.ts";
+import { findOwners } from "../../../shared/ownership/owners.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 const [given] = readFixture(`
@@ -42,7 +42,7 @@ test.each<[string, FieldPath, string, string[], string[]]>([
   ["what is not there", fieldPath("spec", "paused"), "none", [], []],
 ])("%s", (_, path, kind, owners, below) => {
   if (given?.live.state !== "live") throw new Error("no live object");
-  const found = ownersAt(given.live.live, path, given.kind.type);
+  const found = findOwners(given.live.live, path, given.kind.type);
   expect({
     kind: found.kind,
     owners: found.owners.map(({ entry, sure }) => `${entry.manager}${sure ? "" : ", unsure"}`),

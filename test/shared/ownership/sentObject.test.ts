@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { deployedObject, sentObject } from "../../../shared/ownership/sentObject.ts";
+import { getDeployedObject, getSentObject } from "../../../shared/ownership/sentObject.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 /** What is sent of a Deployment by a manager that holds its own labels and what its library wrote. */
-function sent(manager: string, container: string, labels = "app: web", as = sentObject): string {
+function sent(manager: string, container: string, labels = "app: web", as = getSentObject): string {
   const [given] = readFixture(`
 //- manifest manager=${manager}
 kind: Deployment
@@ -69,9 +69,9 @@ test("Flux's library writes defaults and empty maps below what the file has, and
 
 test("and leaves out what its Go types do, in one spelling of each amount", () => {
   const container = '{name: web, command: [], env: [{name: A, value: ""}], resources: {limits: {cpu: 1000m}}}';
-  const text = sent("kustomize-controller", container, "app: web", deployedObject);
+  const text = sent("kustomize-controller", container, "app: web", getDeployedObject);
   expect(text).toContain('"env":[{"name":"A"}]');
   expect(text).toContain('"limits":{"cpu":"1"}');
   expect(text).not.toContain("command");
-  expect(sent("ci", container, "app: web", deployedObject)).toContain('"command":[],"env":[{"name":"A","value":""}]');
+  expect(sent("ci", container, "app: web", getDeployedObject)).toContain('"command":[],"env":[{"name":"A","value":""}]');
 });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import type { DryRunOutcome } from "../../../shared/ownership/snapshot.ts";
-import { differenceText, verify } from "../../../shared/ownership/verification.ts";
+import { describeDifference, verify } from "../../../shared/ownership/verification.ts";
 import { applier, documentsOf, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
 const live = `
@@ -92,7 +92,7 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
   { name: "refused for its text, as foreseen", sent: "{pausd: true}", answer: refused(500), outcome: "agrees", says: [] },
 ])("$name: $outcome", ({ sent, answer, outcome, says }) => {
   const verification = verify(snapshotOf(sending(sent), objectOf(live), "ci"), answer);
-  expect({ outcome: verification.outcome, says: verification.differences.map(differenceText) }).toEqual({ outcome, says });
+  expect({ outcome: verification.outcome, says: verification.differences.map(describeDifference) }).toEqual({ outcome, says });
 });
 
 test("what was left to the server is decided by it", () => {

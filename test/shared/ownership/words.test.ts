@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveSource, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { age, listed, objectName, shortValue, sourceName } from "../../../shared/ownership/words.ts";
+import { formatAge, formatList, nameLiveSource, nameObject, shortenValue } from "../../../shared/ownership/words.ts";
 
 const now = Date.UTC(2026, 0, 5, 12);
 
@@ -13,7 +13,7 @@ test.each([
   ["2026-01-03T12:00:00Z", "2 days ago"],
   ["2023-01-03T12:00:00Z", "3 years ago"],
   ["someday", "someday"],
-])("the age of %s is %s", (time, words) => expect(age(time, now)).toBe(words));
+])("the age of %s is %s", (time, words) => expect(formatAge(time, now)).toBe(words));
 
 test.each([
   [[], ""],
@@ -21,7 +21,7 @@ test.each([
   [["a", "b"], "a and b"],
   [["a", "b", "c"], "a, b and c"],
   [["a", "b", "c", "d"], "a, b and 2 more"],
-])("%j is listed as %s", (names, words) => expect(listed(names)).toBe(words));
+])("%j is listed as %s", (names, words) => expect(formatList(names)).toBe(words));
 
 const named = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: false } as const;
 const assumed = { ...named, namespaceAssumed: true } as const;
@@ -66,7 +66,7 @@ test.each<[string, LiveSource, string, string]>([
     live: { state: "absent", source },
     kind: { namespaced: true },
   } as unknown as Snapshot;
-  expect([objectName(snapshot), sourceName(source)]).toEqual([object, place]);
+  expect([nameObject(snapshot), nameLiveSource(source)]).toEqual([object, place]);
 });
 
 test.each<[Value, string]>([
@@ -79,8 +79,8 @@ test.each<[Value, string]>([
   ["x".repeat(200), `"${"x".repeat(57)}…"`],
   ["\u0001hidden:12:abc", "(hidden, 12 bytes)"],
   [["\u0001hidden:1:abc"], "[(hidden, 1 byte)]"],
-])("a value prints as %#: one short line", (value, text) => expect(shortValue(value)).toBe(text));
+])("a value prints as %#: one short line", (value, text) => expect(shortenValue(value)).toBe(text));
 
 test("a list of a million items prints without being walked to its end", () => {
-  expect(shortValue(new Array(1_000_000).fill("item")).length).toBe(60);
+  expect(shortenValue(new Array(1_000_000).fill("item")).length).toBe(60);
 });

@@ -3,11 +3,11 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { bundlePath, bundleSchemas } from "../../../scripts/bundleSchemas.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { bundledKind, bundledKinds, bundledVersion } from "../../../shared/schema/bundled.ts";
+import { bundledVersion, findBundledKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { kindKey, schemaFromOpenApi } from "../../../shared/schema/fromOpenApi.ts";
 import { schemaToSmd } from "../../../shared/schema/fromSmd.ts";
 import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
-import { sameType } from "../../../shared/schema/sameType.ts";
+import { equalTypes } from "../../../shared/schema/sameType.ts";
 import { openApiDocument, openApiIndex } from "../../conformance/data.ts";
 
 test("the committed bundle is what the generator makes", () => {
@@ -25,14 +25,14 @@ test("its version is noted", () => {
 describe("every kind is as its OpenAPI document says", () => {
   test.each([...openApiIndex("1.37")].map(([apiVersion, file]) => ({ apiVersion, file })))("$apiVersion", ({ apiVersion, file }) => {
     const { kinds } = schemaFromOpenApi(openApiDocument("1.37", file));
-    for (const { kind } of bundledKinds().filter((one) => one.apiVersion === apiVersion)) {
-      const type = bundledKind(apiVersion, kind)?.type;
+    for (const { kind } of listBundledKinds().filter((one) => one.apiVersion === apiVersion)) {
+      const type = findBundledKind(apiVersion, kind)?.type;
       const converted = kinds.get(kindKey(apiVersion, kind));
       const definition = converted && resolve(converted);
       const bundled = type && resolve(type);
       const print = (atom: typeof bundled) => schemaToSmd({ types: new Map([["t", atom ?? {}]]) });
       expect(equalValues(print(bundled), print(definition))).toBe(true);
-      expect(type && converted && sameType(type, converted)).toBe(true);
+      expect(type && converted && equalTypes(type, converted)).toBe(true);
     }
   });
 });
@@ -43,11 +43,11 @@ test.each([
   ["v1", "Namespace", "namespaces", false, ["finalize", "status"]],
   ["rbac.authorization.k8s.io/v1", "ClusterRole", "clusterroles", false, []],
 ])("%s %s", (apiVersion, kind, resource, namespaced, subresources) => {
-  expect(bundledKind(apiVersion, kind)).toMatchObject({ resource, namespaced, subresources });
+  expect(findBundledKind(apiVersion, kind)).toMatchObject({ resource, namespaced, subresources });
 });
 
 test("keys know their defaults", () => {
-  const service = bundledKind("v1", "Service")?.type;
+  const service = findBundledKind("v1", "Service")?.type;
   const spec = service && fieldType(service, "spec");
   const ports = spec && fieldType(spec, "ports");
   const list = ports && resolve(ports)?.list;
@@ -61,5 +61,5 @@ test.each([
   ["__proto__", "toString"],
   ["apps/v1", "constructor"],
 ])("no built-in kind: %s %s", (apiVersion, kind) => {
-  expect(bundledKind(apiVersion, kind)).toBeUndefined();
+  expect(findBundledKind(apiVersion, kind)).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { kindsOfCrd } from "../../../shared/schema/fromCrd.ts";
+import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { printProblems } from "../../../shared/typed/problem.ts";
 import { validate } from "../../../shared/typed/validate.ts";
 
@@ -36,7 +36,7 @@ const crd = {
     ],
   },
 };
-const kinds = kindsOfCrd(parseJson(JSON.stringify(crd)).value);
+const kinds = readCrdKinds(parseJson(JSON.stringify(crd)).value);
 
 function problemsOf(object: unknown): string {
   const type = kinds[0]?.type;
@@ -71,7 +71,7 @@ test("a version without schema takes anything", () => {
 });
 
 test.each([null, {}, { spec: {} }, { spec: { group: "a", names: { kind: "B" }, versions: 1 } }])("no definition: %j", (object) => {
-  expect(kindsOfCrd(parseJson(JSON.stringify(object)).value)).toEqual([]);
+  expect(readCrdKinds(parseJson(JSON.stringify(object)).value)).toEqual([]);
 });
 
 test("a schema that nests 10,000 levels is none", () => {
@@ -82,5 +82,5 @@ test("a schema that nests 10,000 levels is none", () => {
     ["names", new Map([["kind", "Widget"]])],
     ["versions", [new Map([["schema", new Map([["openAPIV3Schema", schema]])]])]],
   ]);
-  expect(kindsOfCrd(new Map([["spec", spec]]))[0]?.type.type.named).toBe("__untyped_deduced_");
+  expect(readCrdKinds(new Map([["spec", spec]]))[0]?.type.type.named).toBe("__untyped_deduced_");
 });

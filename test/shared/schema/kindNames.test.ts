@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { bundledKindCalled } from "../../../shared/schema/kindNames.ts";
+import { findBundledKindByName } from "../../../shared/schema/kindNames.ts";
 
 test.each([
   ["deploy", "apps/v1 Deployment"],
@@ -12,6 +12,6 @@ test.each([
   ["widgets", undefined],
   ["__proto__", undefined],
 ])("%s", (name, kind) => {
-  const found = bundledKindCalled(name);
+  const found = findBundledKindByName(name);
   expect(found && `${found.apiVersion} ${found.kind}`).toBe(kind);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { maxDepth, type Value } from "../../../shared/fieldpath/value.ts";
-import { bundledKind } from "../../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { schemaFromSmd } from "../../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
@@ -16,7 +16,7 @@ const smd = (types: unknown): SchemaType => ({ schema: schemaFromSmd(read({ type
 const problemsOf = (value: unknown, type: SchemaType): string => printProblems(validate(read(value), type, { allowDuplicates: false }));
 
 describe("a Deployment", () => {
-  const deployment = bundledKind("apps/v1", "Deployment")?.type ?? deducedType;
+  const deployment = findBundledKind("apps/v1", "Deployment")?.type ?? deducedType;
   const pod = (container: unknown) => ({ spec: { template: { spec: { containers: [container] } } } });
 
   test.each([

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { documentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 
 /**
  * Texts, most of them damaged at random, with what kubectl's own reader (cli-runtime 0.37.2 on go-yaml v2.4.4) made of them.
@@ -19,7 +19,7 @@ const recorded = gunzipSync(readFileSync(path.join(import.meta.dirname, "data/ku
 test("every text is read or refused as kubectl reads or refuses it", () => {
   const wrong = recorded.flatMap((row) => {
     const text = stringAt(row, "text") ?? "";
-    const { documents, error } = documentsAsKubectl(text);
+    const { documents, error } = readDocumentsAsKubectl(text);
     if (valueAt(row, "refused") === true) return error === undefined ? [`${JSON.stringify(text)} is refused`] : [];
     const wanted = valueAt(row, "documents") as Value;
     return error === undefined && equalValues(documents, wanted)

@@ -4,17 +4,17 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { has, union } from "../../shared/fieldpath/set.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { droppedForGood } from "../../shared/ownership/droppedFields.ts";
-import { liveTarget, operation, patchCommand } from "../../shared/ownership/kubectlCommands.ts";
-import { leftoversOf } from "../../shared/ownership/leftovers.ts";
-import { knownManager } from "../../shared/ownership/managers.ts";
+import { findDroppedExceptMoved } from "../../shared/ownership/droppedFields.ts";
+import { composePatchCommand, createPatchOperation, toLiveTarget } from "../../shared/ownership/kubectlCommands.ts";
+import { findLeftovers } from "../../shared/ownership/leftovers.ts";
+import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { isApplyOf, isOwnButNotApply } from "../../shared/ownership/owners.ts";
-import { contestedAt } from "../../shared/ownership/predict.ts";
+import { findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { counted, listed } from "../../shared/ownership/words.ts";
+import { formatCount, formatList } from "../../shared/ownership/words.ts";
 import type { Fix, FixTarget } from "./fix.ts";
-import { withLive } from "./simulate.ts";
-import { withText } from "./titles.ts";
+import { replaceLiveObject } from "./simulate.ts";
+import { fitTextIntoTitle } from "./titles.ts";
 
 /**
  * Offers a command that merges the applier's former managedFields entry (another name or operation) into its current one. This completes a
@@ -26,54 +26,54 @@ export const transferRecord: Fix = {
   codes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field"],
   offer(target) {
     const { snapshot, preferredOnly } = target;
-    const live = preferredOnly ? undefined : liveTarget(snapshot);
+    const live = preferredOnly ? undefined : toLiveTarget(snapshot);
     if (live === undefined || !snapshot.applier.decided) return [];
     const { managedFields: before } = live.live;
-    const records = formerRecords(target);
-    const after = records.reduce((all, record) => recordsAfter(snapshot, all, record) ?? all, before);
+    const records = listFormerEntries(target);
+    const after = records.reduce((all, record) => mergeEntries(snapshot, all, record) ?? all, before);
     const version = stringAt(live.live.object, "metadata", "resourceVersion");
     if (after === before || version === undefined) return [];
-    const copies = patchCommand(live, [
-      operation("replace", ["metadata", "managedFields"], encodeManagedFields(after) ?? []),
+    const copies = composePatchCommand(live, [
+      createPatchOperation("replace", ["metadata", "managedFields"], encodeManagedFields(after) ?? []),
       // Makes the server reject the patch if the object has changed since it was computed.
-      operation("replace", ["metadata", "resourceVersion"], version),
+      createPatchOperation("replace", ["metadata", "resourceVersion"], version),
     ]);
     if (copies === undefined) return [];
-    const merged = withLive(snapshot, { managedFields: after });
-    return { title: titleOf(records, droppedForGood(merged).removed.length), copies, afterCommand: () => merged };
+    const merged = replaceLiveObject(snapshot, { managedFields: after });
+    return { title: composeTitle(records, findDroppedExceptMoved(merged).removed.length), copies, afterCommand: () => merged };
   },
 };
 
-function titleOf(records: readonly ManagedFieldsEntry[], removed: number): string {
+function composeTitle(records: readonly ManagedFieldsEntry[], removed: number): string {
   const title = "Copy command to merge the old entry";
-  if (removed > 0) return `${title} (will remove ${counted(removed, "field")})`;
-  const names = listed([...new Set(records.map(({ manager }) => manager))]);
-  return withText(names, (text) => `${title} of ${text}`);
+  if (removed > 0) return `${title} (will remove ${formatCount(removed, "field")})`;
+  const names = formatList([...new Set(records.map(({ manager }) => manager))]);
+  return fitTextIntoTitle(names, (text) => `${title} of ${text}`);
 }
 
 /** The finding's managedFields entries that are the applier's, from a client-side apply, or orphaned. */
-function formerRecords({ snapshot, code, path }: FixTarget): readonly ManagedFieldsEntry[] {
+function listFormerEntries({ snapshot, code, path }: FixTarget): readonly ManagedFieldsEntry[] {
   if (code === "left-behind") {
-    const leftover = leftoversOf(snapshot).find((candidate) => equalPaths(candidate.path, path));
+    const leftover = findLeftovers(snapshot).find((candidate) => equalPaths(candidate.path, path));
     return leftover === undefined ? [] : [leftover.by];
   }
   if (code === "keeps-field") {
     const { live } = snapshot;
-    return live.state === "live" ? live.live.managedFields.filter((record) => isNobodys(record) && has(record.fields, path)) : [];
+    return live.state === "live" ? live.live.managedFields.filter((record) => isAnonymous(record) && has(record.fields, path)) : [];
   }
-  const managers = contestedAt(snapshot, path)?.conflict.managers ?? [];
+  const managers = findContestedField(snapshot, path)?.conflict.managers ?? [];
   return managers.filter(
     (record) =>
-      isNobodys(record) || isOwnButNotApply(snapshot, record) || (record.operation === "Update" && has(record.fields, lastAppliedPath)),
+      isAnonymous(record) || isOwnButNotApply(snapshot, record) || (record.operation === "Update" && has(record.fields, lastAppliedPath)),
   );
 }
 
-function isNobodys(record: ManagedFieldsEntry): boolean {
-  return knownManager(record)?.kind === "nobody";
+function isAnonymous(record: ManagedFieldsEntry): boolean {
+  return findKnownManager(record)?.kind === "nobody";
 }
 
 /** The managedFields after merging `from` into the applier's entry; undefined if they cannot be merged. */
-function recordsAfter(
+function mergeEntries(
   { applier, object }: Snapshot,
   managedFields: readonly ManagedFieldsEntry[],
   from: ManagedFieldsEntry,
@@ -81,7 +81,7 @@ function recordsAfter(
   if (!applier.decided || applier.with !== "server-side" || from.subresource !== "" || isApplyOf(applier.manager, from)) return undefined;
   const own = managedFields.find((entry) => isApplyOf(applier.manager, entry));
   // If the applier has no entry yet, its first apply must be forced instead.
-  if (isNobodys(from)) return own && managedFields.filter((entry) => entry !== from);
+  if (isAnonymous(from)) return own && managedFields.filter((entry) => entry !== from);
   // Entries of different API versions cannot be merged, because the same path may mean a different field.
   if ((own?.apiVersion ?? object.apiVersion) !== from.apiVersion || !managedFields.includes(from)) return undefined;
   const { time } = own ?? from;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Extent, extentOf } from "../../../shared/ownership/changedPlaces.ts";
+import { type ChangeExtent, measureChange } from "../../../shared/ownership/changedFields.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 const sources = (token: string): string => `      volumes:
@@ -16,7 +16,7 @@ const container = (memory: string): string => `      containers:
               memory: ${memory} # @ci
 `;
 
-function extent(replicas: number, here: string, live: string): Extent | undefined {
+function extent(replicas: number, here: string, live: string): ChangeExtent | undefined {
   const [snapshot] = readFixture(`
 //- manifest manager=ci
 kind: Deployment
@@ -32,10 +32,10 @@ spec:
     spec:
 ${live}
 `).snapshots;
-  return snapshot && extentOf(snapshot);
+  return snapshot && measureChange(snapshot);
 }
 
-test.each<[string, Extent | undefined, Parameters<typeof extent>]>([
+test.each<[string, ChangeExtent | undefined, Parameters<typeof extent>]>([
   ["a field of the template", { fields: 1, rollsOut: true }, [2, container("2Gi"), container("1Gi")]],
   ["a field beside it", { fields: 1, rollsOut: false }, [3, container("1Gi"), container("1Gi")]],
   [

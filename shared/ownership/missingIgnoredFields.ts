@@ -8,9 +8,9 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
-import { ignoredPaths } from "./ignoredFields.ts";
+import { listIgnoredPaths } from "./ignoredFields.ts";
 import { memoize } from "./memoize.ts";
-import { atomicAncestor } from "./owners.ts";
+import { findAtomicAncestor } from "./owners.ts";
 import { predict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -21,15 +21,15 @@ export interface UnkeptField {
   readonly whole: FieldPath | undefined;
 }
 
-export const unkeptFields: (snapshot: Snapshot) => readonly UnkeptField[] = memoize((snapshot) => {
+export const findMissingIgnoredFields: (snapshot: Snapshot) => readonly UnkeptField[] = memoize((snapshot) => {
   const { policy, live, kind, object } = snapshot;
   if (policy?.ignore?.preservedBy !== "json-patch" || live.state !== "live" || kind.schemaSource === "deduced") return [];
   const before = withoutManagedFields(live.live.object);
-  const missing = ignoredPaths(snapshot).flatMap((path): UnkeptField[] => {
+  const missing = listIgnoredPaths(snapshot).flatMap((path): UnkeptField[] => {
     const value = valueAtPath(before, path, kind.type);
     return value === undefined || valueAtPath(object.value, path, kind.type) !== undefined
       ? []
-      : [{ path, live: value, whole: atomicAncestor(kind.type, path) }];
+      : [{ path, live: value, whole: findAtomicAncestor(kind.type, path) }];
   });
   if (missing.length === 0) return [];
   const plain = { ...snapshot, policy: { ...policy, ignore: undefined } };
@@ -40,6 +40,6 @@ export const unkeptFields: (snapshot: Snapshot) => readonly UnkeptField[] = memo
 });
 
 /** Whether these fields break the next apply. Flux skips the apply if nothing else changes. */
-export function failsForUnkept(snapshot: Snapshot): boolean {
-  return unkeptFields(snapshot).length > 0 && predict(snapshot).verdict === "changes";
+export function failsOnMissingIgnoredFields(snapshot: Snapshot): boolean {
+  return findMissingIgnoredFields(snapshot).length > 0 && predict(snapshot).verdict === "changes";
 }

@@ -10,14 +10,14 @@ import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { fieldType, resolve } from "../schema/resolve.ts";
 import { compare } from "../typed/compare.ts";
-import { pairs, spellingOf } from "./compareValues.ts";
+import { explainNotation, pairItems } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
 import { memoize } from "./memoize.ts";
 import { predict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A map, list or scalar that is there before and after the apply. */
-export interface ChangedPlace {
+export interface ChangedField {
   readonly path: FieldPath;
   readonly type: SchemaType;
   readonly before: Value;
@@ -27,18 +27,18 @@ export interface ChangedPlace {
 }
 
 /** All changed values, parents first. Empty unless the apply is known to succeed. */
-export const changedPlaces: (snapshot: Snapshot) => readonly ChangedPlace[] = memoize((snapshot) => {
+export const listChangedFields: (snapshot: Snapshot) => readonly ChangedField[] = memoize((snapshot) => {
   const { result } = predict(snapshot);
   const { live, kind } = snapshot;
-  return live.state === "live" && result !== undefined ? [...changesIn([], live.live.object, result.object, kind.type)] : [];
+  return live.state === "live" && result !== undefined ? [...walkChanges([], live.live.object, result.object, kind.type)] : [];
 });
 
 /** Whether server defaulting restores the previous value. */
-export function isRefilled(snapshot: Snapshot, { path, before, after }: ChangedPlace): boolean {
+export function isRefilled(snapshot: Snapshot, { path, before, after }: ChangedField): boolean {
   return equalValues(withDefaults(snapshot, path, after, before).value, before);
 }
 
-function* changesIn(path: FieldPath, before: Value, after: Value, type: SchemaType): Generator<ChangedPlace> {
+function* walkChanges(path: FieldPath, before: Value, after: Value, type: SchemaType): Generator<ChangedField> {
   if (equalValues(before, after)) return;
   const atom = resolve(type);
   const isGranularMap = isMap(before) && isMap(after) && atom?.map !== undefined && atom.map.relationship !== "atomic";
@@ -47,15 +47,15 @@ function* changesIn(path: FieldPath, before: Value, after: Value, type: SchemaTy
   if (isGranularMap) {
     for (const [key, was] of before) {
       const [is, below] = [after.get(key), fieldType(type, key)];
-      if (is !== undefined && below !== undefined) yield* changesIn([...path, field(key)], was, is, below);
+      if (is !== undefined && below !== undefined) yield* walkChanges([...path, field(key)], was, is, below);
     }
   } else if (isKeyedList) {
-    for (const pair of pairs(path, after, before, type)) yield* changesIn(pair.path, pair.live, pair.sent, pair.type);
+    for (const pair of pairItems(path, after, before, type)) yield* walkChanges(pair.path, pair.live, pair.sent, pair.type);
   }
 }
 
 /** How much an apply changes. */
-export interface Extent {
+export interface ChangeExtent {
   /** The number of changed fields, excluding those that defaulting restores. */
   readonly fields: number;
   /** A change of the pod template: its controller replaces the pods. */
@@ -63,25 +63,25 @@ export interface Extent {
 }
 
 /** How much an apply changes; undefined where it is not predicted to change the live object. Computed once. */
-export const extentOf: (snapshot: Snapshot) => Extent | undefined = memoize((snapshot) => {
+export const measureChange: (snapshot: Snapshot) => ChangeExtent | undefined = memoize((snapshot) => {
   const prediction = predict(snapshot);
   if (prediction.verdict !== "changes" || prediction.result === undefined || snapshot.live.state !== "live") return undefined;
   const { added, modified, removed } = compare(snapshot.live.live.object, prediction.result.object, snapshot.kind.type);
-  const { refilled, respelled } = harmless(snapshot);
+  const { refilled, respelled } = findHarmlessChanges(snapshot);
   const changed = [added, modified, removed].flatMap(fieldsOf).filter((path) => !refilled.has(printPath(path)));
-  const replaces = workloads.includes(snapshot.object.kind) && !waits(prediction.result.object);
+  const replaces = workloads.includes(snapshot.object.kind) && !defersRollout(prediction.result.object);
   const rollsOut = replaces && changed.some((path) => isAtOrBelow(path, template) && !respelled.has(printPath(path)));
   return { fields: changed.length, rollsOut };
 });
 
 /** Finds the leaves that defaulting restores or that change only in notation. Controllers compare pod templates semantically. */
-function harmless(snapshot: Snapshot): Readonly<Record<"refilled" | "respelled", ReadonlySet<string>>> {
+function findHarmlessChanges(snapshot: Snapshot): Readonly<Record<"refilled" | "respelled", ReadonlySet<string>>> {
   const found = { refilled: new Set<string>(), respelled: new Set<string>() };
-  for (const place of changedPlaces(snapshot)) {
+  for (const place of listChangedFields(snapshot)) {
     const { path, before, after, isLeaf } = place;
     if (!isLeaf) continue;
     if (isRefilled(snapshot, place)) found.refilled.add(printPath(path));
-    else if (spellingOf(snapshot, path, before, after) !== undefined) found.respelled.add(printPath(path));
+    else if (explainNotation(snapshot, path, before, after) !== undefined) found.respelled.add(printPath(path));
   }
   return found;
 }
@@ -91,7 +91,7 @@ const records = fieldPath("metadata", "managedFields");
 const workloads: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
 /** Whether the workload is paused or uses the OnDelete update strategy. */
-function waits(object: Value): boolean {
+function defersRollout(object: Value): boolean {
   return valueAt(object, "spec", "paused") === true || valueAt(object, "spec", "updateStrategy", "type") === "OnDelete";
 }
 

@@ -1,7 +1,7 @@
 /** Resolves an object's REST path and interprets responses about it. */
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
-import { bundledKind } from "../../shared/schema/bundled.ts";
+import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { groupVersionPath, isSegment } from "./apiPaths.ts";
 import type { Discovery } from "./discovery.ts";
 import type { ApiAnswer } from "./model.ts";
@@ -15,7 +15,7 @@ export interface Context {
 }
 
 /** An object with its REST location. */
-export interface Place {
+export interface RestLocation {
   readonly key: ObjectKey;
   /** Name of the resource, for example "deployments". */
   readonly resource: string;
@@ -25,14 +25,14 @@ export interface Place {
 }
 
 /** Resolves an object's REST location, or returns why it has none. */
-export async function placeOf(
+export async function resolveRestLocation(
   discovery: Discovery,
   context: Context,
   key: ObjectKey,
   signal: AbortSignal,
-): Promise<Place | { readonly answer: ClusterAnswer }> {
+): Promise<RestLocation | { readonly answer: ClusterAnswer }> {
   const { apiVersion, kind } = key;
-  const bundled = bundledKind(apiVersion, kind);
+  const bundled = findBundledKind(apiVersion, kind);
   const found = bundled === undefined ? await discovery.find(apiVersion, kind, signal) : { state: "found" as const, resource: bundled };
   if (found === undefined) return { answer: abandoned };
   const namespaced = found.state !== "found" || found.resource.namespaced;
@@ -54,12 +54,12 @@ export async function placeOf(
 }
 
 /** Interprets the response to a GET of the object. */
-export function clusterAnswer(got: ApiAnswer, place: Place): ClusterAnswer {
+export function toClusterAnswer(got: ApiAnswer, place: RestLocation): ClusterAnswer {
   const { key, source } = place;
-  if (got.state === "ok") return liveAnswer(got.body, { key, source });
+  if (got.state === "ok") return toLiveAnswer(got.body, { key, source });
   // A server error may quote the Secret's content, so drop the details.
-  const message = key.kind === "Secret" && got.state === "unreachable" ? withoutDetails(got.message) : got.message;
-  if (got.state === "denied") return { state: "denied", source, message: deniedText(message, place) };
+  const message = key.kind === "Secret" && got.state === "unreachable" ? describeHttpFailure(got.message) : got.message;
+  if (got.state === "denied") return { state: "denied", source, message: describeDenial(message, place) };
   if (got.state !== "notFound") return { state: got.state, source, message };
   // A 404 that names the namespace also means that the object is absent.
   return got.name === undefined ? { state: "noSuchKind", source, message } : { state: "absent", source };
@@ -69,7 +69,7 @@ export function clusterAnswer(got: ApiAnswer, place: Place): ClusterAnswer {
 const maxRecords = 1_000;
 
 /** Accepts a returned object only if it is the one requested. */
-export function liveAnswer(object: Value, { key, source }: Pick<Place, "key" | "source">): ClusterAnswer {
+export function toLiveAnswer(object: Value, { key, source }: Pick<RestLocation, "key" | "source">): ClusterAnswer {
   const asked =
     stringAt(object, "apiVersion") === key.apiVersion &&
     stringAt(object, "kind") === key.kind &&
@@ -83,14 +83,14 @@ export function liveAnswer(object: Value, { key, source }: Pick<Place, "key" | "
 }
 
 /** The API server's message names the missing permission, but a proxy's may not. */
-function deniedText(message: string, { key, resource, source }: Place): string {
+function describeDenial(message: string, { key, resource, source }: RestLocation): string {
   if (/ cannot \w+ resource /.test(message)) return message;
   const place = source.namespace === undefined ? "" : ` in namespace ${source.namespace}`;
   return `get ${resource} "${key.name}"${place} is not allowed: ${message}`;
 }
 
 /** "HOST answered HTTP 500", without what the server wrote. */
-export function withoutDetails(message: string): string {
+export function describeHttpFailure(message: string): string {
   return /^.* answered HTTP \d+/.exec(message)?.[0] ?? message;
 }
 
@@ -98,7 +98,7 @@ export function withoutDetails(message: string): string {
 export const abandoned: ClusterAnswer = { state: "off", message: "No longer asked for" };
 
 /** Groups items by kind and namespace, preserving order. */
-export function byCollection<T extends { readonly place: Place }>(items: readonly T[]): readonly (readonly T[])[] {
+export function groupByCollection<T extends { readonly place: RestLocation }>(items: readonly T[]): readonly (readonly T[])[] {
   const groups = new Map<string, T[]>();
   for (const item of items) {
     const { collection, key } = item.place;
@@ -111,6 +111,6 @@ export function byCollection<T extends { readonly place: Place }>(items: readonl
 }
 
 /** The path of the object itself. */
-export function pathOf({ collection, key }: Place): string {
+export function getObjectPath({ collection, key }: RestLocation): string {
   return `${collection}/${encodeURIComponent(key.name)}`;
 }

@@ -12,10 +12,10 @@ import { has, hasAtOrBelow, leaves, pathsOf } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { mayBecomeLive } from "../manifest/placeholders.ts";
 import { valueAtPath } from "../typed/atPath.ts";
-import { spellingOf } from "./compareValues.ts";
-import { comparedWithDefault } from "./defaults.ts";
+import { explainNotation } from "./compareValues.ts";
+import { compareWithDefault } from "./defaults.ts";
 import { isAdopted, isMark } from "./deployers.ts";
-import { withoutIgnored } from "./ignoredFields.ts";
+import { restoreIgnoredValues } from "./ignoredFields.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -32,7 +32,7 @@ export interface HandEdit {
 }
 
 /** All manual edits; empty if the live object or the applier is unknown. */
-export const handEditsOf: (snapshot: Snapshot) => readonly HandEdit[] = memoize(find);
+export const findManualEdits: (snapshot: Snapshot) => readonly HandEdit[] = memoize(find);
 
 function find(snapshot: Snapshot): readonly HandEdit[] {
   const { applier, live } = snapshot;
@@ -61,9 +61,9 @@ function editAt(snapshot: Snapshot, others: readonly ManagedFieldsEntry[], by: M
   if (live.state !== "live" || isMark(leaf) || isOrdinary(leaf)) return undefined;
   const current = valueAtPath(live.live.object, leaf, kind.type);
   if (current === undefined || mayBecomeLive(object, leaf, kind.type, current)) return undefined;
-  const sent = sentAt(snapshot, leaf);
+  const sent = findSentValue(snapshot, leaf);
   if (sent !== undefined) {
-    const same = equalValues(current, sent) || spellingOf(snapshot, leaf, current, sent) !== undefined;
+    const same = equalValues(current, sent) || explainNotation(snapshot, leaf, current, sent) !== undefined;
     return same || isMap(sent) !== isMap(current) ? undefined : { path: leaf, by, live: current, sent, goes: false };
   }
   // A replace removes every field that the file lacks, regardless of its owner.
@@ -73,7 +73,7 @@ function editAt(snapshot: Snapshot, others: readonly ManagedFieldsEntry[], by: M
   if (others.some((entry) => has(entry.fields, leaf)) || isFilledIn(snapshot, leaf)) return undefined;
   for (let length = 1; length <= leaf.length; length++) {
     const path = leaf.slice(0, length);
-    const written = sentAt(snapshot, path);
+    const written = findSentValue(snapshot, path);
     // The manifest has a placeholder or a value of a different type here, so the sent value is unknown.
     if (written !== undefined && !isMap(written) && !isList(written)) return undefined;
     if (written !== undefined || others.some((entry) => hasAtOrBelow(entry.fields, path))) continue;
@@ -84,9 +84,9 @@ function editAt(snapshot: Snapshot, others: readonly ManagedFieldsEntry[], by: M
 }
 
 /** The manifest's value at a path. A Secret's stringData counts as data, because the server converts it. */
-function sentAt(snapshot: Snapshot, path: FieldPath): Value | undefined {
+function findSentValue(snapshot: Snapshot, path: FieldPath): Value | undefined {
   const { object, kind } = snapshot;
-  const manifest = withoutIgnored(snapshot);
+  const manifest = restoreIgnoredValues(snapshot);
   const value = valueAtPath(manifest, path, kind.type);
   const [data, key] = path;
   if (value !== undefined || object.kind !== "Secret" || data?.kind !== "field" || data.name !== "data") return value;
@@ -95,7 +95,7 @@ function sentAt(snapshot: Snapshot, path: FieldPath): Value | undefined {
 
 /** Whether the server may have written the value itself. */
 function isFilledIn(snapshot: Snapshot, path: FieldPath): boolean {
-  const compared = comparedWithDefault(snapshot, path);
+  const compared = compareWithDefault(snapshot, path);
   // An object's creator owns everything the server fills in: an address, a node, a Namespace's name label.
   return compared === "default" || (compared === "unknown" && snapshot.kind.schemaSource !== "deduced");
 }

@@ -5,7 +5,7 @@
  */
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { difference, type FieldSet, has, isEmpty, setOf } from "../fieldpath/set.ts";
-import { identityText } from "./identity.ts";
+import { serializeIdentity } from "./identity.ts";
 import type { ManagedFieldsEntry } from "./model.ts";
 
 /** Where each version of the parent keeps its replicas; null: that version has none. Versions that are left out are unknown. */
@@ -16,7 +16,7 @@ const scaleReplicas = fieldPath("spec", "replicas");
 const scaleFields: FieldSet = setOf(scaleReplicas);
 
 /** The managedFields of the Scale object. */
-export function toScaleRecords(parent: readonly ManagedFieldsEntry[], paths: ReplicasPaths): readonly ManagedFieldsEntry[] {
+export function toScaleManagedFields(parent: readonly ManagedFieldsEntry[], paths: ReplicasPaths): readonly ManagedFieldsEntry[] {
   return parent.flatMap((entry) => {
     const path = paths.get(entry.apiVersion);
     return path !== undefined && path !== null && has(entry.fields, path)
@@ -29,19 +29,19 @@ export function toScaleRecords(parent: readonly ManagedFieldsEntry[], paths: Rep
  * Merges the Scale's managedFields back into the parent's after a write at `parentVersion`. Managers are matched by full identity, so an
  * Update entry, whose API version differs on the two sides, is always replaced by one without a timestamp.
  */
-export function fromScaleRecords(
+export function fromScaleManagedFields(
   parent: readonly ManagedFieldsEntry[],
   scale: readonly ManagedFieldsEntry[],
   paths: ReplicasPaths,
   parentVersion: string,
 ): readonly ManagedFieldsEntry[] {
-  const left = new Map(scale.map((entry) => [identityText(entry), entry]));
+  const left = new Map(scale.map((entry) => [serializeIdentity(entry), entry]));
   const records: ManagedFieldsEntry[] = [];
   for (const entry of parent) {
     const path = paths.get(entry.apiVersion);
     if (path === undefined) continue;
     if (path === null || !has(entry.fields, path)) records.push(entry);
-    else if (left.delete(identityText(entry))) records.push(entry);
+    else if (left.delete(serializeIdentity(entry))) records.push(entry);
     else {
       const fields = difference(entry.fields, setOf(path));
       if (!isEmpty(fields)) records.push({ ...entry, fields });
