@@ -9,7 +9,7 @@ import { Socket } from "node:net";
 import path from "node:path";
 import type { Readable } from "node:stream";
 import { type Crd, parseCrds } from "../files/customKinds.ts";
-import { createErrorWithCode, getErrorCode, readRegularFile, statRegularFile } from "../files/regularFile.ts";
+import { createErrorWithCode, getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 
 export interface Input {
@@ -110,11 +110,7 @@ async function readOne(named: InputName, { stdin }: ReadOptions): Promise<Input 
 }
 
 async function readFile(file: string, isNamed: boolean): Promise<Uint8Array> {
-  if (!isNamed || !(await stat(file)).isFIFO()) {
-    // Check before opening: opening some devices has side effects.
-    await statRegularFile(file);
-    return readRegularFile(file, maxBytes);
-  }
+  if (!isNamed || !(await stat(file)).isFIFO()) return readRegularFile(file, maxBytes);
   const fd = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   const begin = Buffer.alloc(4096);
   const length = readNow(fd, begin);

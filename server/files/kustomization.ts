@@ -94,7 +94,7 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
     },
     isFragment: (file) => usages.get(file)?.every(({ isResource }) => !isResource) === true,
     isListed: (folder) => usages.has(folder),
-    isIn: (folder) => kustomizationNames.some((name) => kustomizations.get(path.join(folder, name)) !== undefined),
+    isIn: (folder) => kustomizationNames.some((name) => kustomizations.get(joinName(folder, name)) !== undefined),
   };
 }
 
@@ -168,4 +168,9 @@ function listPathEntries(list: Value | undefined): readonly string[] {
 
 function isEmpty(value: Value): boolean {
   return value === null || value === "" || (isList(value) && value.length === 0) || (isMap(value) && value.size === 0);
+}
+
+/** `path.join` for a normalized folder. It is asked of every ancestor of every file, and normalizing again is most of the cost. */
+function joinName(folder: string, name: string): string {
+  return folder.endsWith(path.sep) ? folder + name : folder + path.sep + name;
 }

@@ -60,10 +60,11 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
     const before = known.get(file);
     try {
       if (within !== undefined && !(await resolvesInside(file, within))) return undefined;
-      const { mtimeMs, size } = await statRegularFile(file);
+      const stats = await statRegularFile(file);
+      const { mtimeMs, size } = stats;
       const stamp = `${mtimeMs}/${size}`;
       if (before?.stamp === stamp) return before;
-      const text = decodeText(await readRegularFile(file, max));
+      const text = decodeText(await readRegularFile(file, max, stats));
       return { stamp, size, writtenAt: mtimeMs, parsed: parse(text, file) };
     } catch (error) {
       const code = getErrorCode(error);

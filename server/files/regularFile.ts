@@ -2,8 +2,15 @@
  * Reads regular files safely, with size and time limits: a path may lead to a device, a pipe, a folder, an endless file or a hung
  * disk. Errors carry Node's codes, plus `ENOTFILE` (not a regular file), `EFBIG` (too large) and `ETIMEDOUT` (unresponsive disk).
  */
-import { constants, type Stats } from "node:fs";
-import { type FileHandle, open, stat } from "node:fs/promises";
+import fs, { type Stats } from "node:fs";
+import { promisify } from "node:util";
+
+// A FileHandle of fs/promises costs more than reading a small file does.
+const stat = promisify(fs.stat);
+const open = promisify(fs.open);
+const fstat = promisify(fs.fstat);
+const read = promisify(fs.read);
+const close = promisify(fs.close);
 
 /** A timeout that no working disk reaches. */
 const maxWaitMs = 10_000;
@@ -23,29 +30,30 @@ export async function statRegularFile(file: string): Promise<Stats> {
   return stats;
 }
 
-export function readRegularFile(file: string, maxBytes: number): Promise<Buffer> {
+/** `checked`: the result of a `statRegularFile` that the caller has just made. */
+export function readRegularFile(file: string, maxBytes: number, checked?: Stats): Promise<Buffer> {
   return withDiskTimeout(async () => {
     // Check before opening: opening some devices has side effects, such as starting a watchdog.
-    if (!(await stat(file)).isFile()) throw createErrorWithCode("ENOTFILE");
+    if (!(checked ?? (await stat(file))).isFile()) throw createErrorWithCode("ENOTFILE");
     // Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag.
-    const handle = await open(file, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
+    const descriptor = await open(file, fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0));
     try {
-      const stats = await handle.stat();
+      const stats = await fstat(descriptor);
       if (!stats.isFile()) throw createErrorWithCode("ENOTFILE");
       if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
-      return await readAll(handle, stats.size);
+      return await readAll(descriptor, stats.size);
     } finally {
-      await handle.close();
+      await close(descriptor);
     }
   });
 }
 
 /** Reads at most the size that the file had when it was opened. */
-async function readAll(handle: FileHandle, size: number): Promise<Buffer> {
+async function readAll(descriptor: number, size: number): Promise<Buffer> {
   const content = Buffer.allocUnsafe(size);
   let length = 0;
   while (length < size) {
-    const { bytesRead } = await handle.read(content, length, size - length, length);
+    const { bytesRead } = await read(descriptor, content, length, size - length, length);
     if (bytesRead === 0) break;
     length += bytesRead;
   }

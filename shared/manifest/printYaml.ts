@@ -16,6 +16,7 @@ import { isMap, type Value } from "../fieldpath/value.ts";
 import { evaluate } from "../yaml/evaluate.ts";
 import { YamlError } from "../yaml/node.ts";
 import { parseYaml } from "../yaml/parseYaml.ts";
+import { printSimpleYaml, type ScalarPrinter } from "./printSimpleYaml.ts";
 
 /** YAML formatting options. */
 export interface YamlLayout {
@@ -29,8 +30,37 @@ export interface YamlLayout {
 
 /** Prints block-style YAML with a final newline. */
 export function printYaml(value: Value, layout: YamlLayout): string {
+  const isUsual = layout.indent === 2 && (layout.longestBesideKey ?? maxSimpleLength) >= maxSimpleLength;
+  return (isUsual ? printSimpleYaml(value, layout.indentSeq, cachedScalars) : undefined) ?? printAnyYaml(value, layout);
+}
+
+/** `printYaml` without its fast path. */
+export function printAnyYaml(value: Value, layout: YamlLayout): string {
   const { longestBesideKey, ...style } = layout;
   return new Document(value, readingWith(longestBesideKey)).toString({ ...writing, ...style });
+}
+
+const maxSimpleLength = 200;
+const maxCached = 5_000;
+
+/** Objects repeat their keys and most of their values, and printing one costs a whole document and a parse. */
+const cachedScalars: ScalarPrinter = {
+  key: cacheScalars((key) => printAnyYaml(new Map([[String(key), 0]]), { indent: 2, indentSeq: true }).slice(0, -": 0\n".length)),
+  value: cacheScalars((value) => printAnyYaml(new Map([["x", value]]), { indent: 2, indentSeq: true }).slice("x: ".length, -1)),
+};
+
+function cacheScalars(print: (scalar: Value) => string): (scalar: Value) => string | undefined {
+  const cache = new Map<Value, string>();
+  return (scalar) => {
+    // Line breaks, and what only counts at the start of a line, depend on the indentation.
+    if (typeof scalar === "string" && (scalar.length > maxSimpleLength || /[^ -~]|^(?:%|---|\.\.\.)/.test(scalar))) return undefined;
+    // A Map does not tell -0 from 0.
+    if (Object.is(scalar, -0)) return undefined;
+    if (cache.size >= maxCached) cache.clear();
+    const text = cache.get(scalar) ?? print(scalar);
+    cache.set(scalar, text);
+    return text;
+  };
 }
 
 /** Prints a value on one line, valid inside a flow collection. */

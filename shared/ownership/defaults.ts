@@ -117,7 +117,9 @@ function addDefaultTolerations(of: DefaultsOf, own: ValueList, live: Value | und
 
 /** Shallow equality of two maps. */
 function isSame(map: ValueMap, other: ValueMap): boolean {
-  return map.size === other.size && [...map].every(([key, value]) => value === other.get(key));
+  if (map.size !== other.size) return false;
+  for (const [key, value] of map) if (value !== other.get(key)) return false;
+  return true;
 }
 
 /** The fields that may get a default in a map of this type. */

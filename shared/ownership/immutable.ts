@@ -54,13 +54,22 @@ function findLostImmutables(snapshot: Snapshot, written: WriteComparison): reado
   // Admission fills in much of a Pod again, and `droppedFields` covers what a replacement loses.
   if (object.kind === "Pod" || !applier.decided || applier.with === "replace" || duplicates !== undefined) return [];
   const after = predict(snapshot).verdict === "refused" ? undefined : predictObjectAfter(snapshot);
-  if (after === undefined) return [];
+  if (after === undefined || !mayChangeImmutables(written, after)) return [];
   return findLostValues(snapshot, convertMaskedStringData(after), written.live).flatMap((lost) => {
     const constraint = findTableConstraint(written, lost.path) ?? findRuleConstraint(written, lost.path);
     if (constraint === undefined || touchesPlaceholder(object, lost.path.slice(0, -1), kind.type)) return [];
     // The rest of a partial manifest may send what this one leaves out.
     const isSent = valueAtPath(object.value, findAtomicAncestor(kind.type, lost.path) ?? lost.path, kind.type) !== undefined;
     return isSent || !isPartial(snapshot) ? [{ ...constraint, ...lost }] : [];
+  });
+}
+
+/** Saves comparing whole objects where the parts that hold immutable fields stay as they are. A CRD's rules may stand anywhere. */
+function mayChangeImmutables({ object, live }: WriteComparison, after: Value): boolean {
+  if (findBundledKind(object.apiVersion, object.kind) === undefined) return true;
+  return listTableEntries(object, live).some(({ steps }) => {
+    const names = steps.slice(0, steps.includes("[]") ? steps.indexOf("[]") : undefined).map((step) => step.slice(1));
+    return !equalValues(valueAt(after, ...names) ?? null, valueAt(live, ...names) ?? null);
   });
 }
 

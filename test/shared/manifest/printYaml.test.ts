@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { printFlow, printYaml, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
+import { printAnyYaml, printFlow, printYaml, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
 import { evaluate } from "../../../shared/yaml/evaluate.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
 
@@ -65,6 +65,14 @@ test("what is written reads back as the same value, in every layout", () => {
     }
   });
   fc.assert(law, { numRuns: 3_000 });
+});
+
+test("the fast path prints what the library prints", () => {
+  const law = fc.property(text, value, fc.boolean(), (key, written, indentSeq) => {
+    const object = new Map([[key, written]]);
+    expect(printYaml(object, { indent: 2, indentSeq })).toBe(printAnyYaml(object, { indent: 2, indentSeq }));
+  });
+  fc.assert(law, { numRuns: 5_000 });
 });
 
 test("a text is quoted only where it has to be", () => {
