@@ -8,17 +8,19 @@ import path from "node:path";
 import { setFlagsFromString } from "node:v8";
 import type { Cluster } from "../cluster/ports.ts";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
+import { allowBlockingReads } from "../files/regularFile.ts";
 import { describeUnreadable, noSuchFile, readStream } from "./inputs.ts";
 import { type Environment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
 import { run } from "./run.ts";
 
 // By default V8 lets the heap grow to four times its live size before collecting, which is too much with 20,000 files.
-setFlagsFromString("--heap-growing-percent=50");
+setFlagsFromString("--heap-growing-percent=15");
 // Most objects live for one analysis: with a large young generation they die before they are copied.
 setFlagsFromString("--semi-space-growth-factor=16");
 
 cleanUpOnSignals();
+allowBlockingReads();
 
 // A closed pipe (`… | head`) or a full disk: part of the output is lost.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => process.exit(exitCodes.unwritten));

@@ -30,6 +30,7 @@ export function findAppliedFolders(
     );
   const nestedAround = (place: string): readonly AppliedFolder[] => {
     const above = listFolderAndAncestors(path.dirname(place));
+    if (above.every((folder) => index.findNaming(folder).length === 0)) return [];
     const end = above.findIndex(isIn);
     return readAs(end < 0 ? above : above.slice(0, end), "nested");
   };

@@ -110,7 +110,7 @@ export function isWithin(file: string, folder: string): boolean {
 /** Lists a folder and its ancestors, nearest first. */
 export function listFolderAndAncestors(folder: string): readonly string[] {
   const folders = [folder];
-  for (let at = folder; at !== path.dirname(at); at = path.dirname(at)) folders.push(path.dirname(at));
+  for (let parent = path.dirname(folder); parent !== folders.at(-1); parent = path.dirname(parent)) folders.push(parent);
   return folders;
 }
 

@@ -5,18 +5,24 @@
 import fs, { type Stats } from "node:fs";
 import { promisify } from "node:util";
 
-// A FileHandle of fs/promises costs more than reading a small file does.
+import { blockingCalls, type FileCalls, threadPoolCalls } from "./fileCalls.ts";
+
 const stat = promisify(fs.stat);
-const open = promisify(fs.open);
-const fstat = promisify(fs.fstat);
-const read = promisify(fs.read);
-const close = promisify(fs.close);
 
 /** A timeout that no working disk reaches. */
 const maxWaitMs = 10_000;
 /** Node has four threads for file I/O and DNS. Each hung call blocks one, so fail fast before they run out. */
 const maxStuck = 2;
 let stuck = 0;
+let maxBlockingBytes = -1;
+
+/**
+ * For the command line, where no other request waits: a small file is read synchronously once the disk has answered its `stat` in time.
+ * Handing each call to a thread costs five times as much as the read.
+ */
+export function allowBlockingReads(): void {
+  maxBlockingBytes = 256 * 1024;
+}
 
 /** Called on every attempt to read an existing but unreadable file or folder. */
 export type OnUnread = (file: string, code: string) => void;
@@ -34,26 +40,28 @@ export async function statRegularFile(file: string): Promise<Stats> {
 export function readRegularFile(file: string, maxBytes: number, checked?: Stats): Promise<Buffer> {
   return withDiskTimeout(async () => {
     // Check before opening: opening some devices has side effects, such as starting a watchdog.
-    if (!(checked ?? (await stat(file))).isFile()) throw createErrorWithCode("ENOTFILE");
+    const found = checked ?? (await stat(file));
+    if (!found.isFile()) throw createErrorWithCode("ENOTFILE");
+    const calls = found.size <= maxBlockingBytes ? blockingCalls : threadPoolCalls;
     // Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag.
-    const descriptor = await open(file, fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0));
+    const descriptor = await calls.open(file, fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0));
     try {
-      const stats = await fstat(descriptor);
+      const stats = await calls.fstat(descriptor);
       if (!stats.isFile()) throw createErrorWithCode("ENOTFILE");
       if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
-      return await readAll(descriptor, stats.size);
+      return await readAll(calls, descriptor, stats.size);
     } finally {
-      await close(descriptor);
+      await calls.close(descriptor);
     }
   });
 }
 
 /** Reads at most the size that the file had when it was opened. */
-async function readAll(descriptor: number, size: number): Promise<Buffer> {
+async function readAll({ read }: FileCalls, descriptor: number, size: number): Promise<Buffer> {
   const content = Buffer.allocUnsafe(size);
   let length = 0;
   while (length < size) {
-    const { bytesRead } = await read(descriptor, content, length, size - length, length);
+    const bytesRead = await read(descriptor, content, length);
     if (bytesRead === 0) break;
     length += bytesRead;
   }

@@ -148,10 +148,11 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
     isSearched: () => written !== undefined,
     listWritten: () => written ?? [],
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (byFile.get(file) ?? [])),
-    findNaming: (place) => [
-      ...(byPlace.get(place) ?? []).filter((one) => !replaced.has(one) && !kustomizations.isFragment(one.file) && !needsBuild(one)),
-      ...(builtByPlace.get(place) ?? []),
-    ],
+    findNaming(place) {
+      const [naming, built = []] = [byPlace.get(place), builtByPlace.get(place)];
+      const applying = naming?.filter((one) => !replaced.has(one) && !kustomizations.isFragment(one.file) && !needsBuild(one));
+      return applying === undefined ? built : [...applying, ...built];
+    },
     findReferringTo: (file) =>
       (files.get(file)?.names ?? []).flatMap((name) => byReference.get(name) ?? []).filter((one) => !kustomizations.isFragment(one.file)),
     findBuiltFrom: (file) => builtByFile.get(file) ?? [],

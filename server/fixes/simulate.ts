@@ -33,8 +33,6 @@ export function replaceLiveObject(snapshot: Snapshot, change: Partial<LiveObject
 
 type FindingId = Pick<Finding, "code" | "path">;
 
-const getFindings = memoize(check);
-
 function getFindingKey({ code, path }: FindingId): string {
   return `${code} ${printPath(path)}`;
 }
@@ -42,13 +40,13 @@ function getFindingKey({ code, path }: FindingId): string {
 /** Findings are counted, because an item that is written three times has two findings with one path. */
 export function endsFinding(before: Snapshot, after: Snapshot, finding: FindingId): boolean {
   const key = getFindingKey(finding);
-  const count = (snapshot: Snapshot): number => getFindings(snapshot).filter((other) => getFindingKey(other) === key).length;
+  const count = (snapshot: Snapshot): number => check(snapshot).filter((other) => getFindingKey(other) === key).length;
   return count(after) < Math.max(count(before), 1);
 }
 
 export function causesNewError(before: Snapshot, after: Snapshot): boolean {
   const errorsOf = (snapshot: Snapshot): readonly string[] =>
-    getFindings(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));
+    check(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));
   return hasNew(errorsOf(before), errorsOf(after));
 }
 

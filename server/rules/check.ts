@@ -9,6 +9,7 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { locate } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { composeMessage, type Finding, type Statement } from "../../shared/ownership/finding.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { findVersionCaveat } from "../../shared/ownership/outcome.ts";
 import { listSnapshotsPerApplier } from "../../shared/ownership/possibleAppliers.ts";
 import { predict } from "../../shared/ownership/predict.ts";
@@ -17,12 +18,12 @@ import { qualifyFinding } from "../../shared/ownership/unknownInputs.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 import { rules } from "./rules.ts";
 
-/** Runs all rules on one object and returns their findings. */
-export function check(snapshot: Snapshot): readonly Finding[] {
+/** Runs all rules on one object and returns their findings. Memoized, since simulating a fix compares with them. */
+export const check: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
   if (snapshot.document.kind !== "objects") return [];
   const findings = new Map([...findCommonFindings(snapshot), ...runRules(snapshot)]);
   return [...findings.values()].sort((a, b) => a.range.start - b.range.start);
-}
+});
 
 /** Whether a rule reports an error or a warning that the apply fails, before the user's levels and ignores are applied. */
 export function reportsFailure(snapshot: Snapshot): boolean {
