@@ -1,5 +1,5 @@
 /**
- * `npm run pictures` makes the pictures of docs/pictures anew: the icon is drawn, the others are taken in the real editor by the suite
+ * `npm run pictures` makes the pictures of docs/pictures again: the icon is drawn, the others are taken in the real editor by the suite
  * test/editor/suites/pictures.ts. To be run after what they show has changed.
  */
 import { execFileSync } from "node:child_process";

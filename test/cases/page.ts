@@ -4,7 +4,7 @@
  *
  *     //- findings            each with its line, the marked part in brackets, what is related, and its fixes by id and title, the preferred with a star
  *     //- skipped             documents that are passed over, and why
- *     //- server says         the refusal that is foretold, byte for byte
+ *     //- server says         the refusal that is predicted, byte for byte
  *     //- afterwards PATH     the value and the owners there, where the apply is accepted
  *     //- fix ID PART         the text after the fix of this id with this part in its title, or the case that has this text
  *     //- all that is safe    the text after the source action, the same way

@@ -56,7 +56,7 @@ describe.each(told)("$title", ({ title, metadata, said, leaves }) => {
   });
 });
 
-test("make it anew", async () => {
+test("make it again", async () => {
   const job = (image: string, more: string): string =>
     `apiVersion: batch/v1\nkind: Job\nmetadata: {name: flux-job, namespace: default, annotations: {${more}}}\nspec: {template: {spec: {restartPolicy: Never, containers: [{name: app, image: ${image}}]}}}\n`;
   await flux(job("app:1", "note: a"));
@@ -140,7 +140,7 @@ describe("its Kustomization", () => {
     if (merge !== undefined) await flux(manifest, spec);
   });
 
-  test("makes objects anew", async () => {
+  test("recreates objects", async () => {
     const job = (image: string): string =>
       `apiVersion: batch/v1\nkind: Job\nmetadata: {name: flux-forced, namespace: default}\nspec: {template: {spec: {restartPolicy: Never, containers: [{name: app, image: ${image}}]}}}\n`;
     await flux(job("app:1"));

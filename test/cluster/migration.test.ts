@@ -1,5 +1,5 @@
 /**
- * The migration to server-side apply on the real server, by the commands that `migrate` prints: values and records become what was foretold, and the
+ * The migration to server-side apply on the real server, by the commands that `migrate` prints: values and records become what was predicted, and the
  * undo file brings the records of before back.
  */
 
@@ -32,7 +32,7 @@ test.each(migrations)("$title", async (scenario) => {
   const { manifest, manager, conflicts = [], removed } = scenario;
   await playHistory(cluster, scenario);
   const before = recordsIn(await readLive(cluster, manifest));
-  const move = await foretold(manifest, manager);
+  const move = await predictMigrationOf(manifest, manager);
   expect(move.conflicts.map(({ path }) => printPath(path))).toEqual(conflicts);
   expect(move.removed.map(({ path }) => printPath(path)).sort()).toEqual(removed);
 
@@ -41,7 +41,7 @@ test.each(migrations)("$title", async (scenario) => {
   if (isContested) expect((await inShell((await migrate()).join("\n"))).stderr).toContain(`${conflicts.length} conflict`);
   const { code, stderr } = await inShell((await migrate(...(isContested ? ["--force-conflicts"] : []))).join("\n"));
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-  await expectAsForetold(manifest, move);
+  await expectAsPredicted(manifest, move);
 
   await undo();
   expect(recordsIn(await readLive(cluster, manifest))).toEqual(before);
@@ -70,13 +70,13 @@ function userOf(manifest: string, manager: string | undefined) {
   };
 }
 
-async function foretold(manifest: string, manager?: string): Promise<Migration> {
+async function predictMigrationOf(manifest: string, manager?: string): Promise<Migration> {
   const move = await migrationFor(cluster.kubeconfig, manifest, manager);
   if (move === undefined || "problem" in move) throw new Error(`not predicted: ${move?.problem}`);
   return move;
 }
 
-async function expectAsForetold(manifest: string, { after }: Migration): Promise<void> {
+async function expectAsPredicted(manifest: string, { after }: Migration): Promise<void> {
   const live = await readLive(cluster, manifest);
   expect(withoutNotes(JSON.parse(printJson(maskSecret(parseJson(live ?? "").value, processDigest))))).toEqual(
     withoutNotes(JSON.parse(printJson(after.object))),
@@ -116,14 +116,14 @@ describe("other tools", () => {
     await programs.must("helm3", ["install", "mv-release", "chart"]);
     const manifest = data("mv-helm", '{a: "2"}');
     write("chart/templates/a.yaml", manifest);
-    const move = await foretold(manifest, "helm");
+    const move = await predictMigrationOf(manifest, "helm");
     expect([...move.conflicts, ...move.removed].map(({ path }) => printPath(path))).toEqual([".data.gone"]);
     const before = recordsIn(await readLive(cluster, manifest));
     const { migrate, undo } = userOf(manifest, undefined);
     const [, command = ""] = await migrate();
     expect(command).toBe(`helm upgrade mv-release CHART --namespace=default --kube-context=admin --server-side=true`);
     await programs.must("helm4", command.replace("CHART", "chart").split(" ").slice(1));
-    await expectAsForetold(manifest, move);
+    await expectAsPredicted(manifest, move);
 
     await undo();
     expect(recordsIn(await readLive(cluster, manifest))).toEqual(before);
@@ -139,14 +139,14 @@ describe("other tools", () => {
       history: [{ by: "kubectl-client-side-apply", applyClientSide: manifest.replace('a: "2"', 'a: "1", gone: x') }],
       manifest,
     });
-    const move = await foretold(manifest, "argocd-controller");
+    const move = await predictMigrationOf(manifest, "argocd-controller");
     expect(move.removed.map(({ path }) => printPath(path))).toEqual([".data.gone"]);
     const before = recordsIn(await readLive(cluster, manifest));
     const { migrate, undo } = userOf(manifest, "argocd-controller");
     expect(await migrate()).toEqual([expect.stringMatching(/^# Argo CD migrates its objects/)]);
     const { must } = programsIn(cluster.folder, cluster, inject("deployers"));
     await must("argo", [printApplication(["ServerSideApply=true"])], { input: manifest });
-    await expectAsForetold(manifest, move);
+    await expectAsPredicted(manifest, move);
 
     // As it is told: a sync without ServerSideApply=true first.
     await must("argo", [printApplication([])], { input: manifest });
@@ -163,16 +163,16 @@ describe("other tools", () => {
       { by: "kubectl-edit", merge: "data: {more: y}" },
     ];
     await playHistory(cluster, { history, manifest });
-    const move = await foretold(manifest, "kustomize-controller");
+    const move = await predictMigrationOf(manifest, "kustomize-controller");
     expect(move.removed.map(({ path }) => printPath(path))).toEqual([".data.gone", ".data.more"]);
     const before = recordsIn(await readLive(cluster, manifest));
     const { migrate, undo } = userOf(manifest, "kustomize-controller");
-    expect(await migrate()).toEqual([expect.stringMatching(/^# Flux moves its objects/)]);
+    expect(await migrate()).toEqual([expect.stringMatching(/^# Flux migrates its objects/)]);
     const { root } = folderWith({});
     await programsIn(root, cluster, inject("deployers")).must("flux", ["apps", "flux-system"], {
       input: manifest.replace("{name:", "{namespace: default, name:"),
     });
-    await expectAsForetold(manifest, move);
+    await expectAsPredicted(manifest, move);
     await undo();
     expect(recordsIn(await readLive(cluster, manifest))).toEqual(before);
   });
@@ -225,7 +225,7 @@ describe("every kind", () => {
       if (isRefused)
         expect(move, stderr).toMatchObject({ isRefused: true, problem: expect.stringMatching(/^every later apply will fail/) });
       else if (move === undefined || "problem" in move) expect.unreachable(move?.problem);
-      else await expectAsForetold(manifest, move);
+      else await expectAsPredicted(manifest, move);
     },
   );
 });

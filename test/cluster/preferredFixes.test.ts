@@ -251,7 +251,7 @@ function moved(object: ClusterObject, space: string): ClusterObject {
   return { ...object, metadata: { ...object.metadata, name: `${space}-${object.metadata.name}` }, ...(webhooks && { webhooks }) };
 }
 
-/** Without what the server sets for each object anew, and what another manager fills in. */
+/** Without what the server sets for each object again, and what another manager fills in. */
 function withoutFilled(object: ClusterObject | string): unknown {
   const { aggregationRule } = object as ClusterObject;
   const filled = new Set(["managedFields", "uid", "resourceVersion", "creationTimestamp", "generation", "name", "namespace", "caBundle"]);

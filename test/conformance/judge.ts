@@ -55,7 +55,7 @@ function judgeServerApply(vector: Case): Judgement {
   const records = valueAt(vector.in, "live", "metadata", "managedFields");
   const mayBeUndecided = isList(records) && records.some((entry) => stringAt(entry, "apiVersion") !== apiVersion);
   if (outcome.verdict === "undecided" && mayBeUndecided) return { passed: true, out, undecided: true };
-  // The server's own validation comes after the merge: it may be foreseen, but nobody has to.
+  // The server's own validation comes after the merge: it may be predicted, but nobody has to.
   if (code === 422 && (outcome.verdict === "refused" || outcome.verdict === "accepted")) {
     return { passed: true, out, wasPredicted: outcome.verdict === "refused" };
   }

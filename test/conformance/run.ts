@@ -50,10 +50,10 @@ function isWanted(vector: Case): boolean {
 function notes(judgements: readonly Judgement[]): readonly string[] {
   const undecided = judgements.filter((judgement) => judgement.undecided === true).length;
   const refusals = judgements.filter((judgement) => judgement.wasPredicted !== undefined);
-  const foreseen = refusals.filter((judgement) => judgement.wasPredicted === true).length;
+  const predicted = refusals.filter((judgement) => judgement.wasPredicted === true).length;
   return [
     ...(undecided > 0 ? [`undecided ${undecided}`] : []),
-    ...(refusals.length > 0 ? [`wasPredicted ${foreseen} of ${refusals.length} validation refusals`] : []),
+    ...(refusals.length > 0 ? [`predicted ${predicted} of ${refusals.length} validation refusals`] : []),
   ];
 }
 

@@ -19,7 +19,7 @@
  *     //- definition                     or the OpenAPI schema of it, as a CustomResourceDefinition has it
  *
  * Behind a mark stand the parts of the message that the test is about: owners, paths, values. Whole sentences stand in the examples of test/data, which
- * are written anew by `vitest -u`, so that whoever rewords one edits few tests. `$0` is the cursor. In YAML, where apiVersion, kind (of the live object), metadata.name and metadata.namespace are absent they are filled in.
+ * are written again by `vitest -u`, so that whoever rewords one edits few tests. `$0` is the cursor. In YAML, where apiVersion, kind (of the live object), metadata.name and metadata.namespace are absent they are filled in.
  */
 
 import { findOtherUnit } from "../../server/deployers/otherUnit.ts";

@@ -48,7 +48,7 @@ export const spellings: readonly Scenario[] = [
   same("base64 with a line break", bytes("spell-bytes-own", '"YWJj\\nZGVm"')),
   same("defaults inside an atomic list", ports("spell-ports-own", "")),
   same("a default that hangs on a neighbour, inside an atomic list", subjects("spell-subjects-own")),
-  accepted("an amount in another unit is written anew", memory("spell-unit", "1Gi"), memory("spell-unit", "1073741824")),
+  accepted("an amount in another unit is written again", memory("spell-unit", "1Gi"), memory("spell-unit", "1073741824")),
   accepted(
     "a default spelled out inside an atomic list",
     ports("spell-ports-spelled", ""),
@@ -91,7 +91,7 @@ const container = ["spec", "template", "spec", "containers", "name=app"];
 /** Fields that each apply writes again, which get a hint, and fields that exclude each other. */
 export const spelledEffects: readonly EffectScenario[] = [
   {
-    title: "an amount in another unit is written anew",
+    title: "an amount in another unit is written again",
     history: [{ by: "ci", apply: memory("fx-unit", "1Gi") }],
     manifest: memory("fx-unit", "1073741824"),
     manager: "ci",

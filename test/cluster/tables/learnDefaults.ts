@@ -1,6 +1,6 @@
 /**
  * Learns the table of defaults from objects that were sent and what the server made of them: for each type and field the simplest rule that
- * explains all observations. Fields that no rule explains, or whose value the server chooses anew each time, are "unknown".
+ * explains all observations. Fields that no rule explains, or whose value the server chooses again each time, are "unknown".
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";

@@ -257,7 +257,7 @@ export const run: () => Promise<void> = suite({
     await eventually("a status", async () => assert.equal(await statusBar(), "4 apply conflicts · live/deployment.yaml"));
   },
 
-  "a server that hangs is started anew, and its file is left alone until it is edited": async () => {
+  "a server that hangs is started again, and its file is left alone until it is edited": async () => {
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     const hung = serverProcess();

@@ -193,7 +193,7 @@ export const run: () => Promise<void> = suite({
     assert.deepEqual([await dryRuns(), await lenses()], [0, [conflict, check]]);
   },
 
-  "who agrees is answered in place and not asked again; a click shows the answer again, and an edit asks anew": async () => {
+  "who agrees is answered in place and not asked again; a click shows the answer again, and an edit asks again": async () => {
     const document = await open("web.yaml");
     await agreeToCheck();
     await showsInPreview("As expected, the cluster would refuse");
@@ -204,7 +204,7 @@ export const run: () => Promise<void> = suite({
     assert.equal(await dryRuns(), 1);
     await open("web.yaml");
     await edit(document, "replicas: 3", "replicas: 4");
-    await eventually("the lens asks anew", async () => assert.deepEqual(await lenses(), [conflict, check]));
+    await eventually("the lens asks again", async () => assert.deepEqual(await lenses(), [conflict, check]));
     await openPreview(check, "As expected");
     await open("web.yaml");
     await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [conflict, "Confirmed by the cluster"]));

@@ -39,7 +39,7 @@ test.each<[string, (file: string) => void]>([
   ["cut off", (file) => truncateSync(file, 80)],
   ["changed", (file) => writeFileSync(file, readFileSync(file, "utf8").replace("Gadget", "Widget"))],
   ["no JSON", (file) => writeFileSync(file, "{")],
-])("a file that is %s is as good as none, and is written anew", async (_, damage) => {
+])("a file that is %s is as good as none, and is written again", async (_, damage) => {
   const at = folder();
   const files = createSchemaFiles({ folder: at });
   await files.write("a", named("Gadget"));

@@ -94,7 +94,7 @@ test("a watch that the server closes goes on where it was, without a gap", async
 });
 
 test.each([{ names: first(1) }, { names: first(20) }])(
-  "a place in history that the server forgot: $names.length begin anew",
+  "a place in history that the server forgot: $names.length begin again",
   async ({ names }) => {
     const collection = startCollection(20);
     const { news } = await start(collection, names);

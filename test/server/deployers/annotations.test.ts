@@ -91,12 +91,12 @@ test.each<[string, Decided, string, string, string | undefined]>([
   ["Argo CD, forced apply", argoOld, `${options}: Force=true`, "", `${options}: Force=true tells Argo CD to do so`],
   ["Argo CD, forced server-side apply", argo, `${options}: Force=true`, "", undefined],
   ["kubectl, which minds neither", kubectl, `${force}: enabled`, "", undefined],
-])("made anew: %s", (_, as, manifest, live, expected) => {
+])("made again: %s", (_, as, manifest, live, expected) => {
   const found = recreation(as, object(manifest), object(live));
   expect(found?.because).toBe(expected);
 });
 
-test("made anew, as the Kustomization has it for all", () => {
+test("made again, as the Kustomization has it for all", () => {
   const forced = configOf("apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\nspec: {force: true}");
   expect(recreation(flux, object(""), object(""), forced)?.because).toBe("force: true in Kustomization apps tells Flux to do so");
   expect(recreation(argo, object(""), object(""), forced)).toBeUndefined();

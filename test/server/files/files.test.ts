@@ -213,7 +213,7 @@ test("which files are applied as they stand", async () => {
     "tests/assert-ready.yaml": "expectation",
     "tests/01-error-pages.yaml": "manifest",
   });
-  write("broken/kustomization.yaml", "resources: [a.yaml]\nnamespace: shop   # mended");
+  write("broken/kustomization.yaml", "resources: [a.yaml]\nnamespace: shop   # fixed");
   expect(await role("broken/a.yaml")).toBe(path.join("broken", "kustomization.yaml"));
 });
 

@@ -53,7 +53,7 @@ test("the nearest file holds as a whole; its patterns start in its folder", asyn
   expect(await said("clusters/staging/web.yaml")).toEqual({ in: path.join("clusters", ".field-ownership.yaml") });
 });
 
-test("all rules that match count, the later before the earlier; who names a manager says anew how", async () => {
+test("all rules that match count, the later before the earlier; who names a manager says again how", async () => {
   const { said } = filesOf({
     ".field-ownership.yaml": rules(
       "path: '**', namespace: shop, manager: helm, applyWith: helm3, force: false, partial: true",

@@ -88,7 +88,7 @@ test("an object saved without managed fields has unknown owners, not none", asyn
   await editor.until(statusOf(editor, uri), (text) => text?.startsWith("not checked") === true);
 });
 
-test("what is saved anew on disk is taken up when the editor tells", async () => {
+test("what is saved again on disk is taken up when the editor tells", async () => {
   const { root, write, editor, open } = await start({});
   const uri = await open("web.yaml", manifest);
   expect(await editor.diagnostics(uri)).toEqual([]);

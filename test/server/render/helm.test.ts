@@ -71,7 +71,7 @@ test("what is open and not saved counts, and of several files with values the la
   expect(sourcesOf(answer)).toMatchObject({ "/spec/replicas": "prod.yaml: (3)", "/spec/paused": "values.yaml: (false)" });
 });
 
-test("what Helm makes anew each time has no value", async () => {
+test("what Helm makes again each time has no value", async () => {
   const secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData:\n  a: fixed\n  b: '{{ randAlphaNum 8 }}'\n";
   const program = `${helmText.replace("text.replace(", 'text.replace("{{ randAlphaNum 8 }}", process.pid).replace(')}`;
   const { objects } = await rendered({ "shop/templates/secret.yaml": secret }, { program });

@@ -125,13 +125,13 @@ spec:
   test("Helm 3", () => selector("with=helm3", "", "error immutable-field 💡"));
   test("kubectl, which no annotation of Flux tells anything", () => selector("manager=ci", force, "error immutable-field 💡"));
   test("Flux", () => selector("manager=kustomize-controller force=on", "", "error immutable-field 💡"));
-  test("Flux, told to make it anew", () =>
+  test("Flux, told to make it again", () =>
     selector(
       "manager=kustomize-controller force=on",
       force,
       "information immutable-field 💡 delete the object and create it again … kustomize.toolkit.fluxcd.io/force: enabled tells Flux to do so",
     ));
-  test("Argo CD, told to make it anew", () =>
+  test("Argo CD, told to make it again", () =>
     selector(
       "manager=argocd-controller with=client-side",
       options("Force=true,Replace=true"),

@@ -125,7 +125,7 @@ data:
 });
 
 describe("a hint where we alone own it", () => {
-  test("each apply writes it anew", () => {
+  test("each apply writes it again", () => {
     checkDiagnostics(widget("  wait: 60s\n  ^^^^ hint spelling 💡", "  wait: 1m"));
     checkFix(
       widget("  wait: 60s # a while", "  wait: 1m"),

@@ -313,7 +313,7 @@ test("closing a file stops its reads, and what comes late changes nothing", asyn
   session.dispose();
 });
 
-test("who applies is inferred anew when the live object's managers change, and only then", async () => {
+test("who applies is inferred again when the live object's managers change, and only then", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   open("web.yaml", manifest);

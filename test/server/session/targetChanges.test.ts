@@ -15,7 +15,7 @@ test.each<[string, readonly (typeof description)[], readonly boolean[]]>([
   expect(seen.map((one) => meanings.isOther(current, one))).toEqual(expected);
 });
 
-test("what nobody asked is no news, and what one asked anew does not hide what others were told", () => {
+test("what nobody asked is no news, and what one asked again does not hide what others were told", () => {
   const meanings = createTargetChanges();
   expect([meanings.isOther(current, description), meanings.isOther(current, other), meanings.isOther(current, other)]).toEqual([
     false,

@@ -9,7 +9,7 @@ import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { fieldSetOf } from "../../../shared/typed/toFieldSet.ts";
 import { applier, documentsOf, kindOf, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
-/** What comes of applying a text anew, whose object the server stores as `stored`; `edited`: the text as it is now. */
+/** What comes of applying a text again, whose object the server stores as `stored`; `edited`: the text as it is now. */
 function again(
   text: string,
   stored: string,

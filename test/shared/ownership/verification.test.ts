@@ -73,7 +73,7 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
     outcome: "differs",
     says: ["ci (Apply) would own other fields than predicted: .spec.minReadySeconds"],
   },
-  { name: "the foreseen conflict", sent: "{replicas: 2}", answer: refused(409, [conflict]), outcome: "agrees", says: [] },
+  { name: "the predicted conflict", sent: "{replicas: 2}", answer: refused(409, [conflict]), outcome: "agrees", says: [] },
   {
     name: "a conflict that we missed",
     sent: "{paused: true}",
@@ -89,7 +89,7 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
     says: ['.spec.replicas: no conflict with "hpa" with subresource "scale" using apps/v1, although one was predicted'],
   },
   { name: "refused by validation, after the merge", sent: "{paused: true}", answer: refused(422), outcome: "differs", says: [] },
-  { name: "refused for its text, as foreseen", sent: "{pausd: true}", answer: refused(500), outcome: "agrees", says: [] },
+  { name: "refused for its text, as predicted", sent: "{pausd: true}", answer: refused(500), outcome: "agrees", says: [] },
 ])("$name: $outcome", ({ sent, answer, outcome, says }) => {
   const verification = verify(snapshotOf(sending(sent), objectOf(live), "ci"), answer);
   expect({ outcome: verification.outcome, says: verification.differences.map(describeDifference) }).toEqual({ outcome, says });
