@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { countColumns, sanitizeLine } from "../server/cli/printable.ts";
 import { escapeMarkdown, formatCode } from "../server/features/markdown.ts";
 import { findUnreadableValues } from "../shared/apply/goValues.ts";
-import { nearestName } from "../shared/ownership/nearestName.ts";
+import { findNearestName } from "../shared/ownership/nearestName.ts";
 import { maskSecret } from "../shared/ownership/secrets.ts";
 import { findBundledType } from "../shared/schema/bundled.ts";
 import type { SchemaType } from "../shared/schema/model.ts";
@@ -26,7 +26,7 @@ const others: Readonly<Record<string, Reader>> = {
   printable: sanitizeLine,
   code: formatCode,
   escaped: escapeMarkdown,
-  nearestName: (text) => nearestName(text, [text.slice(1), "replicas"]),
+  nearestName: (text) => findNearestName(text, [text.slice(1), "replicas"]),
   "unreadableValues of a quantity": (text) => findUnreadableValues(text, quantity),
   "maskSecret of a value": (text) =>
     maskSecret(

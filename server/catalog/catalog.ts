@@ -1,5 +1,4 @@
 /** Finds the apply units of a workspace and renders them. */
-import { type ApplyUnit, relativeName, startOf } from "../deployers/applyUnit.ts";
 import { discoveries } from "../deployers/registry.ts";
 import type { Files } from "../files/files.ts";
 import { findWrittenObjects } from "../files/indexedFile.ts";
@@ -10,6 +9,7 @@ import type { UnitCatalog } from "./model.ts";
 import type { ChartTargets, Renderings } from "./renderings.ts";
 import { createUnitFinder, type OverlayChoice } from "./unitFinder.ts";
 import { createUnitRenderer } from "./unitRenderer.ts";
+import { createUnindexedUnit } from "./units.ts";
 
 export interface CatalogOptions extends OverlayChoice {
   /** The environment in which kubectl and helm are looked for; default the process's. */
@@ -46,14 +46,4 @@ export function createCatalog(files: Files, options: CatalogOptions = {}): UnitC
     findUnindexed: () => files.listTruncated().map((place) => createUnindexedUnit(place, files.reach().repositoryRoots)),
   };
   return { ...catalog, ...createFileRenderings(files, finder, catalog) };
-}
-
-function createUnindexedUnit(place: string, repositoryRoots: readonly string[]): ApplyUnit {
-  const name = relativeName(place, repositoryRoots);
-  const source = {
-    kind: "unavailable",
-    reason: "the repository is too large to index, so overlays and deployers may be missing",
-    nextStep: "Name the overlay with -k, or check a sparse checkout",
-  } as const;
-  return { id: `unindexed:${name}`, name, tool: "kubectl", source, declaredAt: startOf(place) };
 }

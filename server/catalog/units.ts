@@ -13,13 +13,29 @@ export function createKustomizationUnit(folder: string, repositoryRoots: readonl
 
 /** For a values file that lies in a chart whose known releases all leave it out. */
 export function createUnusedValuesUnit(file: string, repositoryRoots: readonly string[]): ApplyUnit {
-  const name = relativeName(file, repositoryRoots);
-  const source = {
-    kind: "unavailable",
+  return createUnavailableUnit("helm", "helm", file, repositoryRoots, {
     reason: "no known release of its chart takes this values file",
     nextStep: "Check it with --helm and --values, or name its release in .field-ownership.yaml",
-  } as const;
-  return { id: `helm:${name}`, name, tool: "helm", source, declaredAt: startOf(file) };
+  });
+}
+
+/** For a place where the index stopped at its size limit. */
+export function createUnindexedUnit(place: string, repositoryRoots: readonly string[]): ApplyUnit {
+  return createUnavailableUnit("unindexed", "kubectl", place, repositoryRoots, {
+    reason: "the repository is too large to index, so overlays and deployers may be missing",
+    nextStep: "Name the overlay with -k, or check a sparse checkout",
+  });
+}
+
+function createUnavailableUnit(
+  idPrefix: string,
+  tool: ApplyUnit["tool"],
+  place: string,
+  repositoryRoots: readonly string[],
+  why: { readonly reason: string; readonly nextStep: string },
+): ApplyUnit {
+  const name = relativeName(place, repositoryRoots);
+  return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...why }, declaredAt: startOf(place) };
 }
 
 /** `parent` builds the declaring object. `isShared`: other units build it too, so the id names the parent. */

@@ -1,6 +1,6 @@
 /** Builds the commander program from the list of commands, and parses a command line with it. */
 import { Command, CommanderError, Option } from "commander";
-import { nearestName } from "../../shared/ownership/nearestName.ts";
+import { findNearestName } from "../../shared/ownership/nearestName.ts";
 import type { CliCommand } from "./command.ts";
 import { type Flag, ParsedFlags, UsageError } from "./flags.ts";
 import { findPositionals, normalizeFlags } from "./kubectlSyntax.ts";
@@ -26,7 +26,7 @@ export function parseCommandLine(args: readonly string[], commands: readonly Cli
     const names = commands.map((candidate) => candidate.name);
     const available = names.join(", ");
     if (command === undefined && name !== undefined && name !== "help")
-      throw new UsageError(`unknown command "${name}": try ${nearestName(name, names) ?? available}`);
+      throw new UsageError(`unknown command "${name}": try ${findNearestName(name, names) ?? available}`);
     const given = parseFlags(args, command === undefined ? allFlags : [...command.flags, ...globalFlags], commands);
     if (given.boolean("version")) return { kind: "version" };
     if (given.boolean("help") || name === "help" || args.length === 0)

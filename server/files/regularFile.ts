@@ -4,7 +4,6 @@
  */
 import fs, { type Stats } from "node:fs";
 import { promisify } from "node:util";
-
 import { blockingCalls, type FileCalls, threadPoolCalls } from "./fileCalls.ts";
 
 const stat = promisify(fs.stat);

@@ -16,11 +16,9 @@ import { memoize } from "./memoize.ts";
 import { listRefusedPaths, predict, widenToItem } from "./predict.ts";
 import { getSentObject } from "./sentObject.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { listRequiredFields, validateStruct } from "./validation/builtIn.ts";
+import { listRequiredFields, validateMetadata, validateStruct } from "./validation/builtIn.ts";
 import { validateObjectName } from "./validation/formats.ts";
-import { validateMetadataKeys } from "./validation/keys.ts";
 import { getChild, type InvalidField, isUnset, listItemNodes, type Node, reportMissing } from "./validation/model.ts";
-import { validateLabels } from "./validation/otherKinds.ts";
 
 /** All fields that fail validation, in the server's order. Memoized. */
 export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] = memoize((snapshot) => {
@@ -119,8 +117,7 @@ function* walkInvalidFields(place: Node, custom: boolean): Generator<InvalidFiel
     const below = fieldType(type, key);
     if (below === undefined || (path.length === 0 && key === "status")) continue;
     if (path.length > 0 || key !== "metadata") yield* walkInvalidFields(getChild(place, key, child, below), custom);
-    else if (isMap(child))
-      for (const validate of [validateLabels, validateMetadataKeys]) yield* validate(getChild(place, key, child, below), child);
+    else if (isMap(child)) yield* validateMetadata(getChild(place, key, child, below), child);
   }
 }
 

@@ -3,7 +3,7 @@
 const maxLength = 60;
 
 /** The most similar name, if any is close. Ignores case, dashes and underscores. */
-export function nearestName(written: string, names: Iterable<string>): string | undefined {
+export function findNearestName(written: string, names: Iterable<string>): string | undefined {
   if (written.length > maxLength) return undefined;
   const max = Math.max(1, Math.floor(written.length / 3));
   let best: string | undefined;

@@ -15,7 +15,7 @@ import type { Problem } from "../typed/problem.ts";
 import { type ValidationError, validationErrors } from "../typed/validate.ts";
 import type { Finding } from "./finding.ts";
 import { memoize } from "./memoize.ts";
-import { nearestName } from "./nearestName.ts";
+import { findNearestName } from "./nearestName.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A schema violation, or a value that a built-in type cannot parse, such as the quantity `1GiB`. */
@@ -120,7 +120,7 @@ export function suggestFieldName({ object, kind }: Snapshot, path: FieldPath): s
   if (last?.kind !== "field" || fields === undefined) return undefined;
   const beside = valueAtPath(object.value, parent, kind.type);
   const free = [...fields.keys()].filter((name) => !isMap(beside) || !beside.has(name));
-  return nearestName(last.name, free);
+  return findNearestName(last.name, free);
 }
 
 /** The intended paths of misspelled fields, so that they are not reported as removed. */

@@ -97,7 +97,7 @@ async function toRelease(chart: ChartEntry, overrides: BuildOverrides | undefine
     operation: "template",
     includeCrds: valueAt(value, "includeCRDs") === true,
     includeHooks: overrides === undefined && valueAt(value, "skipHooks") !== true,
-    // Without a kubeVersion, the cluster's stands in for the default of whichever Helm runs the real build.
+    // Without a kubeVersion, the cluster's is used instead of the default of whichever Helm runs the real build.
     ...(!overrides?.passesCapabilities && { capabilities: { apiVersions, ...(kubeVersion && { kubeVersion }) } }),
   };
 }

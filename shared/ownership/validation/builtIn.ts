@@ -164,6 +164,12 @@ const rules: ReadonlyMap<string, readonly Validator[]> = new Map<string, readonl
     "kube-aggregator.pkg.apis.apiregistration.APIServiceSpec",
     [validatePriority("groupPriorityMinimum", 20_000), validatePriority("versionPriority", 1000)],
   ],
-  ["apimachinery.pkg.apis.meta.ObjectMeta", [validateLabels, validateMetadataKeys]],
+  ["apimachinery.pkg.apis.meta.ObjectMeta", [validateMetadata]],
   ["api.core.Namespace", [validatePodSecurityLabels]],
 ]);
+
+/** The checks of an ObjectMeta, whether an object's own or a template's. */
+export function* validateMetadata(node: Node, metadata: ValueMap): Iterable<InvalidField> {
+  yield* validateLabels(node, metadata);
+  yield* validateMetadataKeys(node, metadata);
+}
