@@ -10,14 +10,14 @@ export const applyAs: Fix = {
   codes: ["who-applies"],
   offer({ snapshot }) {
     const { applier, document } = snapshot;
-    const at = findCommentOffset(document.text);
-    if (applier.decided || at === undefined) return [];
+    const offset = findCommentOffset(document.text);
+    if (applier.decided || offset === undefined) return [];
     const likely = applier.candidates.map(({ manager }) => manager).filter((manager) => /^[!-~]+$/.test(manager));
     return [...new Set([...likely.slice(0, 3), "kubectl"])].map((manager) => ({
       title: fitTextIntoTitle(manager, (name) => `Applied by ${name} (adds a comment to the file)`),
       link: `Applied by ${manager}`,
       declares: true,
-      edits: [insertComment(document.text, at, `field-manager: ${manager}`)],
+      edits: [insertComment(document.text, offset, `field-manager: ${manager}`)],
     }));
   },
 };
@@ -28,26 +28,26 @@ export const recordPartial: Fix = {
   codes: ["removes-field"],
   offer({ snapshot }) {
     const { text } = snapshot.document;
-    const at = findCommentOffset(text);
-    if (at === undefined || snapshot.rendered !== undefined || findConditionalRemovals(snapshot).length === 0) return [];
+    const offset = findCommentOffset(text);
+    if (offset === undefined || snapshot.rendered !== undefined || findConditionalRemovals(snapshot).length === 0) return [];
     return [
       {
         title: "Mark the file as partial (adds a comment)",
         link: "Mark as partial",
         declares: true,
-        edits: [insertComment(text, at, "apply-partial: true")],
+        edits: [insertComment(text, offset, "apply-partial: true")],
       },
       {
         title: "Mark the file as the complete object (adds a comment)",
         declares: true,
-        edits: [insertComment(text, at, "apply-partial: false")],
+        edits: [insertComment(text, offset, "apply-partial: false")],
       },
     ];
   },
 };
 
-function insertComment(text: string, at: number, comment: string): TextEdit {
-  return { range: { start: at, end: at }, newText: `# ${comment}${text.includes("\r\n") ? "\r\n" : "\n"}` };
+function insertComment(text: string, offset: number, comment: string): TextEdit {
+  return { range: { start: offset, end: offset }, newText: `# ${comment}${text.includes("\r\n") ? "\r\n" : "\n"}` };
 }
 
 /** The insertion offset, after a byte order mark and the `---` that starts the document; undefined in JSON, which has no comments. */

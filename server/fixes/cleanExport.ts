@@ -10,14 +10,18 @@ export const cleanExport: Fix = {
   offer({ snapshot, code, path }) {
     const { object, kind } = snapshot;
     const leftovers = findServerSetFields(snapshot);
-    const refused = new Set(dropFields(object, leftovers, kind.type).refused.map((one) => one.path));
-    const gone = leftovers.filter((leftover) => !refused.has(leftover));
-    const resolves = [path, ...gone].map((at) => ({ snapshot, code: at === path ? code : "server-set-field", path: at }));
+    const refused = new Set(dropFields(object, leftovers, kind.type).refused.map((removal) => removal.path));
+    const removable = leftovers.filter((leftover) => !refused.has(leftover));
+    const resolves = [path, ...removable].map((resolvedPath) => ({
+      snapshot,
+      code: resolvedPath === path ? code : "server-set-field",
+      path: resolvedPath,
+    }));
     return {
-      title: `Remove from the file what only the server sets (${formatCount(gone.length, "field")})`,
-      link: `Remove ${formatCount(gone.length, "field")} from file`,
+      title: `Remove from the file what only the server sets (${formatCount(removable.length, "field")})`,
+      link: `Remove ${formatCount(removable.length, "field")} from file`,
       preferred: refused.size === 0,
-      removes: gone.map((leftover) => ({ path: leftover })),
+      removes: removable.map((leftover) => ({ path: leftover })),
       resolves,
     };
   },

@@ -21,18 +21,26 @@ export const dropField: Fix = {
   codes: ["apply-conflict", "takes-over", "replaces-list"],
   offer({ snapshot, path }) {
     const contested = findContestedField(snapshot, path);
-    if (contested === undefined || !canBeLeft(snapshot, contested.conflict)) return [];
+    if (contested === undefined || !canLeaveToOwner(snapshot, contested.conflict)) return [];
     const isFilled = isFilledAnyway(snapshot, path, contested.conflict.managers);
-    const start = isFilled ? undefined : getInitialReplicas(snapshot, contested.conflict);
-    const isReset = start !== undefined && snapshot.applier.decided && snapshot.applier.with === "helm3";
+    const initialReplicas = isFilled ? undefined : getInitialReplicas(snapshot, contested.conflict);
+    const isReset = initialReplicas !== undefined && snapshot.applier.decided && snapshot.applier.with === "helm3";
     const remarks = [
       ...describeResult(snapshot, contested),
-      ...(start === undefined ? [] : [isReset ? `${start} at first` : `${start} in a new cluster`]),
+      ...(initialReplicas === undefined ? [] : [isReset ? `${initialReplicas} at first` : `${initialReplicas} in a new cluster`]),
     ];
     const describe = (name: string): string => `Remove ${name} from the file`;
     const [title, shortTitle] = [fitFieldIntoTitle(path, describe, remarks), fitFieldIntoTitle(path, describe)];
-    const preferred = isFilled || (start !== undefined && !isReset);
-    return { title, shortTitle, remarks, link: "Remove from file", preferred, onlyWhenAsked: start !== undefined, removes: [{ path }] };
+    const preferred = isFilled || (initialReplicas !== undefined && !isReset);
+    return {
+      title,
+      shortTitle,
+      remarks,
+      link: "Remove from file",
+      preferred,
+      isExplicitOnly: initialReplicas !== undefined,
+      removes: [{ path }],
+    };
   },
 };
 
@@ -40,7 +48,7 @@ export const dropField: Fix = {
  * Whether an active manager keeps the field in the live object and the manifest stays valid without it. A client-side apply removes a field
  * it sent before, even if another manager now owns it. Helm 3 cannot avoid that, but an autoscaler restores its replicas.
  */
-export function canBeLeft(snapshot: Snapshot, conflict: FieldConflict): boolean {
+export function canLeaveToOwner(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { applier } = snapshot;
   const isPatch = applier.decided && applier.with !== "server-side";
   if (isPatch && !staysWithout(snapshot, conflict) && !(applier.with === "helm3" && getInitialReplicas(snapshot, conflict) !== undefined))
@@ -52,8 +60,8 @@ export function canBeLeft(snapshot: Snapshot, conflict: FieldConflict): boolean 
 /** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
 function getInitialReplicas(snapshot: Snapshot, { path, managers }: FieldConflict): string | undefined {
   if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
-  const start = findDefaultOfLiveField(snapshot, path);
-  return typeof start === "string" ? undefined : shortenValue(start.value);
+  const initialReplicas = findDefaultOfLiveField(snapshot, path);
+  return typeof initialReplicas === "string" ? undefined : shortenValue(initialReplicas.value);
 }
 
 /** A remark for the title, such as "5 stays". If every apply forces the field, the live value may not be the other manager's. */

@@ -39,14 +39,14 @@ export interface Proposal {
   /** Marks the recommended fix. At most one per finding is preferred. */
   readonly preferred?: boolean;
   /** Preferred on explicit request, but never applied automatically on save. */
-  readonly onlyWhenAsked?: boolean;
+  readonly isExplicitOnly?: boolean;
   /** The fix permanently drops list items that other managers added, so it is listed last. */
   readonly drops?: boolean;
-  /** It keeps a value that the user has just typed, so it comes before the fixes that would undo that. */
+  /** The fix keeps a value that the user has just typed, so it is listed before fixes that would undo the edit. */
   readonly keepsEdit?: boolean;
   /** The snapshot once the command has run. Edits are simulated from the text. */
   readonly afterCommand?: () => Snapshot;
-  /** It declares how or whether the object is applied. The findings that follow describe that apply; the fix does not cause them. */
+  /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */
   readonly declares?: true;
   readonly edits?: readonly TextEdit[];
   /** The fields to remove. The fix is not offered if the text cannot be edited that way. */

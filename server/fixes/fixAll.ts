@@ -17,10 +17,10 @@ interface ChosenFix {
 /** Each trial parses and checks the whole document. */
 const maxTrials = 50;
 
-/** Undefined if nothing can be done. `asked`: the user chose the action, as opposed to saving the file. */
-export function fixAll(targets: readonly FixTarget[], asked: boolean): CombinedFix | undefined {
+/** Combines the preferred fixes that cause no new error; undefined if there are none. `isExplicit` is false for a fix on save. */
+export function fixAll(targets: readonly FixTarget[], isExplicit: boolean): CombinedFix | undefined {
   const chosen = targets.flatMap((target): readonly ChosenFix[] => {
-    const offer = proposeFixes({ ...target, preferredOnly: true }).find(({ onlyWhenAsked }) => asked || onlyWhenAsked !== true);
+    const offer = proposeFixes({ ...target, preferredOnly: true }).find(({ isExplicitOnly }) => isExplicit || isExplicitOnly !== true);
     return offer === undefined || offer.copies !== undefined ? [] : [{ snapshot: target.snapshot, offer }];
   });
   const all = combineIfHarmless(chosen);
@@ -37,18 +37,18 @@ function combineIfHarmless(chosen: readonly ChosenFix[]): CombinedFix | undefine
   return after === undefined || before.some((snapshot, index) => causesNewError(snapshot, after[index] ?? snapshot)) ? undefined : combined;
 }
 
-/** A parent that several removals empty together goes too. Of two fixes that write the same place, the first wins. */
+/** Merges the fixes' edits. A parent that the removals empty together is removed too. If two edits overlap, the first wins. */
 function combine(chosen: readonly ChosenFix[]): CombinedFix {
   const removals = new Map<Snapshot, Removal[]>();
   const resolves: Offer["resolves"][number][] = [];
   for (const { snapshot, offer } of chosen) {
     if (offer.removes === undefined) continue;
-    const all = removals.get(snapshot) ?? [];
-    all.push(...offer.removes);
-    removals.set(snapshot, all);
+    const objectRemovals = removals.get(snapshot) ?? [];
+    objectRemovals.push(...offer.removes);
+    removals.set(snapshot, objectRemovals);
     resolves.push(...offer.resolves);
   }
-  const edits = [...removals].flatMap(([{ object, kind }, all]) => drop(object, all, kind.type).edits);
+  const edits = [...removals].flatMap(([{ object, kind }, objectRemovals]) => drop(object, objectRemovals, kind.type).edits);
   for (const { offer } of chosen) {
     if (offer.removes !== undefined || offer.edits.some(({ range }) => edits.some((other) => touches(other.range, range)))) continue;
     edits.push(...offer.edits);

@@ -34,30 +34,30 @@ export const force: Fix = {
     // A first-apply finding refers to the whole object, so use its first conflict.
     const conflict =
       code === "first-apply" ? predict(assumeNoManagedFields(snapshot)).conflicts[0] : findContestedField(snapshot, path)?.conflict;
-    const forcing = applier.decided ? getForceMethod(applier.manager) : undefined;
-    if (conflict === undefined || forcing === undefined || isAutoscaled(conflict)) return [];
-    const affected = [snapshot, ...((["kubectl", "helm"].includes(forcing.by) && conflicting?.()) || [])];
-    const succeeds = affected.every((one) => getOutcome(withForce(one)).verdict !== "refused");
+    const forceMethod = applier.decided ? getForceMethod(applier.manager) : undefined;
+    if (conflict === undefined || forceMethod === undefined || isAutoscaled(conflict)) return [];
+    const affected = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.by) && conflicting?.()) || [])];
+    const succeeds = affected.every((candidate) => getOutcome(withForce(candidate)).verdict !== "refused");
     const common = { keepsEdit: wasJustChanged(snapshot, conflict.path), afterCommand: () => withForce(snapshot) };
-    if (forcing.by !== "kubectl") {
+    if (forceMethod.by !== "kubectl") {
       const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
-      const skips = forcing.by === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [skipCrds] : [];
-      if (!succeeds) return skips;
+      const skipOffers = forceMethod.by === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [skipCrds] : [];
+      if (!succeeds) return skipOffers;
       return [
-        ...skips,
-        { ...common, title: titles[forcing.by], copies: `${forcing.text}\n`, drops: predict(snapshot).conflicts.some(dropsItems) },
+        ...skipOffers,
+        { ...common, title: titles[forceMethod.by], copies: `${forceMethod.text}\n`, drops: predict(snapshot).conflicts.some(dropsItems) },
       ];
     }
     const saved = succeeds ? file?.() : undefined;
-    const copied = saved && offerForcedApply(saved);
-    if (saved === undefined || copied === undefined) return offerFormerManager(snapshot, conflict);
-    const [noun, copies] = copied;
+    const forcedApply = saved && offerForcedApply(saved);
+    if (saved === undefined || forcedApply === undefined) return offerFormerManager(snapshot, conflict);
+    const [noun, copies] = forcedApply;
     const conflicts = listConflicts(saved);
-    const more = conflicts.length - 1;
+    const otherConflictCount = conflicts.length - 1;
     const drops = conflicts.some(dropsItems);
-    const titled = (what: string): string =>
-      `Copy ${noun} to force-apply ${what}${more === 0 ? "" : ` and ${formatCount(more, "more field")}`}`;
-    return [...offerFormerManager(snapshot, conflict), { ...common, title: fitFieldIntoTitle(conflict.path, titled), copies, drops }];
+    const composeTitle = (fieldName: string): string =>
+      `Copy ${noun} to force-apply ${fieldName}${otherConflictCount === 0 ? "" : ` and ${formatCount(otherConflictCount, "more field")}`}`;
+    return [...offerFormerManager(snapshot, conflict), { ...common, title: fitFieldIntoTitle(conflict.path, composeTitle), copies, drops }];
   },
 };
 
@@ -81,10 +81,10 @@ function offerFormerManager(snapshot: Snapshot, { path, managers }: FieldConflic
   const isRelease = owner?.operation === "Apply" && findKnownManager(owner)?.kind === "release";
   if (!isRelease || managers.length > 1 || !applier.decided || live.state !== "live") return [];
   if (live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry))) return [];
-  const again: Snapshot = { ...snapshot, applier: { ...applier, manager: owner.manager } };
-  if (findContestedField(again, path) !== undefined || !sendsCompleteObject(again)) return [];
+  const asFormerManager: Snapshot = { ...snapshot, applier: { ...applier, manager: owner.manager } };
+  if (findContestedField(asFormerManager, path) !== undefined || !sendsCompleteObject(asFormerManager)) return [];
   const title = fitTextIntoTitle(owner.manager, (name) => `Copy --field-manager=${name}, the name used before`);
-  return [{ title, preferred: true, copies: `--field-manager=${owner.manager}\n`, afterCommand: () => again }];
+  return [{ title, preferred: true, copies: `--field-manager=${owner.manager}\n`, afterCommand: () => asFormerManager }];
 }
 
 function listConflicts({ objects }: SavedFile): readonly FieldConflict[] {
@@ -96,7 +96,8 @@ function offerForcedApply(file: SavedFile): readonly [noun: "command" | "flag", 
   const [first] = file.objects;
   if (first === undefined || !first.applier.decided) return undefined;
   const { manager } = first.applier;
-  if (!file.objects.every((snapshot) => isWhole(snapshot, manager)) || listConflicts(file).some(isAutoscaled)) return undefined;
+  if (!file.objects.every((snapshot) => isCompleteKubectlApply(snapshot, manager)) || listConflicts(file).some(isAutoscaled))
+    return undefined;
   if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return ["flag", "--force-conflicts\n"];
   const target = toFileTarget(file.objects);
   const copies = target && applyCommand(target, { manager, force: true, source: file.source });
@@ -104,7 +105,7 @@ function offerForcedApply(file: SavedFile): readonly [noun: "command" | "flag", 
 }
 
 /** Whether kubectl applies the file as this manager, and the file contains everything the manager applies to the object. */
-function isWhole(snapshot: Snapshot, manager: string): boolean {
+function isCompleteKubectlApply(snapshot: Snapshot, manager: string): boolean {
   const { applier, live, object, duplicates } = snapshot;
   if (!applier.decided || applier.manager !== manager || applier.with !== "server-side" || duplicates !== undefined) return false;
   // Rendered chart output is applied by Helm.
@@ -114,8 +115,8 @@ function isWhole(snapshot: Snapshot, manager: string): boolean {
 
 /** Whether the apply would succeed apart from conflicts, without removing fields that the same manager applied before. */
 function sendsCompleteObject(snapshot: Snapshot): boolean {
-  const isJudged = !["refused", "undecided"].includes(predict(snapshot).verdict);
-  return isJudged && !isPartial(snapshot) && findDroppedFields(snapshot).removed.length === 0;
+  const isPredictable = !["refused", "undecided"].includes(predict(snapshot).verdict);
+  return isPredictable && !isPartial(snapshot) && findDroppedFields(snapshot).removed.length === 0;
 }
 
 function isAutoscaled({ managers }: FieldConflict): boolean {
@@ -124,8 +125,8 @@ function isAutoscaled({ managers }: FieldConflict): boolean {
 
 /** Whether forcing would drop list items or map keys that other managers added and will not restore. */
 function dropsItems({ live, sent, managers }: FieldConflict): boolean {
-  const isKept = managers.every((owner) => findKnownManager(owner)?.returns === "yes");
-  return !isKept && (compareParts(live, sent)?.lacks.length ?? 0) > 0;
+  const willBeRestored = managers.every((owner) => findKnownManager(owner)?.returns === "yes");
+  return !willBeRestored && (compareParts(live, sent)?.lacks.length ?? 0) > 0;
 }
 
 /** For a chart's CRDs that were installed with kubectl: makes Helm skip them. */

@@ -16,19 +16,19 @@ export const keepField: Fix = {
   offer(target) {
     const { snapshot, path, preferredOnly } = target;
     const fields = preferredOnly || snapshot.object.kind === "Secret" ? [] : listMissingFields(target);
-    const writings = fields.map(({ path: at, live }) => ({ path: at, value: live }));
-    const edits = writings.length === 0 ? undefined : writeValues(snapshot.object, writings, snapshot.kind.type);
+    const writes = fields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
+    const edits = writes.length === 0 ? undefined : writeValues(snapshot.object, writes, snapshot.kind.type);
     if (edits === undefined) return [];
     return { title: composeAdditionTitle(fields, path), link: "Add to file", edits };
   },
 };
 
-/** "Add replicas: 5 to the file" */
+/** Builds a title such as "Add replicas: 5 to the file". */
 export function composeAdditionTitle(fields: readonly MissingField[], path: FieldPath): string {
-  const [{ path: at, live } = { path, live: null }] = fields;
+  const [{ path: missingPath, live } = { path, live: null }] = fields;
   if (fields.length > 1) return `Add ${formatCount(fields.length, "field")} to the file`;
   const value = isList(live) || isMap(live) ? "" : `: ${shortenValue(live, 20)}`;
-  return fitFieldIntoTitle(at, (name) => `Add ${name}${value} to the file`);
+  return fitFieldIntoTitle(missingPath, (name) => `Add ${name}${value} to the file`);
 }
 
 interface MissingField {
@@ -39,18 +39,18 @@ interface MissingField {
 /** All missing fields that the finding covers. */
 function listMissingFields({ snapshot, code, path }: FixTarget): readonly MissingField[] {
   if (code === "ignored-field")
-    return findMissingIgnoredFields(snapshot).filter((one) => one.whole === undefined && equalPaths(one.path, path));
+    return findMissingIgnoredFields(snapshot).filter((missing) => missing.whole === undefined && equalPaths(missing.path, path));
   const leftovers = findLeftovers(snapshot);
-  const own = leftovers.find((one) => equalPaths(one.path, path));
+  const leftover = leftovers.find((missing) => equalPaths(missing.path, path));
   const { removed, kept, copied } = findDroppedExceptMoved(snapshot);
   // The server copies the value back from the field's older name, serviceAccount: only another value changes it.
-  if (code === "keeps-field" && copied.some((one) => equalPaths(one.path, path)))
+  if (code === "keeps-field" && copied.some((missing) => equalPaths(missing.path, path)))
     return [{ path: [...path.slice(0, -1), field("serviceAccountName")], live: "default" }];
-  const all: readonly MissingField[] =
+  const candidates: readonly MissingField[] =
     code === "left-behind"
-      ? leftovers.filter(({ clientSide }) => clientSide === own?.clientSide)
+      ? leftovers.filter(({ clientSide }) => clientSide === leftover?.clientSide)
       : code === "removes-field"
         ? removed
         : kept;
-  return groupByAncestor(snapshot, all).find((group) => group.some((one) => equalPaths(one.path, path))) ?? [];
+  return groupByAncestor(snapshot, candidates).find((group) => group.some((missing) => equalPaths(missing.path, path))) ?? [];
 }

@@ -16,12 +16,13 @@ export const keepHandEdit: Fix = {
     const edit = edits.find((candidate) => equalPaths(candidate.path, path));
     // A Secret's live values are masked.
     if (edit === undefined || object.kind === "Secret") return [];
-    const alike = edits.filter(({ sent, goes }) => sent === undefined && goes === edit.goes);
-    const group = edit.sent === undefined ? (groupByAncestor(snapshot, alike).find((one) => one.includes(edit)) ?? [edit]) : [edit];
-    const writings = group.map((one) => ({ path: one.path, value: one.live }));
-    const written = writeValues(object, writings, kind.type);
-    if (written === undefined) return [];
-    if (edit.sent === undefined) return { title: composeAdditionTitle(group, path), link: "Add to file", edits: written };
-    return { title: composeLiveValueTitle(path, edit.live, edit.sent), link: composeLiveValueLink(edit.live, edit.sent), edits: written };
+    const sameOutcome = edits.filter(({ sent, goes }) => sent === undefined && goes === edit.goes);
+    const group =
+      edit.sent === undefined ? (groupByAncestor(snapshot, sameOutcome).find((members) => members.includes(edit)) ?? [edit]) : [edit];
+    const writes = group.map((member) => ({ path: member.path, value: member.live }));
+    const textEdits = writeValues(object, writes, kind.type);
+    if (textEdits === undefined) return [];
+    if (edit.sent === undefined) return { title: composeAdditionTitle(group, path), link: "Add to file", edits: textEdits };
+    return { title: composeLiveValueTitle(path, edit.live, edit.sent), link: composeLiveValueLink(edit.live, edit.sent), edits: textEdits };
   },
 };

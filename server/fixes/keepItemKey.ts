@@ -15,13 +15,13 @@ export const keepItemKey: Fix = {
   codes: ["moved-item", "partial-key"],
   offer(target) {
     const { snapshot, code, preferredOnly } = target;
-    const other = preferredOnly ? undefined : findLiveItem(target);
+    const liveItem = preferredOnly ? undefined : findLiveItem(target);
     // Do not create a duplicate item.
-    if (other === undefined || valueAtPath(snapshot.object.value, other, snapshot.kind.type) !== undefined) return [];
-    const writings = listKeyWrites(target, other);
-    const edits = writings.length === 0 ? undefined : writeValues(snapshot.object, writings, snapshot.kind.type);
+    if (liveItem === undefined || valueAtPath(snapshot.object.value, liveItem, snapshot.kind.type) !== undefined) return [];
+    const writes = listKeyWrites(target, liveItem);
+    const edits = writes.length === 0 ? undefined : writeValues(snapshot.object, writes, snapshot.kind.type);
     if (edits === undefined) return [];
-    const keys = formatList(writings.map(({ path: at, value }) => `${nameOf(at.at(-1))}: ${shortenValue(value, 30)}`));
+    const keys = formatList(writes.map(({ path: keyPath, value }) => `${getFieldName(keyPath.at(-1))}: ${shortenValue(value, 30)}`));
     return code === "moved-item"
       ? {
           title: fitTextIntoTitle(keys, (text) => `Use the live ${text}`),
@@ -38,22 +38,27 @@ export const keepItemKey: Fix = {
 
 function findLiveItem({ snapshot, code, path }: FixTarget): FieldPath | undefined {
   if (code === "moved-item") return findMovedItems(snapshot).find(({ to }) => equalPaths(to, path))?.from;
-  const partial = findPartialKeys(snapshot).find((one) => one.live && equalPaths(one.path, path));
+  const partial = findPartialKeys(snapshot).find((candidate) => candidate.live && equalPaths(candidate.path, path));
   return partial && [...path.slice(0, -1), partial.other];
 }
 
-/** Only keys that differ; a key that the live item lacks cannot be written. */
-function listKeyWrites({ snapshot, path }: FixTarget, other: FieldPath): readonly ValueWrite[] {
-  const [own, old] = [path.at(-1), other.at(-1)];
-  if (own?.kind !== "key" || old?.kind !== "key" || own.keys.some(({ name }) => !old.keys.some((key) => key.name === name))) return [];
+/** Lists the writes for the merge keys that differ. Empty if the file's item has a key that the live item lacks. */
+function listKeyWrites({ snapshot, path }: FixTarget, liveItem: FieldPath): readonly ValueWrite[] {
+  const [fileElement, liveElement] = [path.at(-1), liveItem.at(-1)];
+  if (
+    fileElement?.kind !== "key" ||
+    liveElement?.kind !== "key" ||
+    fileElement.keys.some(({ name }) => !liveElement.keys.some((key) => key.name === name))
+  )
+    return [];
   const item = valueAtPath(snapshot.object.value, path, snapshot.kind.type);
-  return old.keys.flatMap(({ name, value }) => {
-    const before = own.keys.find((key) => key.name === name)?.value ?? valueAt(item, name);
+  return liveElement.keys.flatMap(({ name, value }) => {
+    const before = fileElement.keys.find((key) => key.name === name)?.value ?? valueAt(item, name);
     if (before !== undefined && equalValues(before, value)) return [];
-    return [{ path: [...path, field(name)], value, readAt: [...other, field(name)] }];
+    return [{ path: [...path, field(name)], value, readAt: [...liveItem, field(name)] }];
   });
 }
 
-function nameOf(element: PathElement | undefined): string {
+function getFieldName(element: PathElement | undefined): string {
   return element?.kind === "field" ? element.name : "";
 }

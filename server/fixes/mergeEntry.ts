@@ -29,8 +29,8 @@ export const transferRecord: Fix = {
     const live = preferredOnly ? undefined : toLiveTarget(snapshot);
     if (live === undefined || !snapshot.applier.decided) return [];
     const { managedFields: before } = live.live;
-    const records = listFormerEntries(target);
-    const after = records.reduce((all, record) => mergeEntries(snapshot, all, record) ?? all, before);
+    const formerEntries = listFormerEntries(target);
+    const after = formerEntries.reduce((entries, entry) => mergeEntries(snapshot, entries, entry) ?? entries, before);
     const version = stringAt(live.live.object, "metadata", "resourceVersion");
     if (after === before || version === undefined) return [];
     const copies = composePatchCommand(live, [
@@ -40,14 +40,14 @@ export const transferRecord: Fix = {
     ]);
     if (copies === undefined) return [];
     const merged = replaceLiveObject(snapshot, { managedFields: after });
-    return { title: composeTitle(records, findDroppedExceptMoved(merged).removed.length), copies, afterCommand: () => merged };
+    return { title: composeTitle(formerEntries, findDroppedExceptMoved(merged).removed.length), copies, afterCommand: () => merged };
   },
 };
 
-function composeTitle(records: readonly ManagedFieldsEntry[], removed: number): string {
+function composeTitle(formerEntries: readonly ManagedFieldsEntry[], removed: number): string {
   const title = "Copy command to merge the old entry";
   if (removed > 0) return `${title} (will remove ${formatCount(removed, "field")})`;
-  const names = formatList([...new Set(records.map(({ manager }) => manager))]);
+  const names = formatList([...new Set(formerEntries.map(({ manager }) => manager))]);
   return fitTextIntoTitle(names, (text) => `${title} of ${text}`);
 }
 
@@ -59,17 +59,17 @@ function listFormerEntries({ snapshot, code, path }: FixTarget): readonly Manage
   }
   if (code === "keeps-field") {
     const { live } = snapshot;
-    return live.state === "live" ? live.live.managedFields.filter((record) => isAnonymous(record) && has(record.fields, path)) : [];
+    return live.state === "live" ? live.live.managedFields.filter((entry) => isAnonymous(entry) && has(entry.fields, path)) : [];
   }
   const managers = findContestedField(snapshot, path)?.conflict.managers ?? [];
   return managers.filter(
-    (record) =>
-      isAnonymous(record) || isOwnButNotApply(snapshot, record) || (record.operation === "Update" && has(record.fields, lastAppliedPath)),
+    (entry) =>
+      isAnonymous(entry) || isOwnButNotApply(snapshot, entry) || (entry.operation === "Update" && has(entry.fields, lastAppliedPath)),
   );
 }
 
-function isAnonymous(record: ManagedFieldsEntry): boolean {
-  return findKnownManager(record)?.kind === "nobody";
+function isAnonymous(entry: ManagedFieldsEntry): boolean {
+  return findKnownManager(entry)?.kind === "nobody";
 }
 
 /** The managedFields after merging `from` into the applier's entry; undefined if they cannot be merged. */
@@ -79,13 +79,13 @@ function mergeEntries(
   from: ManagedFieldsEntry,
 ): readonly ManagedFieldsEntry[] | undefined {
   if (!applier.decided || applier.with !== "server-side" || from.subresource !== "" || isApplyOf(applier.manager, from)) return undefined;
-  const own = managedFields.find((entry) => isApplyOf(applier.manager, entry));
+  const ownEntry = managedFields.find((entry) => isApplyOf(applier.manager, entry));
   // If the applier has no entry yet, its first apply must be forced instead.
-  if (isAnonymous(from)) return own && managedFields.filter((entry) => entry !== from);
+  if (isAnonymous(from)) return ownEntry && managedFields.filter((entry) => entry !== from);
   // Entries of different API versions cannot be merged, because the same path may mean a different field.
-  if ((own?.apiVersion ?? object.apiVersion) !== from.apiVersion || !managedFields.includes(from)) return undefined;
-  const { time } = own ?? from;
-  const fields = own === undefined ? from.fields : union(own.fields, from.fields);
+  if ((ownEntry?.apiVersion ?? object.apiVersion) !== from.apiVersion || !managedFields.includes(from)) return undefined;
+  const { time } = ownEntry ?? from;
+  const fields = ownEntry === undefined ? from.fields : union(ownEntry.fields, from.fields);
   const merged: ManagedFieldsEntry = { ...from, manager: applier.manager, operation: "Apply", time, fields };
-  return [...managedFields.filter((entry) => entry !== own && entry !== from), merged];
+  return [...managedFields.filter((entry) => entry !== ownEntry && entry !== from), merged];
 }

@@ -15,16 +15,16 @@ export const removeDuplicate: Fix = {
   id: "remove-duplicate",
   codes: ["duplicate-item", "yaml-duplicate-key"],
   offer({ snapshot, code, path, ordinal }) {
-    const places = locate(snapshot.object, path, snapshot.kind.type);
-    const [before, own] = [places[ordinal - 1], places[ordinal]];
+    const locations = locate(snapshot.object, path, snapshot.kind.type);
+    const [previous, current] = [locations[ordinal - 1], locations[ordinal]];
     const element = path.at(-1);
-    if (element === undefined || own === undefined) return [];
+    if (element === undefined || current === undefined) return [];
     const earlier = [{ path, nth: ordinal - 1 }];
     const removes = [{ path, nth: ordinal }];
     if (code === "yaml-duplicate-key") {
       // If the parent map is itself duplicated, the edit would remove the key from the other copy.
-      const around = locate(snapshot.object, path.slice(0, -1), snapshot.kind.type);
-      if (own.effective || around.length > 1) return [];
+      const parents = locate(snapshot.object, path.slice(0, -1), snapshot.kind.type);
+      if (current.effective || parents.length > 1) return [];
       return {
         title: fitFieldIntoTitle(path, (field) => `Remove ${field} from the file`, ["this one is not sent"]),
         link: "Remove from file",
@@ -32,16 +32,16 @@ export const removeDuplicate: Fix = {
         removes,
       };
     }
-    if (before === undefined) return [];
+    if (previous === undefined) return [];
     const title = (which: string): string => fitFieldIntoTitle([element], (item) => `Remove ${which} ${item} from the file`);
-    const textOf = ({ value }: FieldLocation): string => snapshot.object.source.text.slice(value.start, value.end);
-    if (places.every((place) => textOf(place) === textOf(own)))
+    const getText = ({ value }: FieldLocation): string => snapshot.object.source.text.slice(value.start, value.end);
+    if (locations.every((location) => getText(location) === getText(current)))
       return { title: title("this second"), link: "Remove from file", preferred: true, removes };
     return [
       {
         title: title("the earlier"),
         link: "Remove the earlier one",
-        preferred: isHiddenVariable(snapshot, path),
+        preferred: isShadowedVariable(snapshot, path),
         removes: earlier,
       },
       { title: title("this"), link: "Remove this one", removes },
@@ -53,12 +53,12 @@ export const removeDuplicate: Fix = {
  * Whether this is a container environment variable of which only the last value matters, because no other variable references an earlier
  * one.
  */
-function isHiddenVariable({ object, kind }: Snapshot, path: FieldPath): boolean {
+function isShadowedVariable({ object, kind }: Snapshot, path: FieldPath): boolean {
   const [containers, , env, item] = path.slice(-4);
   if (containers?.kind !== "field" || !/^(?:initC|c)ontainers$/.test(containers.name)) return false;
   if (env?.kind !== "field" || env.name !== "env" || item?.kind !== "key") return false;
-  const used = item.keys.map(({ value }) => `$(${value})`);
+  const references = item.keys.map(({ value }) => `$(${value})`);
   const list = valueAtPath(object.value, path.slice(0, -1), kind.type);
   const texts = isList(list) ? list.map((variable: Value) => (isMap(variable) ? String(variable.get("value")) : "")) : [];
-  return !texts.some((text) => used.some((reference) => text.includes(reference)));
+  return !texts.some((text) => references.some((reference) => text.includes(reference)));
 }

@@ -28,9 +28,9 @@ export const removeLive: Fix = {
     if (live === undefined || copies === undefined) return [];
     const afterCommand = (): Snapshot =>
       replaceLiveObject(snapshot, { object: withoutFields(live.live.object, paths, snapshot.kind.type) });
-    const titled = (what: string): string => `Copy command to remove ${what} from the cluster`;
+    const composeTitle = (subject: string): string => `Copy command to remove ${subject} from the cluster`;
     return {
-      title: paths.length === 1 ? fitFieldIntoTitle(path, titled) : titled(formatCount(paths.length, "field")),
+      title: paths.length === 1 ? fitFieldIntoTitle(path, composeTitle) : composeTitle(formatCount(paths.length, "field")),
       copies,
       afterCommand,
     };
@@ -39,13 +39,15 @@ export const removeLive: Fix = {
 
 /** The fields of the finding that stay in the live object whatever is applied. */
 function listRemainingFields({ snapshot, code, path }: FixTarget): readonly FieldPath[] {
-  const all =
+  const remaining =
     code === "left-behind"
       ? findLeftovers(snapshot).filter(({ clientSide }) => !clientSide)
       : findManualEdits(snapshot).filter(({ sent, goes }) => sent === undefined && !goes);
-  const own = all.find((one) => equalPaths(one.path, path));
+  const reported = remaining.find((field) => equalPaths(field.path, path));
   return (
-    (own && groupByAncestor<{ readonly path: FieldPath }>(snapshot, all).find((group) => group.includes(own)))?.map((one) => one.path) ?? []
+    (reported && groupByAncestor<{ readonly path: FieldPath }>(snapshot, remaining).find((group) => group.includes(reported)))?.map(
+      (field) => field.path,
+    ) ?? []
   );
 }
 
@@ -54,16 +56,16 @@ function listRemainingFields({ snapshot, code, path }: FixTarget): readonly Fiel
  * unchanged. Secret values are never included; for a Secret it tests that the whole object is unchanged.
  */
 function buildRemovalPatch({ object, kind }: Snapshot, live: LiveObject, paths: readonly FieldPath[]): readonly Value[] | undefined {
-  const places = paths.map((path) => locateLiveField(live.object, path, kind.type));
-  if (places.length === 0 || !places.every((place) => place !== undefined)) return undefined;
+  const liveFields = paths.map((path) => locateLiveField(live.object, path, kind.type));
+  if (liveFields.length === 0 || !liveFields.every((liveField) => liveField !== undefined)) return undefined;
   const version = stringAt(live.object, "metadata", "resourceVersion");
   if (version === undefined) return undefined;
   const tests =
     object.kind === "Secret"
       ? [createPatchOperation("test", ["metadata", "resourceVersion"], version)]
-      : places.flatMap(({ tests: keys, steps, value }) => [...keys, createPatchOperation("test", steps, value)]);
+      : liveFields.flatMap(({ tests: keys, steps, value }) => [...keys, createPatchOperation("test", steps, value)]);
   // Remove list items back to front, so that the remaining indexes stay valid.
-  const removals = [...places].sort((a, b) => compareSteps(b.steps, a.steps)).map(({ steps }) => createPatchOperation("remove", steps));
+  const removals = [...liveFields].sort((a, b) => compareSteps(b.steps, a.steps)).map(({ steps }) => createPatchOperation("remove", steps));
   return [...tests, ...removals];
 }
 
@@ -83,9 +85,9 @@ function locateLiveField(root: Value, path: FieldPath, type: Snapshot["kind"]["t
       steps.push(element.name);
       continue;
     }
-    const at = path.slice(0, depth);
-    const list = valueAtPath(root, at, type);
-    const index = isList(list) ? indexIn(list, element, typeAtPath(type, at)) : -1;
+    const listPath = path.slice(0, depth);
+    const list = valueAtPath(root, listPath, type);
+    const index = isList(list) ? findItemIndex(list, element, typeAtPath(type, listPath)) : -1;
     if (index < 0 || !isList(list)) return undefined;
     steps.push(index);
     if (element.kind !== "key" || depth === path.length - 1) continue;
@@ -98,7 +100,7 @@ function locateLiveField(root: Value, path: FieldPath, type: Snapshot["kind"]["t
   return value === undefined ? undefined : { steps, value, tests };
 }
 
-function indexIn(list: readonly Value[], element: FieldPath[number], type: Snapshot["kind"]["type"] | undefined): number {
+function findItemIndex(list: readonly Value[], element: FieldPath[number], type: Snapshot["kind"]["type"] | undefined): number {
   if (element.kind === "index") return element.index < list.length ? Number(element.index) : -1;
   if (element.kind === "value") return list.findIndex((item) => equalValues(item, element.value));
   const listType = type && resolve(type)?.list;
@@ -110,10 +112,10 @@ function indexIn(list: readonly Value[], element: FieldPath[number], type: Snaps
 
 /** Orders JSON pointer paths, comparing list indexes numerically. */
 function compareSteps(a: LiveField["steps"], b: LiveField["steps"]): number {
-  for (let at = 0; at < Math.min(a.length, b.length); at++) {
-    const [one, other] = [a[at], b[at]];
-    if (typeof one === "number" && typeof other === "number" && one !== other) return one - other;
-    if (one !== other) return String(one) < String(other) ? -1 : 1;
+  for (let index = 0; index < Math.min(a.length, b.length); index++) {
+    const [left, right] = [a[index], b[index]];
+    if (typeof left === "number" && typeof right === "number" && left !== right) return left - right;
+    if (left !== right) return String(left) < String(right) ? -1 : 1;
   }
   return a.length - b.length;
 }

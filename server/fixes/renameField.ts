@@ -16,25 +16,25 @@ export const renameField: Fix = {
   offer(target) {
     const { snapshot, path, ordinal } = target;
     const { object, kind } = snapshot;
-    const meant = suggestFieldName(snapshot, path);
-    const key = locate(object, path, kind.type).find((place) => place.ordinal === ordinal)?.key;
-    if (meant === undefined || key === undefined) return [];
+    const suggestion = suggestFieldName(snapshot, path);
+    const key = locate(object, path, kind.type).find((location) => location.ordinal === ordinal)?.key;
+    if (suggestion === undefined || key === undefined) return [];
     const [quote = ""] = /^["']?/.exec(object.source.text.slice(key.start, key.end)) ?? [];
-    const edits = [{ range: key, newText: `${quote}${meant}${quote}` }];
+    const edits = [{ range: key, newText: `${quote}${suggestion}${quote}` }];
     const isUsedElsewhere = usesAt(object, key.start, path, kind.type).length > 0;
-    const preferred = kind.schemaSource === "server" && !isUsedElsewhere && fits(target, meant);
+    const preferred = kind.schemaSource === "server" && !isUsedElsewhere && isValidAs(target, suggestion);
     return {
-      title: fitTextIntoTitle(meant, (name) => `Rename it to ${name} in the file`),
-      link: `Rename to ${meant}`,
+      title: fitTextIntoTitle(suggestion, (name) => `Rename it to ${name} in the file`),
+      link: `Rename to ${suggestion}`,
       preferred,
-      onlyWhenAsked: true,
+      isExplicitOnly: true,
       edits,
     };
   },
 };
 
-function fits({ snapshot: { object, kind }, path }: FixTarget, meant: string): boolean {
-  const type = typeAtPath(kind.type, [...path.slice(0, -1), field(meant)]);
+function isValidAs({ snapshot: { object, kind }, path }: FixTarget, suggestion: string): boolean {
+  const type = typeAtPath(kind.type, [...path.slice(0, -1), field(suggestion)]);
   const value = valueAtPath(object.value, path, kind.type);
   return type !== undefined && value !== undefined && validate(value, type, { allowDuplicates: false }).length === 0;
 }

@@ -12,16 +12,16 @@ export const maxTitle = 60;
  * in parentheses; the first ones are included only if all fit.
  */
 export function fitFieldIntoTitle(path: FieldPath, title: (name: string) => string, remarks: readonly string[] = []): string {
-  const whole = title(nameOf(path));
-  const remarked = remarks.map((_, from) => `${whole} (${remarks.slice(from).join("; ")})`).find(({ length }) => length <= maxTitle);
-  if (remarked !== undefined) return remarked;
-  const room = maxTitle - title("").length;
-  const names = path.flatMap((step, from) => (from === 0 || step.kind === "field" ? [nameOf(path.slice(from))] : []));
-  return title(names.find((name) => name.length <= room) ?? truncate(nameOf(path.slice(-1)), room));
+  const fullTitle = title(formatFieldName(path));
+  const withRemarks = remarks.map((_, from) => `${fullTitle} (${remarks.slice(from).join("; ")})`).find(({ length }) => length <= maxTitle);
+  if (withRemarks !== undefined) return withRemarks;
+  const available = maxTitle - title("").length;
+  const names = path.flatMap((step, from) => (from === 0 || step.kind === "field" ? [formatFieldName(path.slice(from))] : []));
+  return title(names.find((name) => name.length <= available) ?? truncate(formatFieldName(path.slice(-1)), available));
 }
 
 /** A list item is named by its bare key: `LOG_LEVEL`, not `[LOG_LEVEL]`. */
-function nameOf(path: FieldPath): string {
+function formatFieldName(path: FieldPath): string {
   return shortenPath(path).replace(/^\[(.*?)\]/, "$1");
 }
 
@@ -32,11 +32,11 @@ export function fitTextIntoTitle(text: string, title: (text: string) => string):
 
 /** Builds a title with a value. A long string is cut to the part that differs from the other value: "…:1.5.0". */
 export function fitValueIntoTitle(value: Value, other: Value | undefined, title: (value: string) => string): string {
-  const room = maxTitle - title("").length;
+  const available = maxTitle - title("").length;
   // Two characters are for the quotes or ellipses.
-  return title(truncate(other === undefined ? shortenValue(value, room) : shortenPair(value, other, room - 2)[0], room));
+  return title(truncate(other === undefined ? shortenValue(value, available) : shortenPair(value, other, available - 2)[0], available));
 }
 
-function truncate(text: string, room: number): string {
-  return text.length <= room ? text : `${text.slice(0, room - 1)}…`;
+function truncate(text: string, available: number): string {
+  return text.length <= available ? text : `${text.slice(0, available - 1)}…`;
 }

@@ -14,10 +14,14 @@ export const useLiveOrder: Fix = {
   offer({ snapshot, path, preferredOnly }) {
     const { object, kind, live } = snapshot;
     if (preferredOnly || live.state !== "live") return [];
-    const own = itemsAt(snapshot, object.value, path);
-    const places = new Map(itemsAt(snapshot, live.live.object, path).map(({ element }, place) => [printElement(element), place]));
-    const sorted = own.map((item) => ({ ...item, place: places.get(printElement(item.element)) ?? -1 })).sort((a, b) => a.place - b.place);
-    if (sorted.some(({ place }) => place < 0)) return [];
+    const fileItems = itemsAt(snapshot, object.value, path);
+    const liveIndexes = new Map(
+      itemsAt(snapshot, live.live.object, path).map(({ element }, liveIndex) => [printElement(element), liveIndex]),
+    );
+    const sorted = fileItems
+      .map((item) => ({ ...item, liveIndex: liveIndexes.get(printElement(item.element)) ?? -1 }))
+      .sort((a, b) => a.liveIndex - b.liveIndex);
+    if (sorted.some(({ liveIndex }) => liveIndex < 0)) return [];
     const edits = writeValues(object, [{ path, value: sorted.map(({ value }) => value) }], kind.type);
     if (edits === undefined || edits.length === 0) return [];
     return { title: fitFieldIntoTitle(path, (name) => `Use the live order of ${name}`), link: "Change the order", edits };

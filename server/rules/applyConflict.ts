@@ -47,30 +47,34 @@ function describe(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
   };
 }
 
-/** "the autoscaler sets replicas (live 5, file 3)" */
+/** Describes a conflict, such as "the autoscaler sets replicas (live 5, file 3)". */
 function describeConflict(snapshot: Snapshot, conflict: FieldConflict): string {
   const { path, managers, live, sent } = conflict;
-  const [name, who] = [shortenPath(path), nameOwners(snapshot, managers)];
-  if (isFilledAnyway(snapshot, path, managers)) return `${who} fills in ${name}`;
-  if (live === undefined && isZero(sent)) return `${who} set ${name} too, but ${shortenValue(sent)} is stored as nothing and looks changed`;
+  const [name, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
+  if (isFilledAnyway(snapshot, path, managers)) return `${ownerNames} fills in ${name}`;
+  if (live === undefined && isZero(sent))
+    return `${ownerNames} set ${name} too, but ${shortenValue(sent)} is stored as nothing and looks changed`;
   const parts = compareParts(live, sent);
-  const same = explainEquivalence(snapshot, conflict)?.detail;
-  if (same !== undefined) return parts === undefined ? same : `${same}, and ${who} set it`;
+  const equivalence = explainEquivalence(snapshot, conflict)?.detail;
+  if (equivalence !== undefined) return parts === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
   if (parts === undefined) {
     const values = formatLiveAndFile(live, sent);
     if (managers.every(({ manager }) => manager === beforeFirstApply)) return `no field manager is recorded for ${name} (${values})`;
-    return isEdit(managers)
-      ? `${name} was changed in the cluster with ${who} (${values})`
-      : `${who} ${chooseSetVerb(managers)} ${name} (${values})`;
+    return isManualEdit(managers)
+      ? `${name} was changed in the cluster with ${ownerNames} (${values})`
+      : `${ownerNames} ${chooseSetVerb(managers)} ${name} (${values})`;
   }
   const { lacks, adds, differs } = parts;
   const changed = [
     ...(adds.length > 0 ? [`adds ${describeParts(parts, adds)}`] : []),
     ...(differs.length > 0 ? [`changes ${describeParts(parts, differs)}`] : []),
   ];
-  const set = lacks.length === 0 ? `${who} set ${name} as a whole` : `${name} is missing ${describeParts(parts, lacks)}, which ${who} set`;
-  if (changed.length > 0) return `${set}, and the file ${formatList(changed)}`;
-  return lacks.length > 0 ? set : `${set}, and the file has its items in another order`;
+  const summary =
+    lacks.length === 0
+      ? `${ownerNames} set ${name} as a whole`
+      : `${name} is missing ${describeParts(parts, lacks)}, which ${ownerNames} set`;
+  if (changed.length > 0) return `${summary}, and the file ${formatList(changed)}`;
+  return lacks.length > 0 ? summary : `${summary}, and the file has its items in another order`;
 }
 
 /** The manager name that the server gives to fields that existed before it tracked managedFields. */
@@ -82,7 +86,7 @@ function isZero(value: Value | undefined): value is Value {
 }
 
 /** Whether all managers are manual clients: kubectl edit, a dashboard, a script. */
-export function isEdit(managers: readonly ManagedFieldsEntry[]): boolean {
+export function isManualEdit(managers: readonly ManagedFieldsEntry[]): boolean {
   return managers.length > 0 && managers.every((owner) => ["hand", "library"].includes(findKnownManager(owner)?.kind ?? ""));
 }
 
@@ -125,20 +129,21 @@ function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advi
   if (isFilledAnyway(snapshot, path, managers)) return adviseRemoval();
   const spelling = explainEquivalence(snapshot, conflict)?.advice;
   if (spelling !== undefined) return { advice: spelling };
-  const forcing = getForceOption(snapshot);
-  const isOnRecord = snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry));
+  const forceOption = getForceOption(snapshot);
+  const hasOwnApplyEntry =
+    snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry));
   const isAnonymous = managers.every((owner) => findKnownManager(owner)?.kind === "nobody");
-  if (isAnonymous && isOnRecord) return { advice: "Merge the old managedFields entry: force would take only what changes now" };
-  if (isAnonymous && forcing !== undefined) return { advice: `Force this apply once (${forcing})` };
+  if (isAnonymous && hasOwnApplyEntry) return { advice: "Merge the old managedFields entry: force would take only what changes now" };
+  if (isAnonymous && forceOption !== undefined) return { advice: `Force this apply once (${forceOption})` };
   const [owner] = managers;
   if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
     return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
-  if (!isStandingWriter(managers) || !staysWithout(snapshot, conflict)) return undefined;
+  if (!isAutomaticWriter(managers) || !staysWithout(snapshot, conflict)) return undefined;
   if (!isList(live) && !isMap(live)) return adviseRemoval(`: ${shortenValue(live ?? null, 40)} stays`);
-  const what = isList(live) ? "list" : "map";
+  const noun = isList(live) ? "list" : "map";
   return adviseRemoval(
     `: the cluster keeps it. Forcing drops that until ${nameOwners(snapshot, managers)} adds it back`,
-    `the ${what} from the file`,
+    `the ${noun} from the file`,
   );
 }
 
@@ -149,12 +154,12 @@ function adviseChoice(snapshot: Snapshot, { managers, live, sent }: FieldConflic
   // Copying the missing items does not end the conflict while the file has items of its own.
   if (force !== undefined && parts !== undefined && parts.lacks.length > 0 && parts.adds.length > 0)
     return `Use the live value, or add its ${parts.noun}s to yours and apply once with ${force}`;
-  const follow = live === undefined ? "Leave the field out" : "Use the live value";
-  return force === undefined ? follow : `${follow}, or overwrite it with ${force}`;
+  const acceptLive = live === undefined ? "Leave the field out" : "Use the live value";
+  return force === undefined ? acceptLive : `${acceptLive}, or overwrite it with ${force}`;
 }
 
 /** Whether all managers set the field automatically on every cluster that they run in. */
-export function isStandingWriter(managers: readonly ManagedFieldsEntry[]): boolean {
+export function isAutomaticWriter(managers: readonly ManagedFieldsEntry[]): boolean {
   return managers.every((owner) => ["autoscaler", "controller", "injector"].includes(findKnownManager(owner)?.kind ?? ""));
 }
 

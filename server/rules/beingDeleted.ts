@@ -16,14 +16,14 @@ export const beingDeleted: Rule = {
   check(snapshot, _prediction, report) {
     const { live, now } = snapshot;
     const current = currentObject(live);
-    const since = stringAt(current, "metadata", "deletionTimestamp");
-    if (since === undefined) return;
-    const present = textsAt(current, "metadata", "finalizers");
-    const waits = present.length === 0 ? "" : `, waits for ${formatList(present)}`;
+    const deletionTimestamp = stringAt(current, "metadata", "deletionTimestamp");
+    if (deletionTimestamp === undefined) return;
+    const finalizers = textsAt(current, "metadata", "finalizers");
+    const waitNote = finalizers.length === 0 ? "" : `, waits for ${formatList(finalizers)}`;
     report({
       path: fieldPath("kind"),
       verdict: "reverted",
-      detail: `this object is being deleted (asked for ${formatAge(since, now)}${waits})`,
+      detail: `this object is being deleted (asked for ${formatAge(deletionTimestamp, now)}${waitNote})`,
       advice: "Wait until it is gone, then apply",
     });
     for (const { name, path } of findLateFinalizers(snapshot)) {

@@ -1,7 +1,7 @@
 /**
- * Runs the rules over one object, and decides what becomes of what they say: its severity, its place in the text, and whether the user
- * ignores it. Invariants: only documents that parse have findings, in text order; a field has one finding, the first error or else that of the
- * rule listed first.
+ * Runs the rules on one object, locates their findings in the text, and applies the user's severities and suppressions.
+ * Invariants: only documents that parse have findings, in text order; a field has one finding, the first error or else that of the rule
+ * listed first.
  */
 
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
@@ -29,7 +29,9 @@ export const check: (snapshot: Snapshot) => readonly Finding[] = memoize((snapsh
 export function reportsFailure(snapshot: Snapshot): boolean {
   const reports: RuleFinding[] = [];
   for (const rule of rules)
-    rule.check(snapshot, predict(snapshot), (found) => reports.push({ ...(rule.severity === "error" && { severity: "error" }), ...found }));
+    rule.check(snapshot, predict(snapshot), (reported) =>
+      reports.push({ ...(rule.severity === "error" && { severity: "error" }), ...reported }),
+    );
   return (
     reports.some(({ severity, verdict }) => severity === "error" || verdict === "fails" || verdict === "failsServerSide") ||
     listSnapshotsPerApplier(snapshot).some(reportsFailure)
@@ -44,23 +46,27 @@ function findCommonFindings(snapshot: Snapshot): readonly (readonly [string, Fin
   );
 }
 
-/** The findings by the field that they are about. */
+/** Runs the enabled rules. The findings are keyed by field, so that each field keeps only one. */
 function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
   const prediction = predict(snapshot);
   const findings = new Map<string, Finding>();
-  const wishes = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
+  const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
   for (const rule of rules) {
     const { code } = rule;
     if ((snapshot.levels[code] ?? rule.severity) === "off") continue;
-    rule.check(snapshot, prediction, (found) => {
-      const place = findDiagnosticRange(snapshot, found);
-      const field = printPath(found.path);
+    rule.check(snapshot, prediction, (reported) => {
+      const position = findDiagnosticRange(snapshot, reported);
+      const field = printPath(reported.path);
       // Findings about the whole object are keyed by rule, so they do not displace each other.
-      const key = field === ".kind" ? code : `${place.ordinal} ${field}`;
+      const key = field === ".kind" ? code : `${position.ordinal} ${field}`;
       const earlier = findings.get(key);
       if (earlier?.severity === "error") return;
-      const qualified = qualifyFinding(snapshot, { ...found, ...place, ...qualifyByVersion(snapshot, rule, found) }, rule.severity);
-      const finding = qualified && createTextFinding(wishes, rule, qualified);
+      const qualified = qualifyFinding(
+        snapshot,
+        { ...reported, ...position, ...qualifyByVersion(snapshot, rule, reported) },
+        rule.severity,
+      );
+      const finding = qualified && createTextFinding(config, rule, qualified);
       if (finding !== undefined && (earlier === undefined || finding.severity === "error")) findings.set(key, finding);
     });
   }
@@ -80,13 +86,13 @@ interface RuleConfig extends Pick<Snapshot, "levels" | "ignores"> {
 
 /** Builds a finding at a text range with the configured severity; undefined if it is suppressed. */
 export function createTextFinding(
-  wishes: RuleConfig,
-  { code, severity: usual }: Rule,
-  found: Partial<Finding> & Statement & Pick<Finding, "path" | "range">,
+  config: RuleConfig,
+  { code, severity: defaultSeverity }: Rule,
+  reported: Partial<Finding> & Statement & Pick<Finding, "path" | "range">,
 ): Finding | undefined {
-  const severity = wishes.levels[code] ?? found.severity ?? usual;
-  if (severity === "off" || isIgnored(wishes, code, printPath(found.path), found.range)) return undefined;
-  return { ...defaults, ...found, code, severity, message: composeMessage(found) };
+  const severity = config.levels[code] ?? reported.severity ?? defaultSeverity;
+  if (severity === "off" || isIgnored(config, code, printPath(reported.path), reported.range)) return undefined;
+  return { ...defaults, ...reported, code, severity, message: composeMessage(reported) };
 }
 
 /** Defaults for the properties that a rule omits from a finding. */
@@ -96,14 +102,14 @@ const defaults = { ordinal: 0, related: [], managers: [], certainty: { kind: "ce
  * The diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest ancestor. A value that comes
  * from a YAML anchor is marked where it is used, and the anchor is named as related.
  */
-function findDiagnosticRange(snapshot: Snapshot, found: RuleFinding): Pick<Finding, "range" | "ordinal" | "related"> {
+function findDiagnosticRange(snapshot: Snapshot, reported: RuleFinding): Pick<Finding, "range" | "ordinal" | "related"> {
   const { document, object } = snapshot;
-  if (found.range !== undefined) return { range: found.range, ordinal: found.ordinal ?? 0, related: [] };
-  const related = (found.related ?? []).flatMap(({ path, ordinal, message }) => {
+  if (reported.range !== undefined) return { range: reported.range, ordinal: reported.ordinal ?? 0, related: [] };
+  const related = (reported.related ?? []).flatMap(({ path, ordinal, message }) => {
     const location = locateField(snapshot, path, ordinal);
     return location === undefined ? [] : [{ message, range: selectKeyRange(document.text, location) }];
   });
-  const location = locateField(snapshot, found.path, found.ordinal) ?? locateNearestAncestor(snapshot, found.path);
+  const location = locateField(snapshot, reported.path, reported.ordinal) ?? locateNearestAncestor(snapshot, reported.path);
   if (location === undefined) return { range: clipToFirstLine(document.text, object.range), ordinal: 0, related };
   if (location.anchor !== undefined) {
     related.unshift({ message: "the value stands here, at its anchor", range: clipToFirstLine(document.text, location.anchor) });
@@ -122,9 +128,9 @@ function locateNearestAncestor(snapshot: Snapshot, path: FieldPath): FieldLocati
 /** Locates a field. With several occurrences, picks the one with this ordinal, or else the effective one. */
 function locateField({ object, kind }: Snapshot, path: FieldPath, ordinal?: number): FieldLocation | undefined {
   const locations = locate(object, path, kind.type);
-  const found = locations.find((location) => location.ordinal === ordinal) ?? locations.find((location) => location.effective);
+  const match = locations.find((location) => location.ordinal === ordinal) ?? locations.find((location) => location.effective);
   const [data, ...rest] = path;
-  if (found !== undefined || object.kind !== "Secret" || data?.kind !== "field" || data.name !== "data") return found;
+  if (match !== undefined || object.kind !== "Secret" || data?.kind !== "field" || data.name !== "data") return match;
   // A key of a Secret's data may be written in stringData.
   return locate(object, [...fieldPath("stringData"), ...rest], kind.type).find((location) => location.effective);
 }
@@ -144,7 +150,7 @@ function isIgnored({ text, ignores }: RuleConfig, code: string, field: string, r
   return text.includes("field-ownership-ignore:") && readIgnoreComments(text, range.start).includes(code);
 }
 
-/** The codes that comments `# field-ownership-ignore: CODE reason` name at this place. Without a reason a comment does not count. */
+/** Reads the rule codes of `# field-ownership-ignore: CODE reason` comments on or above this line. The reason is required. */
 function readIgnoreComments(text: string, offset: number): readonly string[] {
   let start = lineStart(text, offset);
   const end = text.indexOf("\n", offset);

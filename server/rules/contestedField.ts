@@ -20,8 +20,8 @@ export const contestedField: Rule = {
     if (live.state !== "live" || live.stale !== undefined || !applier.decided) return;
     for (const { path, times, between } of live.ownershipChanges ?? []) {
       if (times < 2 || valueAtPath(object.value, path, kind.type) === undefined || touchesPlaceholder(object, path, kind.type)) continue;
-      const others = nameOwners(snapshot, between, 4);
-      const detail = `${others} overwrite each other's ${shortenPath(path)} (${times} times since the file was opened)`;
+      const ownerNames = nameOwners(snapshot, between, 4);
+      const detail = `${ownerNames} overwrite each other's ${shortenPath(path)} (${times} times since the file was opened)`;
       report({
         path,
         verdict: "reverted",

@@ -29,21 +29,23 @@ export const crdOwnershipChange: Rule = {
   check(snapshot, _prediction, report) {
     const { object, live, applier, kind } = snapshot;
     if (!isDefinition(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask)) return;
-    const say = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
+    const reportAt = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
     const [sent, current] = [listCrdVersions(object.value), listCrdVersions(live.live.object)];
     if (sent.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return;
     const names = new Set(sent.map(({ name }) => name));
-    const gone = current.filter(({ name }) => !names.has(name));
-    if (sent.length > 0 && gone.length > 0) say(fieldPath("spec", "versions"), describeRemoved(snapshot, group, gone));
+    const removedVersions = current.filter(({ name }) => !names.has(name));
+    if (sent.length > 0 && removedVersions.length > 0)
+      reportAt(fieldPath("spec", "versions"), describeRemoved(snapshot, group, removedVersions));
     for (const version of sent) {
       const before = current.find(({ name }) => name === version.name);
       if (before === undefined) continue;
       if (before.served === true && version.served === false)
-        say([...version.path, field("served")], describeUnserved(`${group}/${version.name}`));
+        reportAt([...version.path, field("served")], describeUnserved(`${group}/${version.name}`));
       const changes = mergeChanges(version, before);
-      if (changes.length > maxFindings) say([...version.path, ...fieldPath("schema", "openAPIV3Schema")], describeMany(version, changes));
-      else for (const change of changes) say(change.path, describeChange(change));
+      if (changes.length > maxFindings)
+        reportAt([...version.path, ...fieldPath("schema", "openAPIV3Schema")], describeMany(version, changes));
+      else for (const change of changes) reportAt(change.path, describeChange(change));
     }
   },
 };
@@ -70,24 +72,24 @@ function describeChange({ name, what, live, sent, becomes }: MergeChange): State
 }
 
 function describeMany(version: DefinedVersion, changes: readonly MergeChange[]): Statement {
-  const places = changes.map(({ name }) => name.slice(1));
+  const fieldNames = changes.map(({ name }) => name.slice(1));
   return {
     verdict: "changes",
-    detail: `change how ${changes.length} lists and maps of version ${version.name} merge in existing objects (${formatList(places, 5)})`,
+    detail: `change how ${changes.length} lists and maps of version ${version.name} merge in existing objects (${formatList(fieldNames, 5)})`,
     advice: keepMerging,
   };
 }
 
-function describeRemoved(snapshot: Snapshot, group: string, gone: readonly DefinedVersion[]): Omit<RuleFinding, "path"> {
+function describeRemoved(snapshot: Snapshot, group: string, removedVersions: readonly DefinedVersion[]): Omit<RuleFinding, "path"> {
   const stored = findRemovedStoredVersions(snapshot);
   if (stored.length > 0) {
     const detail = `${formatList(stored)} can't be removed while status.storedVersions lists ${pluralize(stored.length, "it", "them")}`;
     return { severity: "error", verdict: "fails", detail, advice: adviseStorageMigration(snapshot, stored) };
   }
-  const them = pluralize(gone.length, "it", "them");
+  const them = pluralize(removedVersions.length, "it", "them");
   return {
     verdict: "changes",
-    detail: `remove ${formatList(gone.map(({ name }) => `${group}/${name}`))}: server-side apply then fails for objects last written at ${them}`,
+    detail: `remove ${formatList(removedVersions.map(({ name }) => `${group}/${name}`))}: server-side apply then fails for objects last written at ${them}`,
     advice: `Keep ${them} with served: false`,
   };
 }

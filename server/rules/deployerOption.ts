@@ -23,11 +23,11 @@ export const deployerOption: Rule = {
     // With an immutable change, immutable-field reports the recreation.
     if (!isRecreated(snapshot) || findImmutableChanges(snapshot).length > 0) return;
     const detail = `delete the object and create it again: ${policy?.recreation?.because}`;
-    const found = { path, verdict: "changesRepeatedly", detail } as const;
+    const finding = { path, verdict: "changesRepeatedly", detail } as const;
     report(
       object.kind === "Job"
-        ? { ...found, severity: "information" }
-        : { ...found, advice: "To keep it, remove the option from the file and the live object" },
+        ? { ...finding, severity: "information" }
+        : { ...finding, advice: "To keep it, remove the option from the file and the live object" },
     );
   },
 };

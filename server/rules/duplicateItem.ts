@@ -31,15 +31,15 @@ export const duplicateItem: Rule = {
     for (const validationError of findValidationErrors(snapshot)) {
       if (validationError.kind !== "duplicate" || validationError.item === undefined) continue;
       const path = getValidationErrorPath(validationError);
-      const harm = isRefused || result === undefined ? undefined : describePatchDamage(snapshot, path, result.object);
-      if (!isRefused && harm === undefined) continue;
+      const damage = isRefused || result === undefined ? undefined : describePatchDamage(snapshot, path, result.object);
+      if (!isRefused && damage === undefined) continue;
       const list = path.at(-2);
       const isVariable = list?.kind === "field" && list.name === "env";
       report({
         path,
         ordinal: validationError.item.equalBefore,
-        verdict: harm === undefined ? getServerSideVerdict(snapshot) : "changes",
-        detail: `${harm === undefined ? "" : `${harm}: `}${shortenPath(path)} is there twice${describeSchemaSource(snapshot, validationError.kind)}`,
+        verdict: damage === undefined ? getServerSideVerdict(snapshot) : "changes",
+        detail: `${damage === undefined ? "" : `${damage}: `}${shortenPath(path)} is there twice${describeSchemaSource(snapshot, validationError.kind)}`,
         advice: isVariable ? "Containers see the last one: remove the first" : "Remove one of them",
         ...getSchemaCertainty(snapshot, validationError.kind),
         ...(!isRefused && { severity: "warning" }),
@@ -57,6 +57,8 @@ function describePatchDamage({ object, kind }: Snapshot, path: FieldPath, after:
     partsOf(valueAtPath(value, list, kind.type), type).filter(({ element }) => equalPaths([...list, element], path)),
   );
   if (stored.length < sent.length) return "lose one of two equal items";
-  const isOther = sent.some(({ value, type: item }, at) => item && findFirstDifference(path, value, stored[at]?.value ?? null, item));
-  return isOther ? "mix up two equal items" : undefined;
+  const isMixedUp = sent.some(
+    ({ value, type: item }, index) => item && findFirstDifference(path, value, stored[index]?.value ?? null, item),
+  );
+  return isMixedUp ? "mix up two equal items" : undefined;
 }

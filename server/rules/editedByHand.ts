@@ -29,28 +29,28 @@ export const editedByHand: Rule = {
     if (!snapshot.applier.decided) return;
     const edits = findManualEdits(snapshot);
     // An unforced server-side apply fails instead of reverting the edit. Without a reportable conflict, the outcome is unknown.
-    const undoes = snapshot.applier.with !== "server-side" || snapshot.applier.force === true;
+    const revertsEdits = snapshot.applier.with !== "server-side" || snapshot.applier.force === true;
     // For a custom resource Helm 3 sends only what changed in the chart.
     const stays = ({ path, live }: HandEdit): boolean =>
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
-    for (const edit of edits) if (edit.sent !== undefined && undoes && !stays(edit)) report(describeChanged(snapshot, edit));
+    for (const edit of edits) if (edit.sent !== undefined && revertsEdits && !stays(edit)) report(describeChanged(snapshot, edit));
     // A field that the file excludes has its own finding, and keeping it would not help.
     const excluded = findExclusions(snapshot).map(({ stays }) => printPath(stays));
     // An edit below a removed field is reported with that removal.
     const { removed } = findDroppedFields(snapshot);
     // The server may also drop a field that no longer applies, such as `externalTrafficPolicy` after a Service's type changes.
-    const isUseless = (path: FieldPath): boolean =>
+    const isDroppedByServer = (path: FieldPath): boolean =>
       result !== undefined && valueAtPath(result.object, path, snapshot.kind.type) === undefined;
     const missing = edits.filter(
       ({ path, sent, goes }) =>
         sent === undefined &&
         !excluded.includes(printPath(path)) &&
-        !removed.some(({ path: gone }) => isAtOrBelow(path, gone)) &&
-        (goes || !isUseless(path)),
+        !removed.some(({ path: removedPath }) => isAtOrBelow(path, removedPath)) &&
+        (goes || !isDroppedByServer(path)),
     );
     for (const goes of [false, true]) {
-      const alike = missing.filter((edit) => edit.goes === goes);
-      for (const group of groupByAncestor(snapshot, alike)) report(describeAdded(snapshot, group));
+      const sameOutcome = missing.filter((edit) => edit.goes === goes);
+      for (const group of groupByAncestor(snapshot, sameOutcome)) report(describeAdded(snapshot, group));
     }
   },
 };

@@ -57,12 +57,12 @@ function describe(snapshot: Snapshot, change: ImmutableChange): Omit<RuleFinding
   return { verdict: "changes", detail, severity: "warning", advice: "If your version fails instead, delete the object first" };
 }
 
-/** "image can't change once the object exists (live a, file b)"; a CRD rule may supply its own message. */
+/** Describes the change, such as "image can't change once the object exists (live a, file b)". A CRD rule may add its own message. */
 function describeImmutableChange(snapshot: Snapshot, change: ImmutableChange): string {
   const { path, reason, immutablePath, isFromCrd } = change;
-  const whole = isWhole(change) ? "" : ` is part of ${immutablePath.replace(/^\.(?:spec\.)?/, "")}, which`;
+  const partOf = changesWholeField(change) ? "" : ` is part of ${immutablePath.replace(/^\.(?:spec\.)?/, "")}, which`;
   const because = isFromCrd ? `: ${reason}` : "";
-  return `${shortenPath(path)}${whole} can't change once the object exists (${describeDifference(snapshot, change)})${because}`;
+  return `${shortenPath(path)}${partOf} can't change once the object exists (${describeDifference(snapshot, change)})${because}`;
 }
 
 function describeDifference(snapshot: Snapshot, { path, live, sent }: ImmutableChange): string {
@@ -76,7 +76,7 @@ function describeDifference(snapshot: Snapshot, { path, live, sent }: ImmutableC
 }
 
 /** Whether the immutable field itself changes, not a part of it; list items in the paths are not compared. */
-function isWhole({ path, immutablePath }: ImmutableChange): boolean {
-  const [own, whole] = [printPath(path), immutablePath].map((text) => text.replaceAll(/\[[^[\]]*\]/g, "[]"));
-  return own === whole;
+function changesWholeField({ path, immutablePath }: ImmutableChange): boolean {
+  const [changed, immutable] = [printPath(path), immutablePath].map((text) => text.replaceAll(/\[[^[\]]*\]/g, "[]"));
+  return changed === immutable;
 }

@@ -33,23 +33,23 @@ export const invalidField: Rule = {
       const { certainty } = getSchemaCertainty(snapshot);
       report({ path: forbiddenNull, verdict: "fails", detail, advice: "Leave the field out, or give it a value", certainty });
     }
-    for (const found of findInvalidFields(snapshot)) {
+    for (const invalid of findInvalidFields(snapshot)) {
       // moved-item reports what follows from a changed key.
-      if (!isTypo(found) && findMovedItems(snapshot).some(({ to }) => isAtOrBelow(found.path, to))) continue;
+      if (!isInvalidByItself(invalid) && findMovedItems(snapshot).some(({ to }) => isAtOrBelow(invalid.path, to))) continue;
       const certainty = isCustom && { certainty: getSchemaCertainty(snapshot).certainty };
       report({
-        path: found.path,
+        path: invalid.path,
         verdict: "fails",
-        detail: describeInvalidField(snapshot, found),
-        advice: adviseOnInvalid(snapshot, found),
+        detail: describeInvalidField(snapshot, invalid),
+        advice: adviseOnInvalid(snapshot, invalid),
         ...certainty,
       });
     }
   },
 };
 
-/** The value is invalid by itself, whatever else the object has. */
-export function isTypo({ problem }: InvalidField): boolean {
+/** Whether the value is invalid by itself, regardless of the rest of the object. */
+export function isInvalidByItself({ problem }: InvalidField): boolean {
   return problem.kind === "notAllowed" || problem.kind === "invalidName";
 }
 
@@ -59,14 +59,14 @@ export function describeInvalidField(snapshot: Snapshot, { path, problem }: Inva
   const name = shortenPath(path);
   switch (problem.kind) {
     case "missing": {
-      const own = valueAtPath(object.value, path, kind.type);
+      const written = valueAtPath(object.value, path, kind.type);
       // A patch may remove all items of a list that it can't tell apart.
-      if (isList(own) && own.length > 0) return `${name} is required, and nothing of it would stay`;
-      const was = live.state === "live" && valueAtPath(live.live.object, path, kind.type) !== undefined;
-      return was ? `${name} is required and no longer in the file` : `${name} is required`;
+      if (isList(written) && written.length > 0) return `${name} is required, and nothing of it would stay`;
+      const isInLiveObject = live.state === "live" && valueAtPath(live.live.object, path, kind.type) !== undefined;
+      return isInLiveObject ? `${name} is required and no longer in the file` : `${name} is required`;
     }
     case "notAllowed": {
-      const bound = bounds[problem.keyword]?.(shortenValue(problem.bound, 200)) ?? ", which is not allowed";
+      const bound = boundDescriptions[problem.keyword]?.(shortenValue(problem.bound, 200)) ?? ", which is not allowed";
       return `${name} is ${shortenValue(problem.value)}${bound}`;
     }
     case "sameName":
@@ -75,7 +75,7 @@ export function describeInvalidField(snapshot: Snapshot, { path, problem }: Inva
         `${name} and ${shortenPath(problem.other)} are both ${shortenValue(problem.value)}`
       );
     case "unnamedPort":
-      return `${name} is required beside ${shortenPath(problem.other.slice(0, -1))}${isHere(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
+      return `${name} is required beside ${shortenPath(problem.other.slice(0, -1))}${isItemInManifest(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
     case "noSuchVolume":
       return `${name} is ${shortenValue(problem.value)}, and there is no such volume`;
     case "noneOf":
@@ -98,7 +98,9 @@ export function adviseOnInvalid(snapshot: Snapshot, { problem }: InvalidField): 
     case "notAllowed":
       return adviseOnValue(problem);
     case "sameName":
-      return isHere(snapshot, problem.other) ? "Rename one of them" : "Use another name, or change the old item with kubectl edit first";
+      return isItemInManifest(snapshot, problem.other)
+        ? "Rename one of them"
+        : "Use another name, or change the old item with kubectl edit first";
     case "unnamedPort":
       return "Give every port a name";
     case "noSuchVolume":
@@ -120,8 +122,8 @@ export function adviseOnInvalid(snapshot: Snapshot, { problem }: InvalidField): 
 
 function adviseOnValue({ keyword, value, bound }: BrokenBound): string {
   if (keyword === "enum") {
-    const meant = isList(bound) ? bound.find((allowed) => String(allowed).toLowerCase() === String(value).toLowerCase()) : undefined;
-    return meant === undefined ? "Use one of the allowed values" : `Write ${shortenValue(meant)}`;
+    const suggestion = isList(bound) ? bound.find((allowed) => String(allowed).toLowerCase() === String(value).toLowerCase()) : undefined;
+    return suggestion === undefined ? "Use one of the allowed values" : `Write ${shortenValue(suggestion)}`;
   }
   return adviceByKeyword[keyword] ?? "Correct the value";
 }
@@ -140,7 +142,7 @@ const adviceByKeyword: Readonly<Record<string, string>> = {
 };
 
 /** Describes the allowed values, keyed by the failed schema keyword or check. */
-const bounds: Readonly<Record<string, (bound: string) => string>> = {
+const boundDescriptions: Readonly<Record<string, (bound: string) => string>> = {
   enum: (values) => `, allowed: ${values.replace(/^\[|\]$/g, "")}`,
   minimum: (min) => `, and must be at least ${min}`,
   maximum: (max) => `, and must be at most ${max}`,
@@ -161,22 +163,22 @@ const bounds: Readonly<Record<string, (bound: string) => string>> = {
   maxProperties: (max) => `, and takes no more than ${max} keys`,
 };
 
-/** Whether the item is in the file, not only in the cluster. */
-function isHere({ object, kind }: Snapshot, at: FieldPath): boolean {
-  return valueAtPath(object.value, at.slice(0, -1), kind.type) !== undefined;
+/** Whether the manifest has the list item that contains this field. */
+function isItemInManifest({ object, kind }: Snapshot, path: FieldPath): boolean {
+  return valueAtPath(object.value, path.slice(0, -1), kind.type) !== undefined;
 }
 
 /** Explains that a live-only item with the same name remains, and names its managers. */
-function describeRemainingItem(snapshot: Snapshot, at: FieldPath, name: string): string | undefined {
+function describeRemainingItem(snapshot: Snapshot, path: FieldPath, name: string): string | undefined {
   const { live, kind, applier } = snapshot;
-  if (isHere(snapshot, at) || live.state !== "live") return undefined;
-  const item = at.slice(0, -1);
+  if (isItemInManifest(snapshot, path) || live.state !== "live") return undefined;
+  const item = path.slice(0, -1);
   const { owners, below } = findOwners(live.live, item, kind.type);
   const others = [...owners, ...below.map(({ owner }) => owner)].map(({ entry }) => entry);
-  const who = nameOwners(
+  const ownerNames = nameOwners(
     snapshot,
     others.filter((entry) => !applier.decided || !isApplyOf(applier.manager, entry)),
   );
-  const because = who === "" ? "" : who === "this file" ? " (an older apply set it)" : ` (${who} set it)`;
+  const because = ownerNames === "" ? "" : ownerNames === "this file" ? " (an older apply set it)" : ` (${ownerNames} set it)`;
   return `${shortenPath(item)} stays beside your new one${because}, and both are named ${name}`;
 }

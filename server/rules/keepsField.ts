@@ -48,14 +48,14 @@ export const keepsField: Rule = {
 function describeFields(snapshot: Snapshot, group: Group<KeptField>): RuleFinding {
   const [{ path, live }] = group;
   const managers = [...new Set(group.flatMap((field) => field.keepers))];
-  const who = nameOwners(snapshot, managers);
-  const detail = `delete ${describeFieldGroup(group, live)}: ${who} ${chooseSetVerb(managers)} ${pluralize(group.length, "it", "them")} too`;
+  const ownerNames = nameOwners(snapshot, managers);
+  const detail = `delete ${describeFieldGroup(group, live)}: ${ownerNames} ${chooseSetVerb(managers)} ${pluralize(group.length, "it", "them")} too`;
   return { path, verdict: "keeps", detail, managers };
 }
 
-function describeItems({ list, items, record }: UncoveredItems): RuleFinding {
+function describeItems({ list, items, ownEntry }: UncoveredItems): RuleFinding {
   const detail = `delete ${formatPaths(items)}: the last apply set ${shortenPath(list)} as a whole, and no apply removes its items now`;
-  return { path: items[0]?.path ?? list, verdict: "keeps", detail, managers: [record] };
+  return { path: items[0]?.path ?? list, verdict: "keeps", detail, managers: [ownEntry] };
 }
 
 /** Items of one list that the manifest lacks and that stay, although its manager once applied the list. */
@@ -63,17 +63,17 @@ interface UncoveredItems {
   readonly list: FieldPath;
   readonly items: readonly { readonly path: FieldPath }[];
   /** The manager's managedFields entry. It owns the list as a leaf, from when it was atomic or empty, and so covers no items. */
-  readonly record: ManagedFieldsEntry;
+  readonly ownEntry: ManagedFieldsEntry;
 }
 
 /** Finds uncovered items that no other manager owns, in lists that still have other items in the manifest. */
 function findUncoveredItems(snapshot: Snapshot): readonly UncoveredItems[] {
   const { applier, kind, live, object, duplicates } = snapshot;
   if (duplicates !== undefined || kind.schemaSource === "deduced" || !applier.decided || live.state !== "live") return [];
-  const record = live.live.managedFields.find((entry) => isApplyOf(applier.manager, entry) && entry.apiVersion === object.apiVersion);
-  if (record === undefined || predict(snapshot).result === undefined || isPartial(snapshot)) return [];
+  const ownEntry = live.live.managedFields.find((entry) => isApplyOf(applier.manager, entry) && entry.apiVersion === object.apiVersion);
+  if (ownEntry === undefined || predict(snapshot).result === undefined || isPartial(snapshot)) return [];
   const sent = fieldSetOf(object.value, kind.type);
-  return [...pathsOf(leaves(difference(record.fields, sent)))].flatMap((list) => {
+  return [...pathsOf(leaves(difference(ownEntry.fields, sent)))].flatMap((list) => {
     const type = typeAtPath(kind.type, list);
     const definition = type && resolve(type)?.list;
     const [current, written] = [live.live.object, object.value].map((value) => valueAtPath(value, list, kind.type));
@@ -82,6 +82,6 @@ function findUncoveredItems(snapshot: Snapshot): readonly UncoveredItems[] {
     const items = partsOf(current, type)
       .flatMap(({ element }) => (element.kind === "index" ? [] : [{ path: [...list, element] }]))
       .filter(({ path }) => ![sent, ...live.live.managedFields.map(({ fields }) => fields)].some((set) => hasAtOrBelow(set, path)));
-    return items.length === 0 ? [] : [{ list, items, record }];
+    return items.length === 0 ? [] : [{ list, items, ownEntry }];
   });
 }

@@ -23,8 +23,8 @@ export const leftBehind: Rule = {
   check(snapshot, _prediction, report) {
     const leftovers = findLeftovers(snapshot);
     for (const clientSide of [false, true]) {
-      const alike = leftovers.filter((leftover) => leftover.clientSide === clientSide);
-      for (const group of groupByAncestor(snapshot, alike)) report(describe(snapshot, group));
+      const sameMethod = leftovers.filter((leftover) => leftover.clientSide === clientSide);
+      for (const group of groupByAncestor(snapshot, sameMethod)) report(describe(snapshot, group));
     }
   },
 };
@@ -34,19 +34,20 @@ function describe(snapshot: Snapshot, group: Group<Leftover>): RuleFinding {
   const managers = [...new Set(group.map(({ by }) => by))];
   const leftover = `${describeFieldGroup(group, first.live)}, left over from ${nameFormerAppliers(snapshot, first)}`;
   const them = pluralize(group.length, "it", "them");
-  const found = { path: first.path, managers, advice: `To keep ${them}, add ${them} to the file` };
+  const finding = { path: first.path, managers, advice: `To keep ${them}, add ${them} to the file` };
   if (isAdopted(snapshot, first.by))
-    return { ...found, verdict: "changes", detail: `delete ${leftover}: ${snapshot.policy?.adoption?.because}` };
-  if (first.clientSide) return { ...found, verdict: "changes", detail: `delete ${leftover}, if kubectl applies it. Other tools leave it` };
+    return { ...finding, verdict: "changes", detail: `delete ${leftover}: ${snapshot.policy?.adoption?.because}` };
+  if (first.clientSide)
+    return { ...finding, verdict: "changes", detail: `delete ${leftover}, if kubectl applies it. Other tools leave it` };
   return {
-    ...found,
+    ...finding,
     verdict: "keeps",
     detail: `delete ${leftover}`,
     advice: `Remove ${them} with kubectl edit, or add ${them} to the file`,
   };
 }
 
-/** "an older release", "kubectl apply", "older applies as old-cd" */
+/** Names what left the field behind, such as "an older release" or "older writes as old-cd". */
 function nameFormerAppliers({ names }: Snapshot, { by, clientSide }: Leftover): string {
   if (clientSide) return "a client-side apply";
   const name = nameManager(by, names);

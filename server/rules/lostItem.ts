@@ -26,16 +26,16 @@ export const lostItem: Rule = {
     if (!applier.decided || applier.with === "server-side" || live.state !== "live" || result === undefined) return;
     if (kind.schemaSource === "deduced") return;
     // The duplicate-item rule reports duplicates.
-    const told = findValidationErrors(snapshot).flatMap((validationError) =>
+    const reported = findValidationErrors(snapshot).flatMap((validationError) =>
       validationError.kind === "duplicate" ? [getValidationErrorPath(validationError)] : [],
     );
     for (const path of pathsOf(difference(listAppliedLeaves([object.value], kind), listAppliedLeaves([result.object], kind)))) {
       const existing = existingPart(result.object, path, kind.type).length;
       // If the whole list is lost, report its items.
       const item = path.slice(0, path[existing]?.kind === "field" && path[existing + 1]?.kind === "key" ? existing + 2 : existing + 1);
-      if (item.at(-1)?.kind !== "key" || told.some((other) => equalPaths(other, item)) || touchesPlaceholder(object, item, kind.type))
+      if (item.at(-1)?.kind !== "key" || reported.some((other) => equalPaths(other, item)) || touchesPlaceholder(object, item, kind.type))
         continue;
-      told.push(item);
+      reported.push(item);
       report({
         path: item,
         verdict: "changes",
@@ -46,11 +46,11 @@ export const lostItem: Rule = {
   },
 };
 
-/** "kubectl apply tells ports apart by number alone" */
+/** Explains the patch merge key, such as "kubectl apply tells ports apart by number alone". */
 function describeMergeKey({ kind, applier, names }: Snapshot, item: FieldPath): string {
   const list = item.at(-2);
-  const around = typeAtPath(kind.type, item.slice(0, -2));
+  const parentType = typeAtPath(kind.type, item.slice(0, -2));
   const name = list?.kind === "field" ? list.name : "";
-  const key = (around && resolve(around)?.map?.fields.get(name)?.patch?.mergeKey) ?? "";
+  const key = (parentType && resolve(parentType)?.map?.fields.get(name)?.patch?.mergeKey) ?? "";
   return `${nameClient(applier, names)} tells ${name} apart by ${/port$/i.test(key) ? "number" : key} alone`;
 }

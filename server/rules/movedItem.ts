@@ -3,7 +3,7 @@ import { findMovedItems } from "../../shared/ownership/droppedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import { chooseSetVerb } from "./applyConflict.ts";
-import { adviseOnInvalid, describeInvalidField, isTypo } from "./invalidField.ts";
+import { adviseOnInvalid, describeInvalidField, isInvalidByItself } from "./invalidField.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -22,16 +22,16 @@ export const movedItem: Rule = {
     if (!snapshot.applier.decided) return;
     for (const { from, to, keepers, losers } of findMovedItems(snapshot)) {
       const managers = [...keepers, ...losers];
-      const [old, own] = [shortenPath(from), shortenPath(to)];
-      const who = nameOwners(snapshot, managers);
+      const [oldItem, newItem] = [shortenPath(from), shortenPath(to)];
+      const ownerNames = nameOwners(snapshot, managers);
       const consequence =
         keepers.length > 0
-          ? `add ${own} and leave ${old}, which ${who} ${chooseSetVerb(managers)} too`
-          : `delete ${old} and add ${own}${losers.length > 0 ? `, without what ${who} set in it` : ": its key has changed"}`;
-      const rescue = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
-      const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : rescue;
+          ? `add ${newItem} and leave ${oldItem}, which ${ownerNames} ${chooseSetVerb(managers)} too`
+          : `delete ${oldItem} and add ${newItem}${losers.length > 0 ? `, without what ${ownerNames} set in it` : ": its key has changed"}`;
+      const copyAdvice = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
+      const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : copyAdvice;
       const errors = findInvalidFields(snapshot).filter(({ path }) => isAtOrBelow(path, to));
-      const invalid = errors.find((error) => !isTypo(error));
+      const invalid = errors.find((error) => !isInvalidByItself(error));
       // A mistyped value is reported at its own line, by invalid-field.
       if (invalid === undefined && errors.length > 0) continue;
       report({

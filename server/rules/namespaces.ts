@@ -68,7 +68,7 @@ export const namespaceTerminating: Rule = {
   },
 };
 
-/** "shop", or "shop (from context prod)" if the file has no namespace. */
+/** Names the namespace and, if the file has none, its origin: "shop (from context prod)". */
 function describeNamespace(source: Extract<LiveSource, { readonly from: "cluster" }>): string {
   return source.namespaceAssumed ? `${source.namespace ?? "default"} (${describeNamespaceOrigin(source)})` : (source.namespace ?? "");
 }

@@ -31,7 +31,7 @@ export const nullValue: Rule = {
     if (after === undefined || isStale || kind.schemaSource === "deduced" || isRewritten(snapshot)) return;
     for (const { path, written } of findEmptyFields(object.value, kind.type, [])) {
       const name = shortenPath(path);
-      const say = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {
+      const reportField = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {
         if (touchesPlaceholder(object, path, kind.type)) return;
         const advice =
           managers.length === 0
@@ -39,62 +39,62 @@ export const nullValue: Rule = {
             : "Remove those entries where they are set, or with kubectl edit";
         report({ path, verdict, detail, advice, managers });
       };
-      const filledIn = written === null ? findFieldDefault(snapshot, after, path) : undefined;
-      if (filledIn !== undefined) {
-        if (!isApplied(snapshot, path, filledIn))
-          say("changes", `set ${name} to ${shortenValue(filledIn, 40)}, the default: null does not empty it`, []);
+      const defaultValue = written === null ? findFieldDefault(snapshot, after, path) : undefined;
+      if (defaultValue !== undefined) {
+        if (!isApplied(snapshot, path, defaultValue))
+          reportField("changes", `set ${name} to ${shortenValue(defaultValue, 40)}, the default: null does not empty it`, []);
         continue;
       }
       const keepers = listOtherOwnersBelow(snapshot, path);
-      const stays = valueAtPath(after, path, kind.type);
-      const isFull = isMap(stays) ? stays.size > 0 : isList(stays) && stays.length > 0;
-      if (keepers.length > 0 && written === null && stays === undefined) {
+      const remaining = valueAtPath(after, path, kind.type);
+      const hasContent = isMap(remaining) ? remaining.size > 0 : isList(remaining) && remaining.length > 0;
+      if (keepers.length > 0 && written === null && remaining === undefined) {
         const detail = `delete ${name}, including fields owned by ${nameOwners(snapshot, keepers)}: in a patch, null deletes the whole field`;
         report({ path, verdict: "changes", detail, advice: "Leave the key out where it has no value", managers: keepers });
       }
-      if (keepers.length === 0 || !isFull) continue;
-      say("keeps", `empty ${name}: what ${nameOwners(snapshot, keepers)} set in it stays`, keepers);
+      if (keepers.length === 0 || !hasContent) continue;
+      reportField("keeps", `empty ${name}: what ${nameOwners(snapshot, keepers)} set in it stays`, keepers);
     }
   },
 };
 
 function findFieldDefault(snapshot: Snapshot, after: Value, path: FieldPath): Value | undefined {
-  const beside = valueAtPath(after, path.slice(0, -1), snapshot.kind.type);
-  if (!isMap(beside)) return undefined;
-  const filled = findDefault(snapshot, path, beside);
-  return typeof filled === "string" || filled.value === null ? undefined : filled.value;
+  const siblings = valueAtPath(after, path.slice(0, -1), snapshot.kind.type);
+  if (!isMap(siblings)) return undefined;
+  const fieldDefault = findDefault(snapshot, path, siblings);
+  return typeof fieldDefault === "string" || fieldDefault.value === null ? undefined : fieldDefault.value;
 }
 
 /** Whether the applier already applied the empty field, and the server defaulted it. */
 function isApplied({ live, applier, kind, object }: Snapshot, path: FieldPath, value: Value): boolean {
   if (live.state !== "live" || !applier.decided) return false;
   const current = valueAtPath(live.live.object, path, kind.type);
-  const own = findOwnEntry({ live, applier, object });
+  const ownEntry = findOwnEntry({ live, applier, object });
   return (
     current !== undefined &&
     equalValues(current, value) &&
-    live.live.managedFields.some((entry) => (entry === own || isApplyOf(applier.manager, entry)) && has(entry.fields, path))
+    live.live.managedFields.some((entry) => (entry === ownEntry || isApplyOf(applier.manager, entry)) && has(entry.fields, path))
   );
 }
 
 function listOtherOwnersBelow({ live, applier, kind, object }: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
   if (live.state !== "live" || !applier.decided) return [];
   // The entry of a client-side apply also owns the defaults that the server put into an empty map.
-  const own = findOwnEntry({ live, applier, object });
+  const ownEntry = findOwnEntry({ live, applier, object });
   const { below } = findOwners(live.live, path, kind.type);
-  return below.map(({ owner }) => owner.entry).filter((entry) => !isApplyOf(applier.manager, entry) && entry !== own);
+  return below.map(({ owner }) => owner.entry).filter((entry) => !isApplyOf(applier.manager, entry) && entry !== ownEntry);
 }
 
 /** Finds empty values. Only keyed lists are searched, because other managers cannot own parts of other lists. */
 function findEmptyFields(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; written: Value }[] {
-  if (type === undefined || leftAlone.some((one) => isAtOrBelow(path, one))) return [];
+  if (type === undefined || skippedPaths.some((skipped) => isAtOrBelow(path, skipped))) return [];
   if (value === null) return path.at(-1)?.kind === "field" ? [{ path, written: null }] : [];
   if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0))
     return path.length === 0 ? [] : [{ path, written: value }];
-  return partsOf(value, type).flatMap(({ element, value: part, type: below }) =>
-    element.kind === "index" ? [] : findEmptyFields(part, below, [...path, element]),
+  return partsOf(value, type).flatMap(({ element, value: part, type: partType }) =>
+    element.kind === "index" ? [] : findEmptyFields(part, partType, [...path, element]),
   );
 }
 
-/** Skipped paths. Templates often emit empty labels and annotations, and other managers routinely add to them. */
-const leftAlone = [fieldPath("status"), fieldPath("metadata")];
+/** Metadata is skipped because templates often emit empty labels and annotations, and other managers routinely add to them. */
+const skippedPaths = [fieldPath("status"), fieldPath("metadata")];

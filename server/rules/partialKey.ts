@@ -17,11 +17,11 @@ export const partialKey: Rule = {
     if (kind.schemaSource === "deduced" || (applier.decided && applier.with !== "server-side")) return;
     for (const { path, missing, other } of findPartialKeys(snapshot)) {
       if (touchesPlaceholder(object, path, kind.type)) continue;
-      const beside = shortenPath([...path.slice(0, -1), other]);
+      const similarItem = shortenPath([...path.slice(0, -1), other]);
       report({
         path,
         verdict: "changes",
-        detail: `add an item beside ${beside}: this one has no ${formatList(missing)}`,
+        detail: `add an item beside ${similarItem}: this one has no ${formatList(missing)}`,
         advice: `Add ${formatList(missing)} to it`,
       });
     }

@@ -23,23 +23,23 @@ export const releaseOwnership: Rule = {
     const { live, policy, object } = snapshot;
     const errors = findOwnershipErrors(snapshot);
     if (errors.length === 0 || !("live" in live)) return;
-    const other = errors.some(({ map }) => map === "annotations") ? readReleaseAnnotations(live.live.object) : undefined;
+    const otherRelease = errors.some(({ map }) => map === "annotations") ? readReleaseAnnotations(live.live.object) : undefined;
     const state =
-      other === undefined
+      otherRelease === undefined
         ? `exists and is not part of release ${policy?.release?.name}`
-        : `belongs to release ${other.name} in namespace ${other.namespace}`;
+        : `belongs to release ${otherRelease.name} in namespace ${otherRelease.namespace}`;
     const command = composeAdoption({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, errors);
     const adopt = `${policy?.advice?.takeOwnership}${command === undefined ? "" : `, or adopt it with \`${command}\``}`;
     report({
       path: fieldPath("kind"),
       verdict: "fails",
       detail: `${object.kind} ${object.name} ${state} (invalid ownership metadata)`,
-      advice: other === undefined ? adopt : `Rename it, unless it is to move to this release. ${adopt}`,
+      advice: otherRelease === undefined ? adopt : `Rename it, unless it is to move to this release. ${adopt}`,
     });
   },
 };
 
-/** Undefined where a name cannot be put on a command line safely. */
+/** Builds the kubectl commands that add the release's labels and annotations; undefined if a name is unsafe on a command line. */
 function composeAdoption(target: LiveTarget, entries: readonly MetadataEntry[]): string | undefined {
   const commands = Object.entries({ labels: "label", annotations: "annotate" }).flatMap(([map, verb]) => {
     const pairs = entries.filter((entry) => entry.map === map).map(({ key, value }) => `${key}=${value}`);

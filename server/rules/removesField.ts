@@ -49,7 +49,7 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): RuleFinding {
   const { live } = snapshot;
   const unknown = group.filter(({ becomes }) => becomes === "unknown");
   const isBeingDeleted = live.state === "live" && stringAt(live.live.object, "metadata", "deletionTimestamp") !== undefined;
-  const isFreed = isBeingDeleted && group.some(({ path }) => isAtOrBelow(path, finalizers));
+  const removesFinalizer = isBeingDeleted && group.some(({ path }) => isAtOrBelow(path, finalizers));
   const isReplaced = snapshot.applier.decided && snapshot.applier.with === "replace";
   const because = isReplaced
     ? `${snapshot.policy?.replaceOption ?? "a replace"} leaves only what the file has`
@@ -57,7 +57,7 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): RuleFinding {
   return {
     path: group[0].path,
     verdict: "changes",
-    detail: `${formatList(describeRemovals(snapshot, group))}: ${because}${isFreed ? ". The object disappears with its last finalizer" : ""}`,
+    detail: `${formatList(describeRemovals(snapshot, group))}: ${because}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
     advice: adviseOnRemoval(snapshot, group),
     managers: group.flatMap(({ others }) => others),
     ...(unknown.length > 0 && { certainty: { kind: "serverDecides", reason: `the default of ${formatPaths(unknown)} is not known` } }),

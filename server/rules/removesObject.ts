@@ -31,7 +31,7 @@ export const removesObject: Rule = {
   },
 };
 
-/** Where any of the objects is deleted, those that stay are not mentioned. `source`: the cluster that a command in the advice names. */
+/** Describes removed objects; if any is deleted, those that stay are omitted. `source` is the cluster that the advised command targets. */
 export function describeRemoval(
   objects: readonly RemovedObject[],
   source: LiveSource | undefined,
@@ -41,10 +41,10 @@ export function describeRemoval(
   const [first] = deleted;
   if (first === undefined) {
     const reason = objects[0]?.keptBecause;
-    const names = objects.filter(({ keptBecause }) => keptBecause === reason).map(nameOf);
+    const names = objects.filter(({ keptBecause }) => keptBecause === reason).map(formatObjectName);
     return { path, severity: "information", verdict: "keeps", detail: `delete ${formatList(names)}, no longer in the files: ${reason}` };
   }
-  const names = deleted.map((object) => `${nameOf(object)}${describeLoss(object) ?? ""}`);
+  const names = deleted.map((object) => `${formatObjectName(object)}${describeLoss(object) ?? ""}`);
   return {
     path,
     severity: "warning",
@@ -72,8 +72,10 @@ function adviseKeeping({ live, tool, keepAnnotation, keepsManualAnnotation }: Re
   return `To keep it, first ${command === undefined ? `annotate the live object with "${keepAnnotation}"` : `run \`${command.trimEnd()}\``}`;
 }
 
-function nameOf({ live }: RemovedObject): string {
-  const [kind = "", namespace, name = ""] = [["kind"], ["metadata", "namespace"], ["metadata", "name"]].map((at) => stringAt(live, ...at));
+function formatObjectName({ live }: RemovedObject): string {
+  const [kind = "", namespace, name = ""] = [["kind"], ["metadata", "namespace"], ["metadata", "name"]].map((keys) =>
+    stringAt(live, ...keys),
+  );
   return formatObjectKey({ kind, namespace, name });
 }
 

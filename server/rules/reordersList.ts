@@ -53,22 +53,22 @@ function findReorderedLists(snapshot: Snapshot, { result, verdict }: Prediction)
   const { applier, live, kind, object } = snapshot;
   if (!applier.decided || live.state !== "live" || result === undefined || verdict !== "changes" || kind.schemaSource === "deduced")
     return [];
-  const found = new Map<string, { path: FieldPath; others: ManagedFieldsEntry[] }>();
+  const listsByPath = new Map<string, { path: FieldPath; others: ManagedFieldsEntry[] }>();
   for (const entry of live.live.managedFields) {
     if (entry.operation !== "Apply" || isApplyOf(applier.manager, entry) || entry.apiVersion !== object.apiVersion) continue;
     for (const path of findOwnedLists(entry.fields)) {
-      const known = found.get(printPath(path));
-      if (known !== undefined) known.others.push(entry);
+      const existing = listsByPath.get(printPath(path));
+      if (existing !== undefined) existing.others.push(entry);
       else if (
         hasSeveralItems(valueAtPath(object.value, path, kind.type)) &&
         !touchesPlaceholder(object, path, kind.type) &&
         isReordered(valueAtPath(live.live.object, path, kind.type), valueAtPath(result.object, path, kind.type))
       ) {
-        found.set(printPath(path), { path, others: [entry] });
+        listsByPath.set(printPath(path), { path, others: [entry] });
       }
     }
   }
-  return [...found.values()];
+  return [...listsByPath.values()];
 }
 
 /** Finds the lists that have at least two items in the field set. */
@@ -84,10 +84,10 @@ function hasSeveralItems(value: Value | undefined): boolean {
 /** Whether two lists have the same items in a different order. */
 function isReordered(before: Value | undefined, after: Value | undefined): boolean {
   if (!isList(before) || !isList(after) || before.length !== after.length || equalValues(before, after)) return false;
-  const left = [...before];
+  const unmatched = [...before];
   return after.every((item) => {
-    const at = left.findIndex((other) => equalValues(other, item));
-    if (at >= 0) left.splice(at, 1);
-    return at >= 0;
+    const index = unmatched.findIndex((other) => equalValues(other, item));
+    if (index >= 0) unmatched.splice(index, 1);
+    return index >= 0;
   });
 }

@@ -4,7 +4,7 @@ import { type FieldConflict, listOverwrittenFields } from "../../shared/ownershi
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameOwners, pluralize, shortenPath } from "../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "./advice/overwrite.ts";
-import { isEdit, isStandingWriter, locateDifferences } from "./applyConflict.ts";
+import { isAutomaticWriter, isManualEdit, locateDifferences } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -43,9 +43,9 @@ function advise(snapshot: Snapshot, conflict: FieldConflict): Advice {
   return { advice: `${option.insteadOf} does not help, since ${shortenPath(conflict.path)} is replaced as a whole: use ${option.label}` };
 }
 
-function describe(snapshot: Snapshot, { path, managers }: FieldConflict, lost: string, them: string): string {
-  const [name, who] = [shortenPath(path), nameOwners(snapshot, managers)];
-  if (isStandingWriter(managers)) return `briefly remove ${lost} from ${name}: ${who} adds ${them} back`;
-  if (isEdit(managers)) return `remove ${lost} from ${name}, added in the cluster with ${who}`;
-  return `remove ${lost} from ${name}, which ${who} set`;
+function describe(snapshot: Snapshot, { path, managers }: FieldConflict, lost: string, pronoun: string): string {
+  const [name, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
+  if (isAutomaticWriter(managers)) return `briefly remove ${lost} from ${name}: ${ownerNames} adds ${pronoun} back`;
+  if (isManualEdit(managers)) return `remove ${lost} from ${name}, added in the cluster with ${ownerNames}`;
+  return `remove ${lost} from ${name}, which ${ownerNames} set`;
 }

@@ -11,7 +11,7 @@ export interface Rule {
   /** The default severity. A rule that is `off` must be enabled by the user. */
   readonly severity: Severity | "off";
   /** Reports the rule's findings synchronously. */
-  check(snapshot: Snapshot, prediction: Prediction, report: (found: RuleFinding) => void): void;
+  check(snapshot: Snapshot, prediction: Prediction, report: (finding: RuleFinding) => void): void;
 }
 
 /**

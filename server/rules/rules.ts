@@ -51,9 +51,7 @@ import { writeOnlyField } from "./writeOnlyField.ts";
 import { wrongType } from "./wrongType.ts";
 import { yamlValue } from "./yamlValue.ts";
 
-/**
- * Every rule there is; where several speak of one field, the first. So what makes the apply fail comes first, then what it changes, then advice.
- */
+/** All rules in priority order: if several report the same field, the first wins. Failures come first, then changes, then advice. */
 export const rules: readonly Rule[] = [
   invalidValues,
   unsetVariable,

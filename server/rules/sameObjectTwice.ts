@@ -40,8 +40,8 @@ export const sameObjectTwice: Rule = {
 function listLostFields({ duplicates, object, kind }: Snapshot): readonly { readonly path: FieldPath }[] {
   const before = duplicates?.before;
   if (before === undefined || kind.schemaSource === "deduced") return [];
-  const now = listAppliedLeaves([object.value], kind);
-  return [...pathsOf(recursiveDifference(listAppliedLeaves([before], kind), now))]
-    .filter((path) => !isMark(path) && !hasAtOrBelow(now, path))
+  const currentFields = listAppliedLeaves([object.value], kind);
+  return [...pathsOf(recursiveDifference(listAppliedLeaves([before], kind), currentFields))]
+    .filter((path) => !isMark(path) && !hasAtOrBelow(currentFields, path))
     .map((path) => ({ path }));
 }

@@ -30,12 +30,12 @@ export const selfConflict: Rule = {
 
 function describe(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
   const { path, managers, certainty } = conflict;
-  const more = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
-  const covers = more === 0 ? shortenPath(path) : `${shortenPath(path)} and ${formatCount(more, "more field")}`;
+  const otherFieldCount = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
+  const ownedFields = otherFieldCount === 0 ? shortenPath(path) : `${shortenPath(path)} and ${formatCount(otherFieldCount, "more field")}`;
   return {
     path,
     verdict: getServerSideVerdict(snapshot),
-    detail: `${nameOlderEntry(snapshot, managers)} still owns ${covers}`,
+    detail: `${nameOlderEntry(snapshot, managers)} still owns ${ownedFields}`,
     advice: "Merge that entry: force would take only what changes now",
     managers,
     certainty,
@@ -43,7 +43,7 @@ function describe(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
   };
 }
 
-/** "an older managedFields entry of Helm", "an older managedFields entry (old-cd)" */
+/** Names the entry, such as "an older managedFields entry of Helm" or "an older managedFields entry (old-cd)". */
 function nameOlderEntry({ names }: Snapshot, managers: FieldConflict["managers"]): string {
   const [owner] = managers;
   const name = owner === undefined ? "" : nameManager(owner, names);

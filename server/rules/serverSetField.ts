@@ -24,33 +24,34 @@ export const serverSetField: Rule = {
   severity: "hint",
   check(snapshot, prediction, report) {
     const { object, kind, live, applier } = snapshot;
-    const say = (path: FieldPath, severity: Severity, statement: Statement): void => {
+    const reportField = (path: FieldPath, severity: Severity, statement: Statement): void => {
       if (touchesPlaceholder(object, path, kind.type)) return;
       report({ path, severity, ...statement });
     };
     if ((valueAt(object.value, "metadata", "managedFields") ?? null) !== null) {
       const path = fieldPath("metadata", "managedFields");
       if (isServerSide(snapshot))
-        say(path, "error", {
+        reportField(path, "error", {
           verdict: getServerSideVerdict(snapshot),
           detail: "only the server writes managedFields",
           ...adviseRemoval("", "it"),
         });
-      else say(path, "hint", { verdict: "ignores", detail: "managedFields: only the server writes it" });
+      else reportField(path, "hint", { verdict: "ignores", detail: "managedFields: only the server writes it" });
     }
     const [uid, liveUid] = [object.value, currentObject(live)].map((value) => stringAt(value, "metadata", "uid"));
-    const isOther = uid !== undefined && liveUid !== undefined && uid !== liveUid;
-    if (isOther && !has(kind.resetFields, fieldPath("metadata")))
-      say(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail: "uid belongs to another object", ...adviseRemoval() });
+    const isOtherObject = uid !== undefined && liveUid !== undefined && uid !== liveUid;
+    if (isOtherObject && !has(kind.resetFields, fieldPath("metadata")))
+      reportField(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail: "uid belongs to another object", ...adviseRemoval() });
     for (const name of ["creationTimestamp", "generation", "selfLink"]) {
       const value = valueAt(object.value, "metadata", name) ?? null;
-      if (value !== null) say(fieldPath("metadata", name), "hint", { verdict: "ignores", detail: `${name}: only the server sets it` });
+      if (value !== null)
+        reportField(fieldPath("metadata", name), "hint", { verdict: "ignores", detail: `${name}: only the server sets it` });
     }
     if (!applier.decided || applier.with !== "server-side" || kind.schemaSource === "deduced") return;
     for (const path of findNullTemplateTimestamps(snapshot)) {
       const isConflict = prediction.conflicts.some((conflict) => equalPaths(conflict.path, path));
       if (!isConflict && !isApplied(snapshot, path))
-        say(path, "warning", { verdict: "failsLater", detail: "creationTimestamp null counts as set", ...adviseRemoval() });
+        reportField(path, "warning", { verdict: "failsLater", detail: "creationTimestamp null counts as set", ...adviseRemoval() });
     }
   },
 };

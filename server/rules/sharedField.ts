@@ -44,14 +44,14 @@ interface SharedField {
 /** The manifest's leaf fields that other managers own. Entries of other API versions are skipped, since their paths may differ. */
 function findSharedFields({ object, kind }: Snapshot, entries: readonly ManagedFieldsEntry[], manager: string): Iterable<SharedField> {
   const leaves = listAppliedLeaves([object.value], kind);
-  const found = new Map<string, SharedField>();
+  const fieldsByPath = new Map<string, SharedField>();
   for (const entry of entries) {
     if (isApplyOf(manager, entry) || entry.apiVersion !== object.apiVersion) continue;
     for (const path of pathsOf(intersection(leaves, entry.fields))) {
-      const known = found.get(printPath(path));
-      if (known === undefined) found.set(printPath(path), { path, managers: [entry] });
-      else known.managers.push(entry);
+      const existing = fieldsByPath.get(printPath(path));
+      if (existing === undefined) fieldsByPath.set(printPath(path), { path, managers: [entry] });
+      else existing.managers.push(entry);
     }
   }
-  return found.values();
+  return fieldsByPath.values();
 }

@@ -21,19 +21,19 @@ export const spelling: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind, live, applier } = snapshot;
     if (live.state !== "live" || !applier.decided || object.kind === "Secret") return;
-    for (const place of listChangedFields(snapshot)) {
-      const { path, before, isLeaf } = place;
+    for (const change of listChangedFields(snapshot)) {
+      const { path, before, isLeaf } = change;
       const sent = isLeaf ? valueAtPath(object.value, path, kind.type) : undefined;
-      if (sent === undefined || isRefilled(snapshot, place)) continue;
-      const same = explainEquivalence(snapshot, { path, live: before, sent });
-      if (same === undefined || touchesPlaceholder(object, path, kind.type)) continue;
+      if (sent === undefined || isRefilled(snapshot, change)) continue;
+      const equivalence = explainEquivalence(snapshot, { path, live: before, sent });
+      if (equivalence === undefined || touchesPlaceholder(object, path, kind.type)) continue;
       const { owners } = findOwners(live.live, path, kind.type);
       if (owners.length === 0 || owners.some(({ entry, sure }) => !sure || !isApplyOf(applier.manager, entry))) continue;
       report({
         path,
         verdict: "changes",
-        detail: `change only the spelling: ${same.detail}`,
-        advice: same.advice,
+        detail: `change only the spelling: ${equivalence.detail}`,
+        advice: equivalence.advice,
       });
     }
   },

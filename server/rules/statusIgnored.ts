@@ -28,10 +28,10 @@ export const statusIgnored: Rule = {
 
 /** Whether a value holds only empty maps and Go zero values. Empty lists count only in a CRD, where controller-gen emits them. */
 function isZeroValue(value: Value, { kind }: Snapshot["object"]): boolean {
-  const inside = (below: Value): boolean => {
-    if (isMap(below)) return [...below.values()].every(inside);
-    if (isList(below)) return below.length === 0 && kind === "CustomResourceDefinition";
-    return below === null || below === "" || below === 0 || below === false;
+  const isZero = (part: Value): boolean => {
+    if (isMap(part)) return [...part.values()].every(isZero);
+    if (isList(part)) return part.length === 0 && kind === "CustomResourceDefinition";
+    return part === null || part === "" || part === 0 || part === false;
   };
-  return inside(value);
+  return isZero(value);
 }

@@ -5,7 +5,7 @@ import { type FieldConflict, listOverwrittenFields } from "../../shared/ownershi
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "./advice/overwrite.ts";
-import { isEdit, locateDifferences } from "./applyConflict.ts";
+import { isManualEdit, locateDifferences } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -26,7 +26,7 @@ export const takesOver: Rule = {
     for (const conflict of listOverwrittenFields(snapshot)) {
       const { path, live, sent, managers, certainty } = conflict;
       // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
-      if ((compareParts(live, sent)?.lacks ?? []).length > 0 || (isPatch && isEdit(managers))) continue;
+      if ((compareParts(live, sent)?.lacks ?? []).length > 0 || (isPatch && isManualEdit(managers))) continue;
       const spelling = explainEquivalence(snapshot, conflict)?.advice;
       report({
         path,
@@ -42,19 +42,20 @@ export const takesOver: Rule = {
 
 function describe(snapshot: Snapshot, conflict: FieldConflict): Statement {
   const { path, live, sent, managers } = conflict;
-  const [name, who] = [shortenPath(path), nameOwners(snapshot, managers)];
-  const same = explainEquivalence(snapshot, conflict);
+  const [name, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
+  const equivalence = explainEquivalence(snapshot, conflict);
   const isScalar = compareParts(live, sent) === undefined;
-  if (same !== undefined)
+  if (equivalence !== undefined)
     return isScalar
-      ? { verdict: "changes", detail: `change only the spelling: ${same.detail}` }
-      : { verdict: "changes", detail: `overwrite ${name}, which ${who} set, and change nothing but defaults` };
+      ? { verdict: "changes", detail: `change only the spelling: ${equivalence.detail}` }
+      : { verdict: "changes", detail: `overwrite ${name}, which ${ownerNames} set, and change nothing but defaults` };
   const change = describeChange(snapshot, conflict);
-  if (isEdit(managers)) return { verdict: "changes", detail: `undo a change made in the cluster with ${who}: ${name} (${change})` };
+  if (isManualEdit(managers))
+    return { verdict: "changes", detail: `undo a change made in the cluster with ${ownerNames}: ${name} (${change})` };
   if (!managers.every((owner) => findKnownManager(owner)?.returns === "yes"))
-    return { verdict: "changes", detail: `overwrite ${name}, which ${who} set (${change})` };
+    return { verdict: "changes", detail: `overwrite ${name}, which ${ownerNames} set (${change})` };
   if (typeof live !== "number" || typeof sent !== "number")
-    return { verdict: "changesRepeatedly", detail: `overwrite ${name} until ${who} writes it again (${change})` };
-  const [does, undoes] = sent < live ? ["cut", "raises"] : ["raise", "lowers"];
-  return { verdict: "changesRepeatedly", detail: `${does} ${name} from ${live} to ${sent} until ${who} ${undoes} it again` };
+    return { verdict: "changesRepeatedly", detail: `overwrite ${name} until ${ownerNames} writes it again (${change})` };
+  const [verb, reverseVerb] = sent < live ? ["cut", "raises"] : ["raise", "lowers"];
+  return { verdict: "changesRepeatedly", detail: `${verb} ${name} from ${live} to ${sent} until ${ownerNames} ${reverseVerb} it again` };
 }

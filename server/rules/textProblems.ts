@@ -62,13 +62,13 @@ function listTextProblems(snapshot: Snapshot, code: ManifestProblem["code"]): re
 
 /** Groups a document's problems by the root node of their object, or else of the first object. Copies of an object share the root. */
 const groupByObject = memoize(({ objects, problems }: ManifestDocument) => {
-  const found = new Map<ManifestObject["source"]["root"], ManifestProblem[]>();
+  const problemsByRoot = new Map<ManifestObject["source"]["root"], ManifestProblem[]>();
   for (const problem of problems) {
-    const within = objects.find(({ range }) => range.start <= problem.range.start && problem.range.start <= range.end) ?? objects[0];
-    if (within === undefined) continue;
-    const own = found.get(within.source.root);
-    if (own === undefined) found.set(within.source.root, [problem]);
-    else own.push(problem);
+    const object = objects.find(({ range }) => range.start <= problem.range.start && problem.range.start <= range.end) ?? objects[0];
+    if (object === undefined) continue;
+    const group = problemsByRoot.get(object.source.root);
+    if (group === undefined) problemsByRoot.set(object.source.root, [problem]);
+    else group.push(problem);
   }
-  return found;
+  return problemsByRoot;
 });

@@ -27,13 +27,14 @@ export const unknownField: Rule = {
   check(snapshot, _prediction, report) {
     for (const { kind, path } of findValidationErrors(snapshot)) {
       if (kind !== "undeclared") continue;
-      const meant = suggestFieldName(snapshot, path);
+      const suggestion = suggestFieldName(snapshot, path);
       const isDropped = dropsUnknownFields(snapshot);
       report({
         path,
         verdict: isDropped ? "note" : "fails",
         detail: `${isDropped ? `${nameClient(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describe(snapshot, path)}${describeSchemaSource(snapshot)}`,
-        advice: meant === undefined ? (adviseChartCrds(snapshot) ?? "Check its indentation, or remove it") : `Did you mean ${meant}?`,
+        advice:
+          suggestion === undefined ? (adviseChartCrds(snapshot) ?? "Check its indentation, or remove it") : `Did you mean ${suggestion}?`,
         ...getSchemaCertainty(snapshot),
         ...(isDropped && { severity: "warning" }),
       });
@@ -41,9 +42,8 @@ export const unknownField: Rule = {
   },
 };
 
-/** "replicaz is not a field of spec" */
 function describe({ object }: Snapshot, path: FieldPath): string {
   const parent = path.slice(0, -1);
-  const around = parent.length === 0 ? object.kind : shortenPath(parent);
-  return `${shortenPath(path.slice(-1))} is not a field of ${around}`;
+  const parentName = parent.length === 0 ? object.kind : shortenPath(parent);
+  return `${shortenPath(path.slice(-1))} is not a field of ${parentName}`;
 }

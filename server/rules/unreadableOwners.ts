@@ -51,7 +51,7 @@ export const unreadableOwners: Rule = {
 const resetPatch = '{"metadata":{"managedFields":[{}]}}';
 
 /** Finds a managedFields entry whose version of the object's API group is not served. */
-function findUnservedEntry({ kind, object }: Snapshot, records: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
+function findUnservedEntry({ kind, object }: Snapshot, entries: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
   const group = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
-  return records.find(({ apiVersion }) => apiVersion.startsWith(group) && kind.served?.includes(apiVersion) === false);
+  return entries.find(({ apiVersion }) => apiVersion.startsWith(group) && kind.served?.includes(apiVersion) === false);
 }

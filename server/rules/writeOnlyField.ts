@@ -20,21 +20,21 @@ export const writeOnlyField: Rule = {
     const { object, live, applier, kind } = snapshot;
     if (object.kind !== "Secret" || object.apiVersion !== "v1" || live.state !== "live" || live.stale !== undefined) return;
     if (!applier.decided || applier.with !== "server-side" || isPartial(snapshot)) return;
-    const own = live.live.managedFields.find((entry) => isApplyOf(applier.manager, entry));
+    const ownEntry = live.live.managedFields.find((entry) => isApplyOf(applier.manager, entry));
     const data = valueAt(live.live.object, "data");
-    if (own === undefined || !isMap(data) || touchesPlaceholder(object, [], kind.type)) return;
-    const left = [...data.keys()].filter((key) => {
+    if (ownEntry === undefined || !isMap(data) || touchesPlaceholder(object, [], kind.type)) return;
+    const leftoverKeys = [...data.keys()].filter((key) => {
       const sent = [valueAt(object.value, "stringData", key), valueAt(object.value, "data", key)];
-      return has(own.fields, fieldPath("stringData", key)) && sent.every((value) => value === undefined);
+      return has(ownEntry.fields, fieldPath("stringData", key)) && sent.every((value) => value === undefined);
     });
-    const [first] = left;
+    const [first] = leftoverKeys;
     if (first === undefined) return;
     report({
       path: [...fieldPath("stringData"), field(first)],
       verdict: "keeps",
-      detail: `delete ${formatList(left, 5)}, which stringData wrote before`,
-      advice: `Remove ${pluralize(left.length, "it", "them")} in the cluster`,
-      managers: [own],
+      detail: `delete ${formatList(leftoverKeys, 5)}, which stringData wrote before`,
+      advice: `Remove ${pluralize(leftoverKeys.length, "it", "them")} in the cluster`,
+      managers: [ownEntry],
     });
   },
 };

@@ -21,17 +21,17 @@ export const wrongType: Rule = {
   code: "wrong-type",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const kubectlRefuses = checkMetadata(snapshot.object.value)?.path;
+    const badMetadataPath = checkMetadata(snapshot.object.value)?.path;
     for (const { kind, path } of findValidationErrors(snapshot)) {
       if (kind === "unreadable") report({ path, ...describeUnreadable(snapshot, path) });
       if (kind !== "wrongType") continue;
-      const byKubectl = kubectlRefuses !== undefined && equalPaths(path, kubectlRefuses);
+      const isRejectedByKubectl = badMetadataPath !== undefined && equalPaths(path, badMetadataPath);
       report({
         path,
         verdict: "fails",
-        detail: `${shortenPath(path)} must be ${describeExpectedType(snapshot, path)}, ${describeFoundValue(snapshot, path)}${byKubectl ? "" : describeSchemaSource(snapshot, kind)}`,
+        detail: `${shortenPath(path)} must be ${describeExpectedType(snapshot, path)}, ${describeFoundValue(snapshot, path)}${isRejectedByKubectl ? "" : describeSchemaSource(snapshot, kind)}`,
         advice: adviseType(snapshot, path),
-        ...(!byKubectl && getSchemaCertainty(snapshot, kind)),
+        ...(!isRejectedByKubectl && getSchemaCertainty(snapshot, kind)),
       });
     }
   },
@@ -41,14 +41,14 @@ export const wrongType: Rule = {
 function describeUnreadable({ object, kind }: Snapshot, path: FieldPath): Statement {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   const name = typeAtPath(kind.type, path)?.type.named ?? "";
-  const form = [...forms].find(([type]) => name.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
-  const meant = typeof value === "string" && name.endsWith("Quantity") ? suggestQuantity(value) : undefined;
-  const found = object.hidesValues ? "" : `, not ${shortenValue(value, 40)}`;
-  const advice = meant === undefined || object.hidesValues ? "Write it in that form" : `Did you mean ${meant}?`;
-  return { verdict: "fails", detail: `${shortenPath(path)} must be ${form}${found}`, advice };
+  const format = [...formatsByType].find(([type]) => name.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
+  const suggestion = typeof value === "string" && name.endsWith("Quantity") ? suggestQuantity(value) : undefined;
+  const actual = object.hidesValues ? "" : `, not ${shortenValue(value, 40)}`;
+  const advice = suggestion === undefined || object.hidesValues ? "Write it in that form" : `Did you mean ${suggestion}?`;
+  return { verdict: "fails", detail: `${shortenPath(path)} must be ${format}${actual}`, advice };
 }
 
-const forms: ReadonlyMap<string, string> = new Map([
+const formatsByType: ReadonlyMap<string, string> = new Map([
   ["Quantity", "a quantity like 500m or 2Gi"],
   ["IntOrString", "an integer or a string"],
 ]);
@@ -81,7 +81,7 @@ function describeExpectedType({ kind, object }: Pick<Snapshot, "kind" | "object"
 function describeFoundValue({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   if (isList(value) || isMap(value)) return `not ${typeNames[isList(value) ? "list" : "map"]}`;
-  if (object.kind === "Secret" || object.hidesValues) return `not ${hiddenValue(value)}`;
+  if (object.kind === "Secret" || object.hidesValues) return `not ${describeTypeOnly(value)}`;
   if (typeof value === "string") return `not the text ${shortenValue(value, 40)}`;
   const text = scalarAt(object, path, kind.type)?.node.text;
   return text === undefined || text === String(value)
@@ -97,7 +97,7 @@ function adviseType({ object, kind }: Snapshot, path: FieldPath): string {
   return object.kind === "Secret" || object.hidesValues ? "Quote it" : `Write ${JSON.stringify(text)}`;
 }
 
-function hiddenValue(value: Value): string {
+function describeTypeOnly(value: Value): string {
   if (typeof value === "boolean") return "a boolean";
   return typeNames[typeof value === "string" ? "string" : "numeric"];
 }

@@ -19,10 +19,10 @@ export const yamlValue: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     const { object, kind } = snapshot;
-    if (kind.schemaSource === "deduced" || object.kind === "Secret" || !mayHold.test(object.source.text)) return;
-    for (const { path, value } of findNumbersAndBooleans(object.value, kind.type, []).slice(0, max)) {
+    if (kind.schemaSource === "deduced" || object.kind === "Secret" || !misleadingAnywhere.test(object.source.text)) return;
+    for (const { path, value } of findNumbersAndBooleans(object.value, kind.type, []).slice(0, maxValues)) {
       const node = scalarAt(object, path, kind.type)?.node;
-      if (node?.style !== "plain" || !misleading.test(node.text) || touchesPlaceholder(object, path, kind.type)) continue;
+      if (node?.style !== "plain" || !misleadingScalar.test(node.text) || touchesPlaceholder(object, path, kind.type)) continue;
       report({
         path,
         verdict: "changes",
@@ -33,13 +33,13 @@ export const yamlValue: Rule = {
   },
 };
 
-const misleading = /^(?:y|n|yes|no|on|off|[-+]?0[0-7_]+)$/i;
+const misleadingScalar = /^(?:y|n|yes|no|on|off|[-+]?0[0-7_]+)$/i;
 
 /** A quick pre-check for misleading scalars anywhere in the text. Most documents have none. */
-const mayHold = /[\s:,[{-](?:y|n|yes|no|on|off|[-+]?0[0-7_]+)[ \t]*(?:[\r\n,\]}#]|$)/i;
+const misleadingAnywhere = /[\s:,[{-](?:y|n|yes|no|on|off|[-+]?0[0-7_]+)[ \t]*(?:[\r\n,\]}#]|$)/i;
 
 /** Limited because locating each value takes time linear in the size of its map or list. */
-const max = 100;
+const maxValues = 100;
 
 /** The numbers and booleans of a value where its schema takes any scalar. */
 function findNumbersAndBooleans(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; value: Value }[] {

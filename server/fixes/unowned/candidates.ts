@@ -135,7 +135,9 @@ function isEdited({ live, snapshot }: Walk, path: FieldPath, value: Value): bool
   return live !== undefined && !equalValues(valueAtPath(live, path, snapshot.kind.type) ?? null, value);
 }
 
-/** The keys that the server would fill in again with the same values. They are tried in turn, since one default can depend on another. */
+/**
+ * Finds the keys that the server would fill in again with the same values. They are tried in turn, since one default can depend on another.
+ */
 function findDefaults(walk: Walk, parent: FieldPath, map: ValueMap): readonly string[] {
   const { snapshot } = walk;
   const fill = (value: Value): Value => withDefaults(snapshot, parent, value).value;
@@ -169,7 +171,10 @@ const assignedFields: ReadonlyMap<string, RegExp> = new Map([
   ["Namespace", /^\.spec\.finalizers$/],
 ]);
 
-/** Without managedFields the user may have chosen any of them, so only those count that another cluster would refuse. */
+/**
+ * Whether the server assigned the value. Without managedFields the user may have chosen it, so only values that another cluster would
+ * reject count.
+ */
 function isAssignedByServer({ snapshot, entries }: Walk, path: FieldPath, value: Value): boolean {
   const { kind, value: object } = snapshot.object;
   const printed = printPath(path);

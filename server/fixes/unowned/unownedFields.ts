@@ -60,8 +60,8 @@ function assessRisk(snapshot: Snapshot, candidate: Candidate): string | undefine
   const { path, value, cause, owners } = candidate;
   if (cause === "noManager") return "no manager owns it, but it is not a known default";
   if (live.state !== "live" || !carriesIntent(snapshot, candidate)) return undefined;
-  const isWhole = containsAtomic({ value, type: typeAtPath(kind.type, path) });
-  if (!isWhole && owners.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
+  const isOwnedAtomically = containsAtomic({ value, type: typeAtPath(kind.type, path) });
+  if (!isOwnedAtomically && owners.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
   if (!live.live.managedFields.some((entry) => isUsersEntry(snapshot, entry))) {
     const areControllers = owners.every((owner) => ["controller", "injector"].includes(findKnownManager(owner)?.kind ?? ""));
     if (isExport(snapshot) || !areControllers) return "this file owns nothing in the cluster yet";
@@ -72,10 +72,10 @@ function assessRisk(snapshot: Snapshot, candidate: Candidate): string | undefine
   }
   if (owners.some((owner) => isManualClient(owner.manager) || findKnownManager(owner)?.kind === "hand"))
     return "may be your own field, changed in the cluster";
-  return isWhole && path.at(-1)?.kind === "field" ? "owned as a whole, so your own entries would go too" : undefined;
+  return isOwnedAtomically && path.at(-1)?.kind === "field" ? "owned as a whole, so your own entries would go too" : undefined;
 }
 
-/** False for what every cluster fills in by itself, and for notes about one live object, such as the time of a restart. */
+/** Whether the field may express the user's intent. False for what every cluster fills in, and for bookkeeping such as a restart time. */
 function carriesIntent(snapshot: Snapshot, { path, cause, owners }: Candidate): boolean {
   if (cause === "serverSet" || cause === "default") return false;
   return !isFilledAnyway(snapshot, path, owners) && !bookkeeping.test(printPath(path));
@@ -109,8 +109,8 @@ function findLocks(snapshot: Snapshot, candidates: readonly Candidate[], safe: r
   const locks = new Map(refused.map(({ path, reason }) => [path, reason]));
   const content = new Set([...safe, ...candidates].filter((candidate) => carriesIntent(snapshot, candidate)));
   for (const { path } of content) if (isRequired(object, path)) locks.set(path, required);
-  const removable = (some: Iterable<Candidate>): readonly Candidate[] =>
-    [...some].filter((one) => content.has(one) && !locks.has(one.path));
+  const removable = (subset: Iterable<Candidate>): readonly Candidate[] =>
+    [...subset].filter((field) => content.has(field) && !locks.has(field.path));
   const breaks = (removed: readonly Candidate[]): boolean =>
     removed.length > 0 && breaksCreation(snapshot, removeFromSnapshot(snapshot, removed));
   if (!breaks(removable(safe)) && !breaks(removable(content))) return locks;
@@ -123,7 +123,10 @@ function findLocks(snapshot: Snapshot, candidates: readonly Candidate[], safe: r
   return locks;
 }
 
-/** The fields whose live value would not survive: a client-side apply deletes what it sent before, and Flux what kubectl set. */
+/**
+ * Finds the fields whose live value would change if the file dropped them: a client-side apply deletes what it sent before, and Flux what
+ * kubectl set.
+ */
 function findLiveChanges(snapshot: Snapshot, candidates: readonly Candidate[]): ReadonlyMap<FieldPath, string> {
   const { applier, kind, live, released } = snapshot;
   const changes = new Map<FieldPath, string>();
@@ -132,10 +135,10 @@ function findLiveChanges(snapshot: Snapshot, candidates: readonly Candidate[]): 
   const after = withDefaults(snapshot, [], applied, before).value;
   const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExport(snapshot);
   for (const { path, cause } of candidates) {
-    const [old, next] = [before, after].map((object) => valueAtPath(object, path, kind.type));
-    if (cause === "serverSet" || old === undefined) continue;
+    const [current, next] = [before, after].map((object) => valueAtPath(object, path, kind.type));
+    if (cause === "serverSet" || current === undefined) continue;
     if (next === undefined) changes.set(path, "without it the next apply deletes it from the cluster");
-    else if (!equalValues(old, next)) changes.set(path, `without it the next apply resets it to ${shortenValue(next, 20)}`);
+    else if (!equalValues(current, next)) changes.set(path, `without it the next apply resets it to ${shortenValue(next, 20)}`);
     else if (isReleaseUnknown) changes.set(path, "without it Helm 3 resets it, if the last release set it");
   }
   return changes;

@@ -1,6 +1,6 @@
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 
-/** For a custom resource that the cluster rejects because its CRD is older than the chart's. */
+/** Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. */
 export function adviseChartCrds({ renderFacts, kind, live }: Snapshot): string | undefined {
   const policy = renderFacts?.crdOnUpgrade;
   if (policy === undefined || policy === "replace" || (kind.schemaSource !== "server" && live.state !== "noSuchKind")) return undefined;

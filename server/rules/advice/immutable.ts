@@ -1,4 +1,4 @@
-/** The usual cures for a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose data. */
+/** Advises on a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose data. */
 import { isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ImmutableChange } from "../../../shared/ownership/immutable.ts";
 import { currentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";

@@ -5,8 +5,8 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { quoteCommand } from "./tool.ts";
 
 /**
- * How to make a client-side apply forget that it sent a field, so that the next apply leaves it alone. `set-last-applied -f FILE` would be
- * shorter, but it also forgets every other field that the file has dropped, and those would then stay forever.
+ * Describes how to make a client-side apply forget that it sent a field, so that the next apply leaves it alone. `set-last-applied -f FILE`
+ * would be shorter, but it also forgets every other field that the file has dropped, and those would then stay forever.
  */
 export function describeForgetting(snapshot: Snapshot, path: FieldPath): string {
   const instruction = "drop it from the last-applied annotation with";

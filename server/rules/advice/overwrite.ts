@@ -5,7 +5,7 @@ import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRequired } from "../../../shared/ownership/withoutField.ts";
-import { isStandingWriter } from "../applyConflict.ts";
+import { isAutomaticWriter } from "../applyConflict.ts";
 import { describeForgetting } from "./lastApplied.ts";
 import { adviseOptOut } from "./platforms.ts";
 
@@ -17,18 +17,18 @@ export function adviseOnOverwrite(snapshot: Snapshot, conflict: FieldConflict): 
   if (managers.every((owner) => findKnownManager(owner)?.kind === "deployer"))
     return { advice: "Deploy this object from one place only, or use the same value in both" };
   return (
-    (isStandingWriter(managers) ? adviseLeaving(snapshot, conflict) : undefined) ?? {
+    (isAutomaticWriter(managers) ? adviseLeaving(snapshot, conflict) : undefined) ?? {
       advice: "To keep the live value, copy it into the file",
     }
   );
 }
 
-/** How to leave the field to a controller. A client-side apply deletes what it sent before, even if another manager owns it now. */
+/** Advises how to leave the field to a controller. A client-side apply deletes what it sent before, even if another manager owns it now. */
 function adviseLeaving(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
   const { applier, object } = snapshot;
   const { path, managers, sent } = conflict;
   const result = managers.length === 1 ? " and it decides" : " and they decide";
-  // Without the file's own items of a list or map, a new cluster would lack them.
+  // A non-empty list or map must stay in the file, or a new cluster would lack its items.
   const hasContent = isList(sent) ? sent.length > 0 : isMap(sent) && sent.size > 0;
   const isRemovable = !hasContent && !isRequired(object, path);
   if (isRemovable && staysWithout(snapshot, conflict)) return adviseRemoval(result);

@@ -48,7 +48,7 @@ const addOnAdvice: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** Undefined where none of these field managers is such a platform, or the manifest has opted out already. */
+/** Advises how to stop a platform from rewriting the object; undefined if no owner is such a platform, or the manifest already opts out. */
 export function adviseOptOut(snapshot: Snapshot, owners: readonly Pick<ManagerIdentity, "manager">[]): string | undefined {
   const { object, applier } = snapshot;
   const names = owners.map(({ manager }) => manager);
@@ -58,8 +58,8 @@ export function adviseOptOut(snapshot: Snapshot, owners: readonly Pick<ManagerId
   if (stringAt(object.value, "metadata", "annotations", key) === value) return undefined;
   // The platform's managedFields entry outlives the opt-out.
   const force = applier.decided && applier.force === false ? getForceOption(snapshot) : undefined;
-  const once = force === undefined ? "" : ` and apply once with ${force}`;
-  return `To stop ${optOut.platform} from rewriting it, add the annotation ${key}: "${value}"${once} (${optOut.caveat})`;
+  const forceAdvice = force === undefined ? "" : ` and apply once with ${force}`;
+  return `To stop ${optOut.platform} from rewriting it, add the annotation ${key}: "${value}"${forceAdvice} (${optOut.caveat})`;
 }
 
 export function isPlatformManager(manager: string): boolean {

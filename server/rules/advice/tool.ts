@@ -6,8 +6,8 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 
 /** The flag or option that overrides conflicts, on one line; undefined where none is known. */
 export function getForceOption({ applier }: Snapshot): string | undefined {
-  const forcing = applier.decided ? getForceMethod(applier.manager) : undefined;
-  return forcing?.by === "kubectl" ? "--force-conflicts" : forcing?.text.replace(/\s+/g, " ");
+  const forceMethod = applier.decided ? getForceMethod(applier.manager) : undefined;
+  return forceMethod?.by === "kubectl" ? "--force-conflicts" : forceMethod?.text.replace(/\s+/g, " ");
 }
 
 /** The arguments of one kubectl call. */
