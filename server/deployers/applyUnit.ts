@@ -1,4 +1,4 @@
-/** An apply unit is what one apply sends, by which tool and to where. It is plain data: finding one renders nothing of it. */
+/** An apply unit is what one apply sends, by which tool and to where. It is plain data: discovering a unit does not render it. */
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Declaration } from "../files/declarations.ts";
 import { getDisplayName, toSlashes } from "../files/findFiles.ts";
@@ -12,7 +12,7 @@ export interface ApplyUnit {
   readonly name: string;
   readonly tool: "kubectl" | "helm" | "flux" | "argo" | "helmfile";
   readonly source: UnitSource;
-  /** Where the unit is declared: its deployer object, kustomization or Chart.yaml. Findings without a better location stand here. */
+  /** Where the unit is declared: its deployer object, kustomization or Chart.yaml. Findings without a better location are reported here. */
   readonly declaredAt: SourceLocation;
   /** The Flux or Argo CD object that applies the unit; in a rendered unit, as it is built. */
   readonly deployer?: GitOpsObject;
@@ -24,7 +24,7 @@ export interface ApplyUnit {
   readonly isBootstrap?: true;
 }
 
-/** Without a namespace, `.field-ownership.yaml` decides. */
+/** A release whose namespace may be unset; it then comes from `.field-ownership.yaml`. */
 export type ReleaseRequest = Omit<Release, "namespace"> & { readonly namespace: string | undefined };
 
 export type UnitSource =

@@ -10,7 +10,7 @@ import { findStrings, markUnknownStrings } from "./uncertainty.ts";
 const [encryptedOrigin, variableOrigin] = ["values encrypted with SOPS", "values that are substituted in the cluster"];
 const hasVariable = (text: string): boolean => text.includes("${");
 
-/** The values, followed by those among them that are encrypted or hold an unknown variable. */
+/** Returns the inline values, followed by "unknown" overrides for those that are encrypted or hold an unknown variable. */
 export function readInlineValues(part: LocatedValue | undefined, workspace: UnitWorkspace): readonly ValuesSource[] {
   if (part === undefined || !isMap(part.value)) return [];
   return [
@@ -20,13 +20,13 @@ export function readInlineValues(part: LocatedValue | undefined, workspace: Unit
   ];
 }
 
-/** Marks the fields into which such a value was copied from a list. */
+/** Marks the fields that hold an encrypted or unsubstituted value. Such values reach the output from lists, which get no override. */
 export function markUnresolvedValues(rendering: Rendering, hasUnknownVariables: boolean): Rendering {
   const marked = markUnknownStrings(rendering, encryptedOrigin, (text) => text.includes("ENC[AES"));
   return hasUnknownVariables ? markUnknownStrings(marked, variableOrigin, hasVariable) : marked;
 }
 
-/** Leaves out strings in lists, which an override would replace as a whole. */
+/** Declares the matching strings as unknown values. Skips strings in lists, which an override would replace as a whole. */
 export function findUnknownStrings(values: Value, origin: string, test: (text: string) => boolean): readonly ValuesSource[] {
   const paths = findStrings(values, test).filter((keys) => keys.every((key) => typeof key === "string"));
   return paths.length === 0 ? [] : [{ unknown: origin, paths }];
@@ -42,7 +42,7 @@ export function parseSetName(name: string): readonly string[] {
   return keys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
 }
 
-/** Helm's own limit. */
+/** Helm's limit on the nesting depth of a `--set` name. */
 const maxNesting = 30;
 
 /** `--set NAME=TEXT` as values that are located at `written`; undefined where it needs Helm's parser, for lists and escapes. */
@@ -51,7 +51,7 @@ export function setAsValues(name: string, text: string, written: LocatedValue, i
   if (/[[,=]|\\[^.]/.test(name) || /^\{|\\|^[-+]?\d{16}/.test(text) || keys.length > maxNesting) return undefined;
   const value = isString ? text : parseSetValue(text);
   return keys.reduceRight(
-    (below, key) => assembleMap(new Map([[key, below]]), { ...written, text: locateGeneratedText(written) }),
+    (child, key) => assembleMap(new Map([[key, child]]), { ...written, text: locateGeneratedText(written) }),
     locateSetValue(value, text, written),
   );
 }
@@ -71,7 +71,7 @@ function parseSetValue(text: string): Value {
   return /^(?:0|[-+]\d+|[1-9]\d*)$/.test(text) ? Number(text) : text;
 }
 
-/** One `--set` or `--set-string`, whose commas are text unless it is a list in braces. */
+/** Converts one `--set` or `--set-string` to values or a flag. Commas are literal unless the text is a list in braces. */
 export function setParameter(
   name: string,
   text: string,

@@ -13,10 +13,11 @@ interface LiveObjects {
   answer(target: ClusterTarget, key: ObjectKey): LiveAnswer;
 }
 
-/** The only one that the live object's tracking labels allow. An untracked or new object allows all. */
+/** Finds the only controller that matches the live object's tracking labels. An untracked or new object matches all of them. */
 export function findTrackingController(controllers: readonly DeployerObject[], live: Value | undefined): DeployerObject | undefined {
-  const tracking = live === undefined ? [] : controllers.filter((one) => isTrackedBy(one, live));
-  const possible = tracking.length > 0 ? tracking : controllers.filter((one) => live === undefined || findTracker(one, live) === undefined);
+  const tracking = live === undefined ? [] : controllers.filter((controller) => isTrackedBy(controller, live));
+  const possible =
+    tracking.length > 0 ? tracking : controllers.filter((controller) => live === undefined || findTracker(controller, live) === undefined);
   return possible.length === 1 ? possible[0] : undefined;
 }
 
@@ -38,8 +39,8 @@ export function readDeployerConfig(
 ): DeployerConfig {
   const chart = unit?.source.kind === "chart" ? unit.source.release : undefined;
   // A chart is rendered for "default" where nothing names a namespace, but its objects are found by the context or in saved files.
-  const isNamespaceOpen = chart?.namespace === "default" && controller === undefined && target.namespace === undefined;
-  const release = chart && { name: chart.name, namespace: isNamespaceOpen ? undefined : chart.namespace };
+  const isNamespaceUnset = chart?.namespace === "default" && controller === undefined && target.namespace === undefined;
+  const release = chart && { name: chart.name, namespace: isNamespaceUnset ? undefined : chart.namespace };
   // A chart that a controller or kubectl applies is not a release of the helm command.
   if (controller === undefined)
     return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chart?.upgradeFlags } : {};
@@ -47,7 +48,9 @@ export function readDeployerConfig(
   return {
     controller,
     release,
-    isSuspended: [controller.value, readLiveController(live, target, controller)].some((one) => valueAt(one, "spec", "suspend") === true),
+    isSuspended: [controller.value, readLiveController(live, target, controller)].some(
+      (object) => valueAt(object, "spec", "suspend") === true,
+    ),
     settings: settingsKey && currentObject(live.answer(target, settingsKey)),
   };
 }
@@ -71,21 +74,21 @@ export function getSettingsKey(controller: DeployerObject): ObjectKey | undefine
   return findDeployer({ controller })?.settingsKey?.(controller);
 }
 
-/** The object as the cluster has it now; undefined too where it applies another folder there. */
+/** Reads the controller object from the cluster; undefined if it is missing or applies another folder there. */
 export function readLiveController(live: LiveObjects, target: ClusterTarget, deployer: DeployerObject): Value | undefined {
   const key = getControllerKey(deployer);
   const object = key && currentObject(live.answer(target, key));
-  return object !== undefined && foldersIn(object) === foldersIn(deployer.value) ? object : undefined;
+  return object !== undefined && joinSourcePaths(object) === joinSourcePaths(deployer.value) ? object : undefined;
 }
 
-/** Whether another object of its name is the one that the cluster has: it applies the folder that is named there. */
+/** Whether the live controller object matches the folders of another object with the same name, rather than this one's. */
 export function isOfOtherCluster({ value, sameName }: DeployerObject, answer: LiveAnswer | undefined): boolean {
   if (answer === undefined || !("live" in answer)) return false;
-  const folders = foldersIn(answer.live.object);
-  return folders !== foldersIn(value) && [...sameName].some((other) => foldersIn(other) === folders);
+  const folders = joinSourcePaths(answer.live.object);
+  return folders !== joinSourcePaths(value) && [...sameName].some((other) => joinSourcePaths(other) === folders);
 }
 
-function foldersIn(object: Value): string {
+function joinSourcePaths(object: Value): string {
   const spec = valueAt(object, "spec") ?? null;
   const sources = [spec, valueAt(spec, "source") ?? null, ...listAt(spec, "sources")];
   return sources

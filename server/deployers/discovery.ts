@@ -33,11 +33,11 @@ export interface UnitWorkspace {
   readonly open: ReadonlyMap<string, string>;
   /** A `${…}` that is left in the declaring object is a variable whose value is unknown. */
   readonly hasUnknownVariables: boolean;
-  /** Undefined where there is no such file. `top`: the repository or checkout that it must lie in. */
+  /** Reads a file; undefined if it does not exist. `top` is the root of the repository or checkout that must contain it. */
   readText(file: string, top: string): Promise<string | undefined>;
   /** The whole text of the file in which a value is written. */
   textOf(part: LocatedValue): string;
-  /** An object that the declaring one refers to: from the builds above it, else the nearest in the repository. */
+  /** Finds an object that the declaring one refers to: in the parent units' builds, else the nearest in the repository. */
   findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
   /** The path of a remote source in the cache. */
   resolveRemote(source: RemoteSource, at: LocatedValue): Promise<string>;

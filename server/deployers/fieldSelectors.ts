@@ -19,12 +19,12 @@ export function parseJqPath(expression: string): FieldSelector | undefined {
   const steps: SelectorStep[] = [];
   let rest = expression.trim().replace(/^\.\s*\|\s*/, "");
   while (rest !== "") {
-    const [all, name, quoted, bracketed, index, each, condition] = jqStep.exec(rest) ?? [];
+    const [match, name, quoted, bracketed, index, each, condition] = jqStep.exec(rest) ?? [];
     const step =
       condition !== undefined ? parseCondition(condition) : each !== undefined ? everyChild : (name ?? quoted ?? bracketed ?? index);
-    if (all === undefined || step === undefined) return undefined;
+    if (match === undefined || step === undefined) return undefined;
     steps.push(step);
-    rest = rest.slice(all.length).replace(/^\??\s*\|?\s*/, "");
+    rest = rest.slice(match.length).replace(/^\??\s*\|?\s*/, "");
   }
   return steps.length === 0 ? undefined : steps;
 }
@@ -32,13 +32,14 @@ export function parseJqPath(expression: string): FieldSelector | undefined {
 const everyChild: SelectorStep = { each: true };
 const jqStep = /^(?:\.([A-Za-z_]\w*)|\."([^"\\]*)"|\.?\["([^"\\]*)"\]|\.?\[(\d+)\]|\.?(\[\])|select ?\(([^()]*)\))/;
 
-/** `.name == "a" or .name == "b"`, or a single `.name != "a"`. */
+/** Parses `.name == "a" or .name == "b"`, or a single `.name != "a"`. */
 function parseCondition(condition: string): SelectorStep | undefined {
   const comparisons = condition.split(" or ").map((text) => /^([^\s=!]+)\s*([=!]=)\s*"([^"\\]*)"$/.exec(text.trim()));
   const [, field = "", operator] = comparisons[0] ?? [];
   const where = parseJqPath(field);
   const isNegated = operator === "!=";
   if (where === undefined || !where.every((step) => typeof step === "string") || /\[\d/.test(field)) return undefined;
-  if (comparisons.some((one) => one?.[1] !== field || one[2] !== operator) || (isNegated && comparisons.length > 1)) return undefined;
-  return { where, values: comparisons.map((one) => one?.[3] ?? ""), isNegated };
+  if (comparisons.some((comparison) => comparison?.[1] !== field || comparison[2] !== operator) || (isNegated && comparisons.length > 1))
+    return undefined;
+  return { where, values: comparisons.map((comparison) => comparison?.[3] ?? ""), isNegated };
 }

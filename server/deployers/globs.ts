@@ -11,7 +11,7 @@ export function parsePathGlob(pattern: string): Glob | undefined {
   return /[[\\]/.test(expanded) || checkGlob(expanded) !== undefined ? undefined : parseGlob(expanded);
 }
 
-/** The same, but `*` also matches slashes. */
+/** Like `parsePathGlob`, but `*` also matches slashes. */
 export function parseFlatGlob(pattern: string): Glob | undefined {
   const glob = parsePathGlob(pattern.replaceAll("/", "\0"));
   return glob && { test: (name) => glob.test(name.replaceAll("/", "\0")) };

@@ -25,7 +25,7 @@ export function addEntries(fields: KustomizationFields, name: string, entries: L
   return [[name, assembleMap(new Map([...fieldsOf(before), ...fieldsOf(entries)]), before)]];
 }
 
-/** For a list whose items are identified by `name`. */
+/** Merges into a list whose items are identified by `name`. */
 export function mergeItems(
   fields: KustomizationFields,
   name: string,
@@ -55,6 +55,6 @@ export async function listComponents(options: LocatedValue | undefined, { folder
   const components = itemsAt(options, "components");
   if (valueAt(options?.value, "ignoreMissingComponents") !== true) return components;
   const folders = components.map(({ value }) => path.resolve(folder, String(value)));
-  const exist = await Promise.all(folders.map((one) => isWithin(one, top) && pathExists(one)));
+  const exist = await Promise.all(folders.map((component) => isWithin(component, top) && pathExists(component)));
   return components.filter((_, index) => exist[index]);
 }

@@ -43,7 +43,7 @@ export function parseEmbedded(part: LocatedValue): readonly LocatedValue[] {
   return parseLocatedDocuments(text, place);
 }
 
-/** A JSON merge patch that keeps the location of each value. */
+/** Applies a JSON merge patch and keeps the location of each value. */
 export function mergeLocated(base: LocatedValue | undefined, patch: LocatedValue): LocatedValue {
   if (base === undefined || !isMap(patch.value)) return patch;
   const fields = new Map(fieldsOf(base));

@@ -10,13 +10,13 @@ export interface FieldEdit {
   readonly part: LocatedValue;
 }
 
-/** A field below something that is no map is left alone: the rules report that object as it is. */
+/** Applies the edits. One whose parent is not a map is skipped, so that the rules report the malformed object as it is. */
 export function setFields(object: RenderedObject, edits: readonly FieldEdit[]): RenderedObject {
   if (edits.length === 0) return object;
   const edited = { ...object, sources: new Map(object.sources) };
   for (const { path, part } of edits) {
-    const fits = path.every((_, depth) => isMap(valueAt(edited.value, ...path.slice(0, depth)) ?? new Map()));
-    if (fits) setAt(edited, path, part.value, toValueSource(part, part.value));
+    const isSettable = path.every((_, depth) => isMap(valueAt(edited.value, ...path.slice(0, depth)) ?? new Map()));
+    if (isSettable) setAt(edited, path, part.value, toValueSource(part, part.value));
   }
   return edited;
 }

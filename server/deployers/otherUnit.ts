@@ -5,23 +5,23 @@ import { type Deployer, type DeployerConfig, isSameTracker } from "./deployer.ts
 import { helmCommand } from "./helm/command.ts";
 import { deployers, findDeployer } from "./registry.ts";
 
-/** "Application shop"; undefined where no other unit tracks the object. */
+/** Names the other unit, such as "Application shop"; undefined if no other unit tracks the object. */
 export function findOtherUnit(config: DeployerConfig, live: LiveObject): string | undefined {
-  const [own, identity] = [findDeployer(config), config.controller ?? config.release];
-  if (own === undefined || identity === undefined) return undefined;
+  const [ownDeployer, identity] = [findDeployer(config), config.controller ?? config.release];
+  if (ownDeployer === undefined || identity === undefined) return undefined;
   // Flux's helm-controller and the helm command may act on one and the same release.
   const release = helmCommand.findTracker(live.object, {});
   const isOwnRelease = release !== undefined && config.release !== undefined && isSameTracker(release, config.release);
 
   for (const deployer of deployers) {
-    const tracker = deployer.findTracker(live.object, deployer === own ? config : {});
+    const tracker = deployer.findTracker(live.object, deployer === ownDeployer ? config : {});
     if (tracker === undefined) continue;
     const isHelm = helmCommand.isApplier({ manager: deployer.manager, with: "server-side" });
     // The labels of a tool stay on the object after a move to another tool, so they count only if it wrote last.
     const isOther =
-      deployer === own
+      deployer === ownDeployer
         ? !isSameTracker(tracker, identity)
-        : !(isHelm && isOwnRelease) && findLastWrite(deployer, live) > findLastWrite(own, live);
+        : !(isHelm && isOwnRelease) && findLastWrite(deployer, live) > findLastWrite(ownDeployer, live);
     const prefix = tracker.name === identity.name && tracker.namespace !== undefined ? `${tracker.namespace}/` : "";
     if (isOther) return `${deployer.kind ?? "release"} ${prefix}${tracker.name}`;
   }

@@ -25,7 +25,7 @@ export function mayBeOwnRepository(url: string | undefined, remotes: readonly st
   return url === undefined || url.includes("${") || remotes.length === 0 || remotes.some((remote) => isSameRepository(url, remote));
 }
 
-/** The working tree where the address is this repository's, whatever the revision; else the fetched checkout. */
+/** Opens the folder in the working tree if the URL is this repository's, whatever the revision; otherwise in a fetched checkout. */
 export async function openGitFolder(
   git: GitFolder,
   remotes: readonly string[],
@@ -48,7 +48,10 @@ export async function openGitFolder(
   return { folder: joinWithin(top, git.path), top, remote };
 }
 
-/** A branch will get the working tree's files, so fetching it would hide a deleted folder. A commit, a version or a namesake will not. */
+/**
+ * Whether the ref is a branch of this repository, which will receive the working tree's files: fetching it would hide a deleted folder.
+ * False for a commit, a version, or another owner's repository of the same name.
+ */
 function followsWorkingTree({ url = "", ref = "" }: GitFolder, remotes: readonly string[]): boolean {
   if (url.includes("${")) return true;
   const isPinned = /^(?:[\da-f]{40}$|v?\d+\.\d+\.\d)/.test(ref);
@@ -75,8 +78,8 @@ export async function walkFolder(
 ): Promise<void> {
   const unsaved = new Map<string, Map<string, FolderEntry["type"]>>();
   for (const file of open.keys()) {
-    for (let one = file; one.startsWith(`${root}${path.sep}`); one = path.dirname(one))
-      getOrCompute(unsaved, path.dirname(one), () => new Map()).set(path.basename(one), one === file ? "file" : "folder");
+    for (let current = file; current.startsWith(`${root}${path.sep}`); current = path.dirname(current))
+      getOrCompute(unsaved, path.dirname(current), () => new Map()).set(path.basename(current), current === file ? "file" : "folder");
   }
   let count = 0;
   async function walk(folder: string): Promise<void> {

@@ -6,9 +6,9 @@ import { refuseAt } from "../render/refusals.ts";
 import { isSet } from "./locatedFields.ts";
 
 /** An option that is not listed may change any object, so the unit is not checked. `label` names the map, as in "source.helm". */
-export function refuseUnknownOptions(options: LocatedValue | undefined, label: string, known: readonly string[]): void {
+export function refuseUnknownOptions(options: LocatedValue | undefined, label: string, knownOptions: readonly string[]): void {
   for (const [name, part] of options === undefined ? [] : fieldsOf(options)) {
-    if (!known.includes(name) && isSet(part.value))
+    if (!knownOptions.includes(name) && isSet(part.value))
       refuseAt(
         part,
         `${label}.${name} may change what is applied, and is not modelled`,
@@ -21,13 +21,15 @@ export function refuseUnknownOptions(options: LocatedValue | undefined, label: s
 export function findStrings(
   value: Value,
   test: (text: string) => boolean,
-  above: readonly (string | number)[] = [],
+  parentKeys: readonly (string | number)[] = [],
 ): readonly (readonly (string | number)[])[] {
-  if (typeof value === "string") return test(value) ? [above] : [];
-  return isMap(value) || isList(value) ? [...value.entries()].flatMap(([key, below]) => findStrings(below, test, [...above, key])) : [];
+  if (typeof value === "string") return test(value) ? [parentKeys] : [];
+  return isMap(value) || isList(value)
+    ? [...value.entries()].flatMap(([key, child]) => findStrings(child, test, [...parentKeys, key]))
+    : [];
 }
 
-/** `name` completes "depends on …". */
+/** Marks the fields whose strings pass the test as depending on an unknown input. `name` completes "depends on …". */
 export function markUnknownStrings(rendering: Rendering, name: string, test: (text: string) => boolean): Rendering {
   const objects = rendering.objects.map((object) => {
     const fields = findStrings(object.value, test).map((keys) => keys.map(String).reduce(appendToPointer, ""));

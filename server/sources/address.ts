@@ -5,7 +5,7 @@ import type { RemoteSource } from "./model.ts";
 /** A validated source. */
 export interface Address {
   readonly kind: "repository" | "oci" | "git" | "file";
-  /** For `oci`, including the chart's name. */
+  /** The source's URL; for `oci` it includes the chart's name. */
   readonly url: URL;
   /** Git's `user@host:path`, as written. Unlike in `url`, its path is relative to the login's home folder. */
   readonly scpForm?: string | undefined;

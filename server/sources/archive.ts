@@ -4,7 +4,7 @@ import { gunzip, gzipSync } from "node:zlib";
 import { getErrorCode } from "../files/regularFile.ts";
 
 export interface ArchiveLimits {
-  /** Of the unpacked archive. */
+  /** The maximum size of the unpacked archive. */
   readonly maxBytes: number;
   readonly maxFiles: number;
 }
@@ -52,7 +52,7 @@ export async function readArchive(packed: Buffer, { maxBytes, maxFiles }: Archiv
   return { files };
 }
 
-/** Uncompressed, because the archive only carries files to a child process. */
+/** Writes a `.tgz` without compression, because the archive only carries files to a child process. */
 export function writeArchive(files: ReadonlyMap<string, string | Buffer>): Buffer {
   const blocks = [...files].flatMap(([name, content]) => [
     ...(Buffer.byteLength(name) > 100 ? createEntry("././@LongLink", "L", Buffer.from(`${name}\0`)) : []),
@@ -77,7 +77,7 @@ function readName(header: Buffer): string {
   return `${prefix === "" ? "" : `${prefix}/`}${readText(header, 0, 100)}`;
 }
 
-/** Undefined for a path that could leave the folder on any platform. */
+/** Normalizes an entry's path; undefined if it could leave the folder on any platform. */
 function normalizePath(name: string): string | undefined {
   if (name.length > maxPathLength || /^(?:[\\/]|[a-z]:)/i.test(name) || name.includes("\0")) return undefined;
   const segments = name.split(/[\\/]/).filter((segment) => segment !== "" && segment !== ".");

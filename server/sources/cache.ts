@@ -51,14 +51,14 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
 
   /** Evicts the least recently used entries by moving them into `trash`. */
   async function makeRoom(bytes: number, trash: string): Promise<void> {
-    const sizeOf = (name: string): number => Number(name.split("-")[1]) || 0;
+    const parseSize = (name: string): number => Number(name.split("-")[1]) || 0;
     const present = await listOldestFirst(entries);
-    let total = present.reduce((sum, { name }) => sum + sizeOf(name), bytes);
+    let total = present.reduce((sum, { name }) => sum + parseSize(name), bytes);
     for (const { name, ageMs } of present) {
       if (total <= maxBytes || ageMs < leaseMs) break;
       // Another process may have evicted it first.
       await rename(path.join(entries, name), path.join(trash, name)).catch(() => undefined);
-      total -= sizeOf(name);
+      total -= parseSize(name);
     }
     if (total > maxBytes)
       throw new FetchError("the cache is full of sources that are in use", `Check fewer units at once, or delete ${folder}`);
@@ -85,8 +85,8 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
     read,
     async store(address, fetch) {
       await prepare();
-      return withTemporaryFolder(async (work) => {
-        const destination = path.join(work, "entry");
+      return withTemporaryFolder(async (workFolder) => {
+        const destination = path.join(workFolder, "entry");
         await mkdir(destination);
         // CI often keeps the cache inside the checkout, where a wrapper around helm would find the workspace's configuration.
         const fetched = await withTemporaryFolder((scratch) => fetch({ scratch, destination }));
@@ -94,8 +94,8 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
         const entry = `${sha256(`${address.url.href} ${name} ${digest}`).slice(0, 24)}-${bytes}`;
         await publishing.run(() => publish(destination, entry, fetched));
         const fetchedAt = Date.now();
-        await writeFile(path.join(work, "ref"), `${entry}/${name} ${resolved} ${fetchedAt}\n`);
-        await rename(path.join(work, "ref"), locateRef(address));
+        await writeFile(path.join(workFolder, "ref"), `${entry}/${name} ${resolved} ${fetchedAt}\n`);
+        await rename(path.join(workFolder, "ref"), locateRef(address));
         return { path: path.join(entries, entry, name), resolved, fetchedAt };
       }, temporary);
     },

@@ -67,7 +67,7 @@ async function pullFromRepository(
   return runHelm([...pull, "--", `${name}/${chart}`], context);
 }
 
-/** Without a trailing slash, and without a login that the user wrote into the address. */
+/** Strips a trailing slash and any credentials from a repository URL. */
 export function normalizeRepository(address: string): string {
   if (!URL.canParse(address)) return address;
   const { protocol, host, pathname } = new URL(address);

@@ -10,7 +10,7 @@ export interface FetchLimits {
   readonly git: ArchiveLimits;
   readonly fileBytes: number;
   readonly cacheBytes: number;
-  /** For one download. */
+  /** The timeout of one download. */
   readonly maxMs: number;
 }
 
@@ -39,9 +39,9 @@ export interface FetchContext {
 
 /** What a fetcher wrote into its destination. */
 export interface Fetched {
-  /** The file or folder. */
+  /** The name of the fetched file or folder. */
   readonly name: string;
-  /** Equal for equal content. */
+  /** A hash that identifies the content. */
   readonly digest: string;
   /** The version or commit. */
   readonly resolved: string;

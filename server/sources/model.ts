@@ -19,7 +19,7 @@ export type SourceLookup =
   /** Not fetched yet, refused, or the fetch failed. */
   | { readonly state: "missing"; readonly reason: string; readonly nextStep: string };
 
-/** What renderers and deployers get of the cache. */
+/** The cache interface for renderers and deployers. */
 export interface SourceResolver {
   /** Answers from the cache. Where the user has allowed the source's host, it waits for the fetch first. */
   resolve(source: RemoteSource, signal?: AbortSignal): Promise<SourceLookup>;

@@ -77,7 +77,7 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
     return { ...source, repository: normalizeRepository(repository) };
   }
 
-  /** Throws synchronously without consent. */
+  /** Starts a download. Throws a `ConsentError` synchronously if the host is not allowed. */
   function fetchIntoCache(address: Address): Promise<CachedSource> {
     const target = authorize(policy, address);
     return slots.run(() =>
@@ -127,14 +127,14 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
   /** Callers share one lookup, a failed one too. It expires in time to renew the cache entry's lease. */
   function shareLookup(address: Address): Promise<Lookup> {
     const key = JSON.stringify(address);
-    const known = lookups.get(key);
-    if (known !== undefined && known.expiresAt > Date.now()) return known.lookup;
+    const existing = lookups.get(key);
+    if (existing !== undefined && existing.expiresAt > Date.now()) return existing.lookup;
     const lookup = lookUp(address);
     lookups.set(key, { lookup, expiresAt: Date.now() + leaseMs / 2 });
     return lookup;
   }
 
-  async function begin(source: RemoteSource): Promise<Lookup> {
+  async function startLookup(source: RemoteSource): Promise<Lookup> {
     try {
       return await shareLookup(parseAddress(await expandAlias(source)));
     } catch (error) {
@@ -144,12 +144,12 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
 
   return {
     async resolve(source, callerSignal = signal) {
-      const { current, pending } = await begin(source);
+      const { current, pending } = await startLookup(source);
       // The download outlives a cancelled caller, since other renders may need it.
       return pending === undefined ? current : ((await raceAbort(pending, callerSignal)) ?? cancelled);
     },
     async resolveInBackground(source, onFetched) {
-      const { current, pending } = await begin(source);
+      const { current, pending } = await startLookup(source);
       void pending?.then(onFetched);
       return current;
     },

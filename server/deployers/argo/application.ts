@@ -79,7 +79,7 @@ function findAdoption(request: ApplyRequest): Adoption {
 }
 
 /** The versions that read Replace and Force from the live object as well as from the manifest. */
-const readsLiveOptions = "Argo CD 3.3 and later";
+const liveOptionVersions = "Argo CD 3.3 and later";
 
 /** Force counts only as an annotation, not as an option of the Application. */
 function isForced({ manifest, live }: ApplyRequest): boolean {
@@ -97,7 +97,7 @@ function findForcedRecreation(request: ApplyRequest, method: ApplyWith): Recreat
   const options = `${syncOptionsKey}: Force=true${replaces ? ",Replace=true" : ""}`;
   const dependsOnVersion = !readObjectOptions(request.manifest).includes("Force=true");
   const because = dependsOnVersion
-    ? `${options} on the live object tells ${readsLiveOptions} to do so`
+    ? `${options} on the live object tells ${liveOptionVersions} to do so`
     : `${options} tells Argo CD to do so`;
   return { because, isUnconditional: replaces, dependsOnVersion };
 }
@@ -121,7 +121,7 @@ function checkLiveReplace(request: ApplyRequest, method: ApplyWith): readonly St
   const isLiveOnly = readObjectOptions(request.live?.object).includes("Replace=true") && !hasOption(request, "Replace=true");
   // With Force the recreation is reported instead.
   if (method !== "replace" || !isLiveOnly || isForced(request)) return [];
-  const detail = `replace the whole object in ${readsLiveOptions}: the live object has Replace=true`;
+  const detail = `replace the whole object in ${liveOptionVersions}: the live object has Replace=true`;
   return [{ verdict: "changes", detail, advice: `To prevent that, remove it from ${syncOptionsKey} there` }];
 }
 
@@ -140,7 +140,7 @@ function isAutomated({ controller }: DeployerConfig): boolean {
 }
 
 function findKeepReason(config: DeployerConfig, live: Value): string | undefined {
-  const option = [...readObjectOptions(live), ...readApplicationOptions(config)].find((one) => one.startsWith("Prune="));
+  const option = [...readObjectOptions(live), ...readApplicationOptions(config)].find((candidate) => candidate.startsWith("Prune="));
   if (option === "Prune=false") return `the sync option ${option} keeps it`;
   if (option === "Prune=confirm") return `Argo CD asks first (${option})`;
   const prunes = isAutomated(config) && valueAt(config.controller?.value, "spec", "syncPolicy", "automated", "prune") === true;

@@ -7,16 +7,16 @@ import { type Expansion, flatten, generateParameters, mergeValues } from "./gene
 import { renderGoTemplate, type TemplateData } from "./goTemplate.ts";
 
 export interface ExpandedSet {
-  /** What decides nothing of the apply, such as a cluster's address, may still hold `{{ }}`. */
+  /** Fields that do not affect the apply, such as a cluster's address, may still hold `{{ }}`. */
   readonly applications: readonly Value[];
-  /** Why there are more; completes "ApplicationSet NAME …". */
+  /** Why the list is incomplete; completes "ApplicationSet NAME …". */
   readonly gap?: string;
 }
 
-/** In characters; enough for several thousand Applications. */
+/** The expansion budget in characters; enough for several thousand Applications. */
 const maxWork = 10_000_000;
 /** The fields of an Application that decide what is applied, and how. */
-const decisive: readonly (readonly string[])[] = [
+const applyRelevantFields: readonly (readonly string[])[] = [
   ["source"],
   ["sources"],
   ["destination", "namespace"],
@@ -31,7 +31,7 @@ export async function expandApplicationSet(set: Value, repository: Repository): 
   const applications: Value[] = [];
   let gap: string | undefined;
   for (const generator of listAt(spec, "generators")) {
-    const override = (isMap(generator) ? [...generator.values()] : []).map((one) => valueAt(one, "template")).find(isMap);
+    const override = (isMap(generator) ? [...generator.values()] : []).map((settings) => valueAt(settings, "template")).find(isMap);
     const template = mergeValues(valueAt(spec, "template"), withoutEmptyStrings(override ?? new Map()));
     for (const data of await generateParameters(generator, expansion)) {
       const application = renderApplication(template, stringAt(spec, "templatePatch") ?? "", data, expansion);
@@ -51,7 +51,7 @@ function renderApplication(template: Value, patch: string, data: TemplateData, {
   // A patch whose conditions all fail leaves `spec:` empty.
   const changes = new Map([...(isMap(patchValue) ? patchValue : [])].filter(([, value]) => value !== null));
   const application = mergeValues(mergeValues(substitute(template, data), changes), applicationType);
-  return decisive.some((field) => hasPlaceholder(valueAt(application, "spec", ...field))) ? undefined : application;
+  return applyRelevantFields.some((field) => hasPlaceholder(valueAt(application, "spec", ...field))) ? undefined : application;
 }
 
 function createExpansion(usesGoTemplate: boolean, repository: Repository): Expansion {
@@ -71,7 +71,7 @@ function createExpansion(usesGoTemplate: boolean, repository: Repository): Expan
     if (budget.left < 0) return value;
     if (typeof value === "string") return render(value, data);
     if (isList(value)) return value.map((item) => substitute(item, data));
-    return isMap(value) ? new Map([...value].map(([key, below]) => [render(key, data), substitute(below, data)])) : value;
+    return isMap(value) ? new Map([...value].map(([key, child]) => [render(key, data), substitute(child, data)])) : value;
   }
   return { repository, usesGoTemplate, budget, substitute };
 }
@@ -83,5 +83,5 @@ function hasPlaceholder(value: Value | undefined): boolean {
 
 /** A generator's template must spell out required fields; empty ones override nothing. */
 function withoutEmptyStrings(value: Value): Value {
-  return isMap(value) ? new Map([...value].flatMap(([key, below]) => (below === "" ? [] : [[key, withoutEmptyStrings(below)]]))) : value;
+  return isMap(value) ? new Map([...value].flatMap(([key, child]) => (child === "" ? [] : [[key, withoutEmptyStrings(child)]]))) : value;
 }

@@ -22,16 +22,16 @@ const [maxWords, maxWordLength] = [10, 200];
 /** Reads argocd-cm, ConfigManagementPlugins and the values of Argo CD's chart, wherever in a file they are nested. */
 export function readBuildSettings(text: string): readonly DeployerSetting[] {
   const settings: DeployerSetting[] = [];
-  let left = maxValues;
+  let budget = maxValues;
   function addPlugin(name: string | undefined, spec: Value | undefined): void {
     const words = [name, stringAt(spec, "version")].flatMap((word) => (word ? word.slice(0, maxWordLength) : []));
-    if (left-- > 0) settings.push({ name: `plugin ${words.join("-")}`, value: commandOf(spec) });
+    if (budget-- > 0) settings.push({ name: `plugin ${words.join("-")}`, value: readPluginCommand(spec) });
   }
   function visit(value: Value, key: string, depth: number): void {
-    if (depth > maxDepth || left-- <= 0) return;
+    if (depth > maxDepth || budget-- <= 0) return;
     if (typeof value === "string" && key === buildOptions) settings.push({ name: key, value: value.slice(0, maxWords * maxWordLength) });
     else if (typeof value === "string" && (key === "configManagementPlugins" || mentionsSettings.test(value))) {
-      left -= value.length / 100;
+      budget -= value.length / 100;
       const embedded = parseData(value);
       if (isMap(embedded) || isList(embedded)) visit(embedded, key, depth + 1);
     } else if (key === "configManagementPlugins") for (const plugin of listAt(value)) addPlugin(stringAt(plugin, "name"), plugin);
@@ -39,28 +39,30 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
     else if (isMap(value) || isList(value)) {
       const plugins = key === "cmp" ? valueAt(value, "plugins") : undefined;
       for (const [name, spec] of isMap(plugins) ? plugins : []) addPlugin(name, spec);
-      for (const [name, below] of value.entries()) visit(below, String(name), depth + 1);
+      for (const [name, child] of value.entries()) visit(child, String(name), depth + 1);
     }
   }
-  const documents = mentionsSettings.test(text) ? splitDocuments(text).filter((one) => mentionsSettings.test(one.text)) : [];
-  for (const value of documents.flatMap((one) => readDocumentsAsKubectl(one.text).documents)) visit(value, "", 0);
+  const documents = mentionsSettings.test(text) ? splitDocuments(text).filter((document) => mentionsSettings.test(document.text)) : [];
+  for (const value of documents.flatMap((document) => readDocumentsAsKubectl(document.text).documents)) visit(value, "", 0);
   return settings;
 }
 
-/** Empty where it is too long to be a plain build, or the plugin also has an `init` command, which may change any file. */
-function commandOf(spec: Value | undefined): string {
+/**
+ * Returns an empty string if the command is too long to be a plain build, or the plugin has an `init` command, which may change any file.
+ */
+function readPluginCommand(spec: Value | undefined): string {
   const words = ["command", "args"].flatMap((key) => listAt(spec, "generate", key).slice(0, maxWords + 1));
   const isShort = words.length <= maxWords && words.every((word) => typeof word === "string" && word.length <= maxWordLength);
   return isShort && listAt(spec, "init", "command").length === 0 ? words.join(" ").trim() : "";
 }
 
-/** For a Kustomize source. `--enable-helm` is assumed, since no Application with `helmCharts` syncs without it. */
+/** The build flags of a Kustomize source. `--enable-helm` is assumed, since no Application with `helmCharts` syncs without it. */
 export function findBuildFlags({ findSetting }: Repository): BuildFlags {
   const loadsOutsideRoot = findSetting(buildOptions).some((options) => unrestricted.test(options));
   return { loadsOutsideRoot, inflatesCharts: true, passesCapabilities: true };
 }
 
-/** Undefined unless the repository defines the plugin, and everywhere as the same plain `kustomize build`. */
+/** The build flags of a plugin; undefined unless all its definitions in the repository are the same plain `kustomize build`. */
 export function findPluginFlags(plugin: Value | undefined, { findSetting }: Repository): BuildFlags | undefined {
   const [command = "", other] = new Set(findSetting(`plugin ${stringAt(plugin, "name")}`));
   const [, options] = /^(?:(?:\/bin\/)?(?:ba)?sh -c )?(?:kustomize build|kubectl kustomize)($| .*$)/.exec(command) ?? [];

@@ -22,7 +22,7 @@ export async function renderDirectorySource({ source, workspace }: SourceRequest
   const files = new Map<string, string>();
   const objects: RenderedObject[] = [];
   const gaps: Refusal[] = [];
-  let values = 0;
+  let valueCount = 0;
   await walkFolder(folder, at, workspace.open, async ({ file, name, type }) => {
     if (type === "folder") return valueAt(options?.value, "recurse") === true;
     if (!/\.(?:ya?ml|json|jsonnet)$/.test(name) || exclude?.test(name) || include?.test(name) === false) return false;
@@ -34,8 +34,8 @@ export async function renderDirectorySource({ source, workspace }: SourceRequest
     }
     files.set(file, text);
     for (const manifest of readManifests(file, text)) {
-      values += countValues(manifest.value, maxValues - values);
-      if (values >= maxValues) refuseAt(at, "with their aliases its files are too large", "Split the Application", "tooLarge");
+      valueCount += countValues(manifest.value, maxValues - valueCount);
+      if (valueCount >= maxValues) refuseAt(at, "with their aliases its files are too large", "Split the Application", "tooLarge");
       objects.push({ value: manifest.value, sources: locateFields(manifest) });
     }
     return false;

@@ -72,11 +72,12 @@ async function declareApplication(value: Value, repository: Repository, madeBy?:
 }
 
 async function declareSource(source: Value, application: Value, repository: Repository): Promise<DeclaredSource> {
-  const named = stringAt(source, "path");
-  const isLocal = named !== undefined && !isRegistrySource(source) && mayBeOwnRepository(stringAt(source, "repoURL"), repository.remotes);
-  const folder = isLocal ? await repository.resolve(named) : undefined;
+  const sourcePath = stringAt(source, "path");
+  const isLocal =
+    sourcePath !== undefined && !isRegistrySource(source) && mayBeOwnRepository(stringAt(source, "repoURL"), repository.remotes);
+  const folder = isLocal ? await repository.resolve(sourcePath) : undefined;
   const type = await detectSourceType(source, folder, repository.exists);
   if (type === "helm") return { folder, reads: "chart", inputs: await findLocalValueFiles(source, folder, application, repository) };
-  const inputs = folder === undefined ? [] : textsAt(source, "kustomize", "components").map((one) => path.resolve(folder, one));
+  const inputs = folder === undefined ? [] : textsAt(source, "kustomize", "components").map((component) => path.resolve(folder, component));
   return { folder, reads: type === "plugin" ? "opaque" : valueAt(source, "directory", "recurse") === true ? "tree" : "directory", inputs };
 }

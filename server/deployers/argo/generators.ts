@@ -26,13 +26,13 @@ export interface Expansion {
   substitute(value: Value, data: TemplateData): Value;
 }
 
-/** What a generator gives that needs the cluster or another service. */
-const unknown: readonly TemplateData[] = [{ parameters: new Map(), isPartial: true }];
-/** What one set of parameters takes from the budget. */
+/** The result of a generator that needs the cluster or another service. */
+const unknownRows: readonly TemplateData[] = [{ parameters: new Map(), isPartial: true }];
+/** The budget cost of one set of parameters. */
 const rowCost = 500;
 
 export async function generateParameters(generator: Value, expansion: Expansion): Promise<readonly TemplateData[]> {
-  if (expansion.budget.left < 0) return unknown;
+  if (expansion.budget.left < 0) return unknownRows;
   const [type = "", settings = null] = (isMap(generator) ? [...generator] : []).find(([name]) => name !== "selector") ?? [];
   const rows = await generate(type, settings, expansion);
   expansion.budget.left -= (rows.length + 1) * rowCost;
@@ -49,70 +49,78 @@ async function generate(type: string, settings: Value, expansion: Expansion): Pr
   if (type === "git") return generateFromGit(settings, expansion);
   if (type === "matrix") return expandMatrix(listAt(settings, "generators"), expansion);
   if (type === "merge") return mergeByKeys(settings, expansion);
-  if (type !== "list") return unknown;
+  if (type !== "list") return unknownRows;
   const text = stringAt(settings, "elementsYaml") ?? "";
-  const more = text.includes("{{") ? undefined : parseData(text);
-  return more === undefined ? unknown : [...listAt(settings, "elements"), ...listAt(more)].map(known);
+  const yamlElements = text.includes("{{") ? undefined : parseData(text);
+  return yamlElements === undefined ? unknownRows : [...listAt(settings, "elements"), ...listAt(yamlElements)].map(toCompleteRow);
 }
 
 async function expandMatrix([first = null, second = null]: readonly Value[], expansion: Expansion): Promise<readonly TemplateData[]> {
   const rows: TemplateData[] = [];
-  for (const one of await generateParameters(first, expansion)) {
-    if (expansion.budget.left < 0) return unknown;
-    for (const other of await generateParameters(expansion.substitute(second, { ...one, isPartial: true }), expansion))
-      rows.push({ parameters: mergeValues(other.parameters, one.parameters), isPartial: one.isPartial || other.isPartial });
+  for (const outer of await generateParameters(first, expansion)) {
+    if (expansion.budget.left < 0) return unknownRows;
+    for (const inner of await generateParameters(expansion.substitute(second, { ...outer, isPartial: true }), expansion))
+      rows.push({ parameters: mergeValues(inner.parameters, outer.parameters), isPartial: outer.isPartial || inner.isPartial });
   }
   return rows;
 }
 
 async function mergeByKeys(settings: Value, expansion: Expansion): Promise<readonly TemplateData[]> {
-  const all = await Promise.all(listAt(settings, "generators").map((one) => generateParameters(one, expansion)));
-  if (all.flat().some((row) => row.isPartial)) return unknown;
-  const keyOf = ({ parameters }: TemplateData): string => {
+  const results = await Promise.all(listAt(settings, "generators").map((generator) => generateParameters(generator, expansion)));
+  if (results.flat().some((row) => row.isPartial)) return unknownRows;
+  const getMergeKey = ({ parameters }: TemplateData): string => {
     const flat = flatten(parameters);
     return JSON.stringify(textsAt(settings, "mergeKeys").map((key) => flat.get(key)));
   };
-  const [base = [], ...overrides] = all;
-  const merged = new Map(base.map((row) => [keyOf(row), row.parameters]));
+  const [base = [], ...overrides] = results;
+  const merged = new Map(base.map((row) => [getMergeKey(row), row.parameters]));
   for (const row of overrides.flat()) {
-    const before = merged.get(keyOf(row));
-    if (before !== undefined) merged.set(keyOf(row), mergeValues(before, row.parameters));
+    const before = merged.get(getMergeKey(row));
+    if (before !== undefined) merged.set(getMergeKey(row), mergeValues(before, row.parameters));
   }
-  return [...merged.values()].map(known);
+  return [...merged.values()].map(toCompleteRow);
 }
 
 async function generateFromGit(git: Value, { repository, budget, usesGoTemplate }: Expansion): Promise<readonly TemplateData[]> {
-  if (!mayBeOwnRepository(stringAt(git, "repoURL"), repository.remotes)) return unknown;
-  const byFolder = listAt(git, "directories").length > 0;
-  const patterns = listAt(git, byFolder ? "directories" : "files").map((entry) => {
+  if (!mayBeOwnRepository(stringAt(git, "repoURL"), repository.remotes)) return unknownRows;
+  const isDirectoryGenerator = listAt(git, "directories").length > 0;
+  const patterns = listAt(git, isDirectoryGenerator ? "directories" : "files").map((entry) => {
     const pattern = stringAt(entry, "path") ?? "";
-    const glob = pattern.includes("{{") ? undefined : byFolder ? parsePathGlob(pattern.replace(/\*+/g, "*")) : parseFlatGlob(pattern);
+    const glob = pattern.includes("{{")
+      ? undefined
+      : isDirectoryGenerator
+        ? parsePathGlob(pattern.replace(/\*+/g, "*"))
+        : parseFlatGlob(pattern);
     return { glob, excludes: valueAt(entry, "exclude") === true };
   });
   const files = await repository.listFiles();
   budget.left -= files.length * patterns.length * 10;
-  if (budget.left < 0 || patterns.some(({ glob }) => glob === undefined)) return unknown;
-  const chosen = (byFolder ? listVisibleFolders(files) : files).filter((name) => {
+  if (budget.left < 0 || patterns.some(({ glob }) => glob === undefined)) return unknownRows;
+  const chosen = (isDirectoryGenerator ? listVisibleFolders(files) : files).filter((name) => {
     const matching = patterns.filter(({ glob }) => glob?.test(name));
     return matching.length > 0 && !matching.some(({ excludes }) => excludes);
   });
   // Only YAML and JSON files are listed, and the address may be another repository's.
-  if (chosen.length === 0 && !files.some((name) => patterns.some(({ glob }) => glob?.test(byFolder ? path.posix.dirname(name) : name))))
-    return unknown;
+  if (
+    chosen.length === 0 &&
+    !files.some((name) => patterns.some(({ glob }) => glob?.test(isDirectoryGenerator ? path.posix.dirname(name) : name)))
+  )
+    return unknownRows;
   const prefix = stringAt(git, "pathParamPrefix");
   const withPath = (content: Value, folder: string, filename?: string): TemplateData => {
     const parameters = buildPathParameters(folder, filename, usesGoTemplate);
-    return known(mergeValues(content, prefix ? new Map([[prefix, parameters]]) : parameters));
+    return toCompleteRow(mergeValues(content, prefix ? new Map([[prefix, parameters]]) : parameters));
   };
-  if (byFolder) return chosen.map((folder) => withPath(null, folder));
+  if (isDirectoryGenerator) return chosen.map((folder) => withPath(null, folder));
   const rows: TemplateData[] = [];
   for (const file of chosen) {
     const text = budget.left < 0 ? undefined : await repository.readText(path.join(repository.top, file));
-    if (text === undefined) return unknown;
+    if (text === undefined) return unknownRows;
     budget.left -= text.length;
     const content = parseData(text);
-    if (content === undefined) return unknown;
-    for (const one of isList(content) ? content : [content]) rows.push(withPath(one, path.posix.dirname(file), path.posix.basename(file)));
+    if (content === undefined) return unknownRows;
+    for (const item of isList(content) ? content : [content])
+      rows.push(withPath(item, path.posix.dirname(file), path.posix.basename(file)));
   }
   return rows;
 }
@@ -152,15 +160,15 @@ function matchesSelector(labels: ReadonlyMap<string, string>, selector: Value): 
 /** The scalars of a value by their dotted paths. */
 export function flatten(value: Value): ReadonlyMap<string, string> {
   const flat = new Map<string, string>();
-  const visit = (one: Value, name: string): void => {
-    if (isMap(one) || isList(one)) for (const [key, below] of one.entries()) visit(below, name === "" ? String(key) : `${name}.${key}`);
-    else if (one !== null) flat.set(name, String(one));
+  const visit = (node: Value, name: string): void => {
+    if (isMap(node) || isList(node)) for (const [key, child] of node.entries()) visit(child, name === "" ? String(key) : `${name}.${key}`);
+    else if (node !== null) flat.set(name, String(node));
   };
   visit(value, "");
   return flat;
 }
 
-/** A JSON merge patch. */
+/** Applies a JSON merge patch. */
 export function mergeValues(base: Value | undefined, patch: Value): Value {
   if (!isMap(patch)) return patch;
   const before: ValueMap = isMap(base) ? base : new Map();
@@ -172,6 +180,6 @@ export function mergeValues(base: Value | undefined, patch: Value): Value {
   return merged;
 }
 
-function known(parameters: Value): TemplateData {
+function toCompleteRow(parameters: Value): TemplateData {
   return { parameters, isPartial: false };
 }

@@ -11,7 +11,7 @@ export interface TemplateData {
   readonly isPartial: boolean;
 }
 
-/** Shared by all templates of one set, because loops and generators multiply each other. */
+/** The remaining work allowance. It is shared by all templates of one set, because loops and generators multiply each other. */
 export interface Budget {
   left: number;
 }
@@ -31,7 +31,7 @@ type Scope = Map<string, Value>;
 const unsupported = new Error("the template cannot be evaluated");
 const [maxDepth, maxActionLength] = [32, 1_000];
 
-/** Undefined where the result is unknown. */
+/** Renders a template; undefined if the result cannot be determined. */
 export function renderGoTemplate(text: string, { parameters, isPartial }: TemplateData, budget: Budget): string | undefined {
   function spend<T extends Value>(value: T): T {
     budget.left -= typeof value === "string" ? value.length + 10 : 10;
@@ -73,7 +73,7 @@ export function renderGoTemplate(text: string, { parameters, isPartial }: Templa
     const assignment = tokens.indexOf(":=");
     const [valueName = "", keyName = ""] = tokens.slice(0, Math.max(0, assignment)).reverse();
     const value = evaluate(tokens.slice(assignment + 1), scope);
-    const within = (dot: Value, key: Value): Scope => new Map([...scope, [".", dot], [valueName, dot], [keyName, key]]);
+    const createScope = (dot: Value, key: Value): Scope => new Map([...scope, [".", dot], [valueName, dot], [keyName, key]]);
     budget.left -= scope.size;
     if (keyword === "" && assignment < 0) return value === null || isMap(value) || isList(value) ? fail() : String(value);
     if (keyword === "") {
@@ -82,9 +82,9 @@ export function renderGoTemplate(text: string, { parameters, isPartial }: Templa
     }
     if (!isTruthy(value)) return run(otherwise, new Map(scope));
     if (keyword === "if") return run(body, new Map([...scope, [valueName, value]]));
-    if (keyword === "with") return run(body, within(value, null));
+    if (keyword === "with") return run(body, createScope(value, null));
     const entries = isMap(value) ? [...value].sort(([a], [b]) => (a < b ? -1 : 1)) : isList(value) ? [...value.entries()] : fail();
-    return entries.map(([key, item]) => run(body, within(item, key))).join("");
+    return entries.map(([key, item]) => run(body, createScope(item, key))).join("");
   }
 
   function run(nodes: readonly TemplateNode[], scope: Scope): string {

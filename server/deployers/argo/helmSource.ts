@@ -71,7 +71,9 @@ function readParameters({ application, source, workspace }: SourceRequest): read
   const parameters = itemsAt(source, "helm", "parameters").map((part) => ({ part, isString: valueAt(part.value, "forceString") === true }));
   // Helm applies --set-string after --set.
   const byName = new Map(
-    parameters.sort((a, b) => Number(a.isString) - Number(b.isString)).map((one) => [stringAt(one.part.value, "name") ?? "", one]),
+    parameters
+      .sort((a, b) => Number(a.isString) - Number(b.isString))
+      .map((parameter) => [stringAt(parameter.part.value, "name") ?? "", parameter]),
   );
   return [...byName].map(([name, { part, isString }]) => {
     const text = expandBuildVariables(String(valueAt(part.value, "value") ?? ""), source.value, application.value);

@@ -53,7 +53,7 @@ function withNumericCount(replica: LocatedValue): LocatedValue {
   return assembleMap(new Map([...fieldsOf(replica), ["count", attachExpandedValues(count, Number(count.value))]]), replica);
 }
 
-/** `name=other:tag`, `name:tag` or `name@digest`. */
+/** Parses an image override: `name=other:tag`, `name:tag` or `name@digest`. */
 function parseImage(part: LocatedValue): LocatedValue {
   const text = String(part.value);
   const start = text.indexOf("=") + 1;

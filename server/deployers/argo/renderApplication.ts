@@ -35,12 +35,12 @@ const checkOutput = 'Check the output of "argocd app manifests" with -f -';
 export async function renderApplication(application: LocatedValue, workspace: UnitWorkspace): Promise<DeployedRendering> {
   const hydrator = fieldAt(application, "spec", "sourceHydrator");
   if (hydrator !== undefined) refuseAt(hydrator, "sourceHydrator is not modelled", checkOutput);
-  const several = itemsAt(application, "spec", "sources");
-  const sources = several.length > 0 ? several : [fieldAt(application, "spec", "source") ?? []].flat();
+  const multiSources = itemsAt(application, "spec", "sources");
+  const sources = multiSources.length > 0 ? multiSources : [fieldAt(application, "spec", "source") ?? []].flat();
   const rendered: DeployedRendering[] = [];
   const gaps: Refusal[] = [];
   for (const source of sources) {
-    const isOnlyReference = several.length > 0 && !stringAt(source.value, "path") && !isRegistrySource(source.value);
+    const isOnlyReference = multiSources.length > 0 && !stringAt(source.value, "path") && !isRegistrySource(source.value);
     if (isOnlyReference) continue;
     try {
       rendered.push(await renderSource({ application, source, workspace }));
@@ -50,8 +50,8 @@ export async function renderApplication(application: LocatedValue, workspace: Un
   }
   if (rendered.length === 0)
     return gaps[0] ? throwRefusal(gaps[0]) : refuseAt(application, "it has no source with a path or chart", "Add spec.source");
-  const rendering = addGaps(rendered.map((one) => one.rendering).reduce(joinRenderings), gaps);
-  const release = rendered.find((one) => one.release !== undefined)?.release;
+  const rendering = addGaps(rendered.map((result) => result.rendering).reduce(joinRenderings), gaps);
+  const release = rendered.find((result) => result.release !== undefined)?.release;
   const objects = withDestination(rendering.objects, fieldAt(application, "spec", "destination", "namespace"));
   return { rendering: { ...rendering, objects }, ...(release && { release }) };
 }
@@ -64,14 +64,14 @@ async function renderSource(written: SourceRequest): Promise<DeployedRendering> 
     refuseAt(plugin, "config management plugins are never run", checkOutput, "plugin");
   refuseUnknownOptions(source, "source", sourceOptions);
   if (isRegistrySource(source.value)) return renderHelmSource(written, undefined);
-  const named = fieldAt(source, "path") ?? refuseAt(source, "its source has no path or chart", "Add one of them");
-  const folder = await openRepository(source.value, String(named.value), named, workspace);
+  const pathField = fieldAt(source, "path") ?? refuseAt(source, "its source has no path or chart", "Add one of them");
+  const folder = await openRepository(source.value, String(pathField.value), pathField, workspace);
   const request = { ...written, source: await applyOverrideFiles(written, folder) };
   const type = await detectSourceType(request.source.value, folder.folder, pathExists);
   if (type === "plugin") {
     const flags = findPluginFlags(valueAt(request.source.value, "plugin"), workspace.repository);
-    if (flags === undefined) refuseAt(named, "config management plugins are never run", checkOutput, "plugin");
-    const built = await workspace.buildKustomization(folder, { ...flags, at: named, edit: (fields) => fields });
+    if (flags === undefined) refuseAt(pathField, "config management plugins are never run", checkOutput, "plugin");
+    const built = await workspace.buildKustomization(folder, { ...flags, at: pathField, edit: (fields) => fields });
     return { rendering: relocateFetched(built, folder, locateRevision(source)) };
   }
   if (type === "helm") return renderHelmSource(request, folder);
@@ -106,10 +106,10 @@ function joinRenderings(a: Rendering, b: Rendering): Rendering {
 /** Sets the destination namespace. Of an object that occurs twice, Argo CD applies the last. */
 function withDestination(objects: readonly RenderedObject[], namespace: LocatedValue | undefined): readonly RenderedObject[] {
   const edits = namespace?.value ? [{ path: ["metadata", "namespace"], part: namespace }] : [];
-  const placed = objects.map((object) => (lacksNamespace(object.value) ? setFields(object, edits) : object));
+  const namespaced = objects.map((object) => (lacksNamespace(object.value) ? setFields(object, edits) : object));
   const identify = ({ value }: RenderedObject, index: number): string | number =>
     stringAt(value, "metadata", "name") ? `${path.posix.dirname(stringAt(value, "apiVersion") ?? "")} ${getIndexKey(value)}` : index;
-  return [...new Map(placed.map((object, index) => [identify(object, index), object])).values()];
+  return [...new Map(namespaced.map((object, index) => [identify(object, index), object])).values()];
 }
 
 function lacksNamespace(object: Value): boolean {

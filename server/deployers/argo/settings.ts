@@ -6,7 +6,7 @@ import { matches } from "../../../shared/schema/pattern.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
 
 interface ResourceSettings {
-  /** In the form of an Application's `ignoreDifferences`. */
+  /** The global ignore rules, converted to the form of an Application's `ignoreDifferences`. */
   readonly ignoreDifferences: readonly Value[];
   readonly exclusions: readonly Value[];
   readonly inclusions: readonly Value[];

@@ -9,18 +9,18 @@ import { hasKustomization, openGitFolder } from "../sourceFolders.ts";
 /** One source of an Application, while it is rendered. */
 export interface SourceRequest {
   readonly application: LocatedValue;
-  /** With the overrides of `.argocd-source.yaml`. */
+  /** The source, merged with the overrides of `.argocd-source.yaml`. */
   readonly source: LocatedValue;
   readonly workspace: UnitWorkspace;
 }
 
 /** `sources` replaces `source`. */
 export function listSources(application: Value): readonly Value[] {
-  const [several, one] = [listAt(application, "spec", "sources"), valueAt(application, "spec", "source")];
-  return several.length > 0 || !isMap(one) ? several : [one];
+  const [sources, source] = [listAt(application, "spec", "sources"), valueAt(application, "spec", "source")];
+  return sources.length > 0 || !isMap(source) ? sources : [source];
 }
 
-/** Whether it comes from a Helm repository or an OCI registry instead of Git. */
+/** Whether the source comes from a Helm repository or an OCI registry instead of Git. */
 export function isRegistrySource(source: Value): boolean {
   return Boolean(stringAt(source, "chart") || stringAt(source, "repoURL")?.startsWith("oci://"));
 }
@@ -39,12 +39,12 @@ export async function detectSourceType(
   return (await exists(path.join(folder, "Chart.yaml"))) ? "helm" : "directory";
 }
 
-export function openRepository(source: Value, named: string, at: LocatedValue, workspace: UnitWorkspace): Promise<SourceFolder> {
-  const git = { url: stringAt(source, "repoURL"), ref: stringAt(source, "targetRevision"), path: named };
+export function openRepository(source: Value, sourcePath: string, at: LocatedValue, workspace: UnitWorkspace): Promise<SourceFolder> {
+  const git = { url: stringAt(source, "repoURL"), ref: stringAt(source, "targetRevision"), path: sourcePath };
   return openGitFolder(git, workspace.repository.remotes, at, workspace);
 }
 
-/** Where to report what a fetched source decides. */
+/** The field at which findings in a fetched source are reported. */
 export function locateRevision(source: LocatedValue): LocatedValue {
   return fieldAt(source, "targetRevision") ?? fieldAt(source, "chart") ?? fieldAt(source, "path") ?? source;
 }
@@ -53,7 +53,7 @@ export function locateRevision(source: LocatedValue): LocatedValue {
 export const unknownVariable = "argocd-build-variable";
 export const unknownVariableOrigin = "Argo CD's build environment";
 
-/** Counterpart in Go: `Env.Envsubst`. A variable that Argo CD does not define is empty. */
+/** Expands build variables like Argo CD's `Env.Envsubst`: an undefined variable is empty. */
 export function expandBuildVariables(text: string, source: Value, application: Value): string {
   const variables = new Map([
     ["$", "$"],
@@ -71,5 +71,5 @@ export function expandBuildVariables(text: string, source: Value, application: V
   });
 }
 
-/** Bounds the result: a long value may be named often. */
+/** Limits the size of the expansion, because a long value may be referenced many times. */
 const maxVariableLength = 500;

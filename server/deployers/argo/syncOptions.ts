@@ -24,7 +24,7 @@ export function findUnknownOptions(request: ApplyRequest): readonly string[] {
     .map((option) => `the sync option ${option.slice(0, 60)} is not modelled`);
 }
 
-/** The options of Argo CD 3.5. In another letter case they have no effect, there as here. */
+/** The options of Argo CD 3.5. Argo CD ignores one in the wrong letter case, so that is not reported as unmodelled. */
 const knownOptions: ReadonlySet<string> = new Set(
   [
     ...["ServerSideApply", "Replace", "Force", "Prune", "CreateNamespace", "RespectIgnoreDifferences", "ClientSideApplyMigration"],

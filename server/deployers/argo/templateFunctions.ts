@@ -3,25 +3,25 @@ import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 
-/** Undefined where the arguments are not supported. */
+/** A template function returns undefined for arguments that it does not support. */
 type TemplateFunction = (operands: readonly Value[]) => Value | undefined;
 
-/** `replace` multiplies the lengths of its arguments. */
+/** String arguments are limited, because `replace` multiplies their lengths. */
 const maxLength = 2_000;
 
 export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
   Object.entries<TemplateFunction>({
-    and: (all) => all[all.findIndex((one, index) => !isTruthy(one) || index === all.length - 1)],
-    or: (all) => all.find(isTruthy) ?? all.at(-1),
+    and: (args) => args[args.findIndex((arg, index) => !isTruthy(arg) || index === args.length - 1)],
+    or: (args) => args.find(isTruthy) ?? args.at(-1),
     not: ([value]) => !isTruthy(value),
     empty: ([value]) => !isTruthy(value),
     eq: ([first = null, ...others]) => others.includes(first),
     ne: ([first, second]) => first !== second,
     default: ([fallback, value]) => (isTruthy(value) ? value : fallback),
-    coalesce: (all) => all.find(isTruthy) ?? null,
+    coalesce: (args) => args.find(isTruthy) ?? null,
     ternary: ([yes, no, condition]) => (typeof condition === "boolean" ? (condition ? yes : no) : undefined),
     index: ([value = null, ...keys]) => keys.reduce(lookUp, value),
-    dig: (all) => all.slice(0, -2).reduce(lookUp, all.at(-1) ?? null) ?? all.at(-2),
+    dig: (args) => args.slice(0, -2).reduce(lookUp, args.at(-1) ?? null) ?? args.at(-2),
     hasKey: ([map, key]) => (isMap(map) ? map.has(String(key)) : undefined),
     first: ([list]) => (isList(list) ? list[0] : undefined),
     last: ([list]) => (isList(list) ? list.at(-1) : undefined),

@@ -22,13 +22,13 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
   if (controller === undefined || live === undefined) return undefined;
   const method = readMethod(settings);
   if (method === "annotation") return new Map();
-  const own = findOwnLabel(live.object, request);
-  if (method?.includes("label")) return new Map([own ?? [readLabelKey(settings), controller.name.slice(0, 63)]]);
+  const ownLabel = findOwnLabel(live.object, request);
+  if (method?.includes("label")) return new Map([ownLabel ?? [readLabelKey(settings), controller.name.slice(0, 63)]]);
   if (readTrackingId(live.object) !== undefined) {
     // Beside the annotation, a label that the manifest sets is probably the manifest's own.
-    return own === undefined || valueAt(manifest, "metadata", "labels", own[0]) !== undefined ? undefined : new Map([own]);
+    return ownLabel === undefined || valueAt(manifest, "metadata", "labels", ownLabel[0]) !== undefined ? undefined : new Map([ownLabel]);
   }
-  const label = own ?? (settings === undefined ? guessCustomLabel(request) : undefined);
+  const label = ownLabel ?? (settings === undefined ? guessCustomLabel(request) : undefined);
   return label && new Map([label]);
 }
 
@@ -52,7 +52,10 @@ function findOwnLabel(live: Value, { controller, settings }: DeployerConfig): re
   return undefined;
 }
 
-/** Argo CD tracks everything that it applied. Without any usual key, that is by the only label with its name that the manifest lacks. */
+/**
+ * Guesses a custom tracking label on a synced object: the only label that has the Application's name as its value and is not in the
+ * manifest.
+ */
 function guessCustomLabel({ controller, live, manifest }: ApplyRequest): readonly [string, string] | undefined {
   const labels = valueAt(live?.object, "metadata", "labels");
   if (controller === undefined || !isMap(labels) || !wasSynced({ live })) return undefined;

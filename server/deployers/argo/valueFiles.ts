@@ -39,8 +39,8 @@ export async function resolveValueFiles(request: SourceRequest, folder: SourceFo
   for (const entry of itemsAt(request.source, "helm", "valueFiles"))
     entries.push({ values: await resolveEntry(entry, request, folder), isPattern: isGlob(String(entry.value)) });
   // A file that is also listed by name keeps that position.
-  const named = new Set(entries.flatMap(({ values, isPattern }) => (isPattern ? [] : values)));
-  return [...new Set(entries.flatMap(({ values, isPattern }) => values.filter((one) => !isPattern || !named.has(one))))];
+  const explicit = new Set(entries.flatMap(({ values, isPattern }) => (isPattern ? [] : values)));
+  return [...new Set(entries.flatMap(({ values, isPattern }) => values.filter((value) => !isPattern || !explicit.has(value))))];
 }
 
 async function resolveEntry(
@@ -66,7 +66,7 @@ async function resolveEntry(
   return parseObjects(located.file, text).flatMap(({ value }) => readInlineValues(attachExpandedValues(entry, value), workspace));
 }
 
-/** Undefined where the file is not available. */
+/** Reads the file of a `fileParameters` entry; undefined if it is not available. */
 export async function readFileParameter(
   entry: LocatedValue,
   request: SourceRequest,
@@ -76,7 +76,7 @@ export async function readFileParameter(
   return located && request.workspace.readText(located.file, located.top);
 }
 
-/** Undefined for a file within a chart from a registry. */
+/** Resolves a values file to its path on disk; undefined for a file inside a chart from a registry. */
 async function locateFile(
   entry: LocatedValue,
   { source, application, workspace }: SourceRequest,
@@ -98,11 +98,13 @@ async function locateFile(
 /** `$values/a.yaml` is `/a.yaml` in the source whose `ref` is `values`. */
 function parseEntry(entry: string, source: Value, application: Value): { readonly name: string; readonly reference: Value | undefined } {
   const [first = ""] = entry.split("/", 1);
-  const reference = first.startsWith("$") ? listSources(application).find((one) => stringAt(one, "ref") === first.slice(1)) : undefined;
+  const reference = first.startsWith("$")
+    ? listSources(application).find((candidate) => stringAt(candidate, "ref") === first.slice(1))
+    : undefined;
   return { name: expandBuildVariables(reference === undefined ? entry : entry.slice(first.length), source, application), reference };
 }
 
-/** A leading slash means the top of the repository. */
+/** A leading slash means the repository root. */
 async function resolveLocal(name: string, folder: string, repository: Repository): Promise<string> {
   return name.startsWith("/") ? ((await repository.resolve(name)) ?? "") : path.join(folder, name);
 }

@@ -38,7 +38,7 @@ export function readInventory(liveController: Value): readonly ObjectKey[] {
   });
 }
 
-/** Options that a newer Flux may have added at this path of the controller object. */
+/** Lists unknown options, which a newer Flux may have added at this path of the controller object. */
 export function findUnknownOptions({ controller }: ApplyRequest, path: readonly string[], known: readonly string[]): readonly string[] {
   const options = valueAt(controller?.value, ...path);
   const unknown = isMap(options) ? [...options.keys()].filter((key) => !known.includes(key)) : [];

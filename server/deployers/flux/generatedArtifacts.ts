@@ -10,35 +10,35 @@ export interface SourcePath {
   readonly path: string;
 }
 
-/** Both paths are absolute and end with a slash. */
+/** A copy operation of an ArtifactGenerator. Both paths are absolute and end with a slash. */
 interface Copy {
   readonly from: string;
   readonly to: string;
   readonly alias: string;
-  /** It copies a folder with all its manifests. */
-  readonly isWhole: boolean;
+  /** Whether the operation copies a folder with all its manifests. */
+  readonly copiesFolder: boolean;
 }
 
 type Expand = (template: string) => string;
 
-/** Any other source is returned as it is. So is an artifact whose folder is filtered, or put together from several. */
-export function traceArtifactPath(wanted: SourcePath, repository: Repository): SourcePath {
-  if (stringAt(wanted.reference, "kind") !== "ExternalArtifact") return wanted;
+/** Resolves a path in an ExternalArtifact. Other sources are returned unchanged, as is a folder that is filtered or merged from several. */
+export function traceArtifactPath(requested: SourcePath, repository: Repository): SourcePath {
+  if (stringAt(requested.reference, "kind") !== "ExternalArtifact") return requested;
   for (const generator of repository.findObjects("ArtifactGenerator")) {
     for (const artifact of listAt(generator, "spec", "artifacts")) {
-      const expand = matchName(stringAt(artifact, "name") ?? "", stringAt(wanted.reference, "name") ?? "");
+      const expand = matchName(stringAt(artifact, "name") ?? "", stringAt(requested.reference, "name") ?? "");
       if (expand === undefined) continue;
-      const folder = asFolder(wanted.path);
+      const folder = toFolderPath(requested.path);
       const [copy, other] = listAt(artifact, "copy")
-        .map((one) => parseCopy(one, expand))
+        .map((operation) => parseCopy(operation, expand))
         .filter(({ to }) => to.startsWith(folder) || folder.startsWith(to));
-      if (copy?.isWhole !== true || other !== undefined) return wanted;
+      if (copy?.copiesFolder !== true || other !== undefined) return requested;
       const reference = listAt(generator, "spec", "sources").find((source) => stringAt(source, "alias") === copy.alias);
       // A folder that holds nothing but the copied one builds to the same objects.
       return { reference, path: `.${copy.from}${folder.slice(copy.to.length)}` };
     }
   }
-  return wanted;
+  return requested;
 }
 
 /** With `pathPattern`, a name such as `{app}-{env}` stands for many. Undefined unless it matches in exactly one way. */
@@ -58,20 +58,20 @@ function parseCopy(copy: Value, expand: Expand): Copy {
   const [source = "", target = ""] = ["from", "to"].map((key) => expand(stringAt(copy, key) ?? ""));
   const [alias = "", ...names] = source.slice(1).split("/");
   const takesContents = names.at(-1) === "**";
-  const from = asFolder((takesContents ? names.slice(0, -1) : names).join("/"));
-  const to = asFolder(target.replace(/^@artifact/, ""));
+  const from = toFolderPath((takesContents ? names.slice(0, -1) : names).join("/"));
+  const to = toFolderPath(target.replace(/^@artifact/, ""));
   const isFolder = !/[*?[{]|\.(?:ya?ml|json|tgz|gz)\/$/.test(from);
   const keepsManifests = textsAt(copy, "exclude").every((pattern) => /\.(?:md|txt)$/.test(pattern));
   // As with cp -r, a folder that is named without a pattern becomes a subfolder of the target.
   const isNested = isFolder && !takesContents;
   return {
     from,
-    to: isNested ? asFolder(to + path.posix.basename(from)) : to,
+    to: isNested ? toFolderPath(to + path.posix.basename(from)) : to,
     alias,
-    isWhole: isFolder && keepsManifests && valueAt(copy, "strategy") !== "Extract",
+    copiesFolder: isFolder && keepsManifests && valueAt(copy, "strategy") !== "Extract",
   };
 }
 
-function asFolder(name: string): string {
+function toFolderPath(name: string): string {
   return path.posix.join("/", name, "/");
 }

@@ -31,11 +31,11 @@ export const helmReleaseDiscovery: Discovery = {
     const [chart, reference] = [stringAt(chartSpec, "chart"), valueAt(chartSpec, "sourceRef")];
     const folder =
       chart === undefined || stringAt(reference, "kind") === undefined ? undefined : await findLocalFolder(reference, chart, repository);
-    const inputs = folder === undefined ? [] : valuesFilesOf(chartSpec).map((file) => resolveBesideChart(folder, chart ?? "", file));
+    const inputs = folder === undefined ? [] : listValuesFiles(chartSpec).map((file) => resolveBesideChart(folder, chart ?? "", file));
     const deployer = { tool: "flux", name, namespace: stringAt(value, "metadata", "namespace"), value, folder: folder ?? "" } as const;
     const references = [spec.get("chartRef") ?? [], listAt(spec, "valuesFrom")]
       .flat()
-      .map((one) => `${stringAt(one, "kind")} ${stringAt(one, "name")}`);
+      .map((objectRef) => `${stringAt(objectRef, "kind")} ${stringAt(objectRef, "name")}`);
     return [{ tool: "flux", name, value, deployer, references, sources: [{ folder, reads: "chart", inputs }], changes: "fields" }];
   },
 
@@ -72,7 +72,7 @@ async function postRender(rendered: Rendering, object: LocatedValue, release: Re
     part: { ...at, value: stringAt(object.value, "metadata", key) ?? release.namespace, text: locateGeneratedText(at) },
   }));
   const edits = [...listCommonMetadataEdits(fieldAt(object, "spec") ?? object), ...originLabels];
-  return { ...rendering, objects: rendering.objects.map((one) => setFields(one, edits)) };
+  return { ...rendering, objects: rendering.objects.map((item) => setFields(item, edits)) };
 }
 
 /** The version is unknown where Flux appends a digest, commit or generation to it. */
@@ -110,7 +110,7 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
   if (spec === undefined || name === undefined || reference === undefined)
     refuseAt(helmChart, "it names no chart and source", "Add spec.chartRef, or chart and sourceRef in spec.chart.spec");
   refuseUnknownOptions(spec, "chart.spec", chartOptions);
-  const [chart, files] = [String(name.value), valuesFilesOf(spec.value)];
+  const [chart, files] = [String(name.value), listValuesFiles(spec.value)];
   const optional = valueAt(spec.value, "ignoreMissingValuesFiles") === true;
   const common = {
     replacesDefaults: files.length > 0,
@@ -139,11 +139,11 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
   return { ...common, chart: folder, values, replacesDefaults: values.length > 0 };
 }
 
-function valuesFilesOf(chartSpec: Value | undefined): readonly string[] {
+function listValuesFiles(chartSpec: Value | undefined): readonly string[] {
   return [stringAt(chartSpec, "valuesFile") ?? [], textsAt(chartSpec, "valuesFiles")].flat();
 }
 
-/** The paths of values files start where that of the chart does. */
+/** Resolves a values file, whose path is relative to the same source root as the chart's path. */
 function resolveBesideChart(folder: string, chart: string, file: string): string {
   return joinWithin(path.resolve(folder, path.posix.relative(path.posix.join("/", chart), "/")), file);
 }

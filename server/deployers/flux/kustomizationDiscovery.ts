@@ -31,10 +31,10 @@ export const kustomizationDiscovery: Discovery = {
   async declare(value, _file, repository) {
     const [name, spec] = [stringAt(value, "metadata", "name"), valueAt(value, "spec")];
     if (!isKustomization(value) || name === undefined || !isMap(spec)) return [];
-    const named = stringAt(spec, "path");
+    const specPath = stringAt(spec, "path");
     // With neither a path nor a source it is a fragment, and does not mean the whole repository.
-    const isFragment = named === undefined && !spec.has("sourceRef");
-    const folder = isFragment ? undefined : await findLocalFolder(spec.get("sourceRef"), named ?? "", repository);
+    const isFragment = specPath === undefined && !spec.has("sourceRef");
+    const folder = isFragment ? undefined : await findLocalFolder(spec.get("sourceRef"), specPath ?? "", repository);
     const inputs = folder === undefined ? [] : textsAt(spec, "components").map((component) => path.resolve(folder, component));
     const changesFields = changingOptions.some((option) => spec.has(option));
     const patchesPostBuild = listAt(spec, "patches").some((patch) => stringAt(patch, "patch")?.includes("postBuild"));
@@ -47,7 +47,7 @@ export const kustomizationDiscovery: Discovery = {
         sources: [{ folder, reads: "nested", inputs }],
         changes: changesFields ? "fields" : spec.has("targetNamespace") ? "namespace" : "nothing",
         substitutes: isMap(spec.get("postBuild")) || patchesPostBuild,
-        isIncomplete: named === undefined || named.includes("${"),
+        isIncomplete: specPath === undefined || specPath.includes("${"),
       },
     ];
   },
@@ -73,7 +73,7 @@ export const kustomizationDiscovery: Discovery = {
     const built = await workspace.buildKustomization(folder, { at, edit, listResources, loadsOutsideRoot: true });
     const rendering = await substituteVariables(relocateFetched(built, folder, at), spec, deployer?.namespace, workspace);
     const edits = listCommonMetadataEdits(spec);
-    return { rendering: { ...rendering, objects: rendering.objects.map((one) => setFields(one, edits)) } };
+    return { rendering: { ...rendering, objects: rendering.objects.map((item) => setFields(item, edits)) } };
   },
 };
 

@@ -30,14 +30,14 @@ export function createIgnoreTest(
   workspace: UnitWorkspace,
 ): (file: string) => Promise<boolean> {
   const byFolder = new Map<string, Promise<readonly IgnoreRule[]>>();
-  const rulesIn = (folder: string): Promise<readonly IgnoreRule[]> =>
+  const loadRules = (folder: string): Promise<readonly IgnoreRule[]> =>
     getOrCompute(byFolder, folder, async () => [
-      ...(folder === top || folder === path.dirname(folder) ? [] : await rulesIn(path.dirname(folder))),
+      ...(folder === top || folder === path.dirname(folder) ? [] : await loadRules(path.dirname(folder))),
       ...parseRules((await workspace.readText(path.join(folder, ".sourceignore"), top)) ?? "", folder, at),
     ]);
   const [defaults, fromSpec] = [parseRules(defaultPatterns.join("\n"), top, at), parseRules(specIgnore, top, at)];
   return async (file) => {
-    const rules = [...defaults, ...(await rulesIn(path.dirname(file))), ...fromSpec];
+    const rules = [...defaults, ...(await loadRules(path.dirname(file))), ...fromSpec];
     if (rules.length > maxRules)
       refuseAt(at, `its source has more than ${maxRules} ignore patterns`, "List its manifests in a kustomization.yaml");
     return rules.findLast((rule) => matches(rule, file))?.isNegated === false;

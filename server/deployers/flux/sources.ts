@@ -15,19 +15,19 @@ export function mentionsFlux(text: string): boolean {
   return /apiVersion["']?:[ \t]?["']?(?:kustomize|source|helm)\.(?:toolkit|extensions)\.fluxcd\.io\//.test(text);
 }
 
-/** The folder of this repository that a path in a source means, going by the objects as they are written. */
+/** Resolves a path in a Flux source to a folder of this repository, using the source objects as written, without a build. */
 export async function findLocalFolder(written: Value | undefined, inSource: string, repository: Repository): Promise<string | undefined> {
-  const { reference, path: named } = traceArtifactPath({ reference: written, path: inSource }, repository);
+  const { reference, path: sourcePath } = traceArtifactPath({ reference: written, path: inSource }, repository);
   const [kind = "GitRepository", name = ""] = [stringAt(reference, "kind"), stringAt(reference, "name")];
   const url = stringAt(repository.findObjects(kind, name)[0], "spec", "url");
-  if (kind === "GitRepository") return mayBeOwnRepository(url, ownUrls(repository)) ? repository.resolve(named) : undefined;
+  if (kind === "GitRepository") return mayBeOwnRepository(url, listOwnUrls(repository)) ? repository.resolve(sourcePath) : undefined;
   const isGenerated = kind === "ExternalArtifact" && repository.findObjects("ArtifactGenerator").length > 0;
-  if (kind === "HelmRepository" || isGenerated || path.posix.join("/", named) === "/") return undefined;
+  if (kind === "HelmRepository" || isGenerated || path.posix.join("/", sourcePath) === "/") return undefined;
   // An image or bucket is built from some repository. Only a path that names a folder here suggests that it is this one.
   const isOwn = name === "flux-system" || repository.remotes.some((remote) => isSameRepository(url ?? "", remote));
   // The repository's own image may be built from a subfolder, which then holds the declaring object too.
   const roots = isOwn ? listFolderAndAncestors(repository.folder).filter((folder) => isWithin(folder, repository.top)) : [];
-  for (const folder of [await repository.resolve(named), ...roots.reverse().map((root) => joinWithin(root, named))])
+  for (const folder of [await repository.resolve(sourcePath), ...roots.reverse().map((root) => joinWithin(root, sourcePath))])
     if (folder !== undefined && (await repository.exists(folder))) return folder;
   return undefined;
 }
@@ -50,11 +50,11 @@ export async function openSourceFolder(
 ): Promise<SourceFolder> {
   const { repository } = workspace;
   const written = { reference: valueAt(settings.value, "sourceRef"), path: stringAt(settings.value, pathKey) ?? "" };
-  const { reference, path: named } = traceArtifactPath(written, repository);
+  const { reference, path: sourcePath } = traceArtifactPath(written, repository);
   const at = fieldAt(settings, pathKey) ?? settings;
   const kind = stringAt(reference, "kind") ?? "GitRepository";
   if (kind !== "GitRepository") {
-    const folder = await findLocalFolder(reference, named, repository);
+    const folder = await findLocalFolder(reference, sourcePath, repository);
     if (folder !== undefined) return { folder, top: repository.top };
     refuseAt(
       at,
@@ -70,20 +70,20 @@ export async function openSourceFolder(
   const spec = valueAt(source?.value, "spec");
   const url = stringAt(spec, "url");
   const selector = ["commit", "name", "semver", "tag", "branch"].find((name) => stringAt(spec, "ref", name));
-  if (selector === "semver" && !mayBeOwnRepository(url, ownUrls(repository)))
+  if (selector === "semver" && !mayBeOwnRepository(url, listOwnUrls(repository)))
     refuseAt(at, "its GitRepository selects a tag by a semver range", "Pin ref.tag, or check that repository itself", "remote");
   const overlaps = (include: Value): boolean => {
     const target = stringAt(include, "toPath") ?? stringAt(include, "repository", "name") ?? "";
-    const [a = "", b = ""] = [target, named].map((one) => path.posix.join("/", one, "/"));
+    const [a = "", b = ""] = [target, sourcePath].map((folderPath) => path.posix.join("/", folderPath, "/"));
     return a.startsWith(b) || b.startsWith(a);
   };
   if (listAt(spec, "include").some(overlaps))
     refuseAt(at, "its GitRepository includes another repository there", "Check the included repository itself", "remote");
   const ref = selector === undefined ? "master" : stringAt(spec, "ref", selector);
-  return openGitFolder({ url, ref, path: named }, ownUrls(repository), at, workspace);
+  return openGitFolder({ url, ref, path: sourcePath }, listOwnUrls(repository), at, workspace);
 }
 
 /** `flux bootstrap` writes the repository's own address into the GitRepository flux-system. */
-function ownUrls({ remotes, findObjects }: Repository): readonly string[] {
+function listOwnUrls({ remotes, findObjects }: Repository): readonly string[] {
   return [...remotes, ...findObjects("GitRepository", "flux-system").flatMap((source) => stringAt(source, "spec", "url") ?? [])];
 }

@@ -14,12 +14,12 @@ import { fieldAt } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
 
 interface Variables {
-  /** A secret variable has no value. */
-  readonly known: ReadonlyMap<string, LocatedValue | undefined>;
-  /** A source is not in the repository, so there may be others. */
-  readonly isOpen: boolean;
+  /** The variables by name. The value is undefined if it comes from a Secret or is encrypted. */
+  readonly values: ReadonlyMap<string, LocatedValue | undefined>;
+  /** Whether a `substituteFrom` source is missing from the repository, so that more variables may exist. */
+  readonly isIncomplete: boolean;
   /** How many characters may still be substituted: a long value may be named often. */
-  left: number;
+  budget: number;
 }
 
 const maxSubstituted = 32 * 1024 * 1024;
@@ -35,7 +35,8 @@ export async function substituteVariables(
   if (postBuild === undefined) return rendering;
   refuseUnknownOptions(postBuild, "postBuild", ["substitute", "substituteFrom", "substituteStrategy"]);
   const variables = await loadVariables(postBuild, namespace, workspace);
-  if (variables.known.size === 0 && !variables.isOpen && stringAt(postBuild.value, "substituteStrategy") !== "Always") return rendering;
+  if (variables.values.size === 0 && !variables.isIncomplete && stringAt(postBuild.value, "substituteStrategy") !== "Always")
+    return rendering;
   return {
     ...rendering,
     objects: rendering.objects.map((object) => (optsOutOfVariables(object.value) ? object : substituteIn(object, variables))),
@@ -50,22 +51,22 @@ export function optsOutOfVariables(object: Value): boolean {
 }
 
 async function loadVariables(postBuild: LocatedValue, namespace: string | undefined, workspace: UnitWorkspace): Promise<Variables> {
-  const known = new Map<string, LocatedValue | undefined>();
-  let isOpen = false;
+  const values = new Map<string, LocatedValue | undefined>();
+  let isIncomplete = false;
   for (const reference of listAt(postBuild.value, "substituteFrom")) {
     const kind = stringAt(reference, "kind") ?? "";
     const source = await workspace.findObject(kind, stringAt(reference, "name") ?? "", namespace);
     if (source === undefined) {
-      // It may override any earlier variable.
-      known.clear();
-      isOpen = true;
+      // The missing source may override any earlier variable.
+      values.clear();
+      isIncomplete = true;
       continue;
     }
     for (const [name, part] of [...listFieldsAt(source, "data"), ...listFieldsAt(source, "stringData")])
-      known.set(name, kind === "ConfigMap" && !isEncrypted(String(part.value)) ? part : undefined);
+      values.set(name, kind === "ConfigMap" && !isEncrypted(String(part.value)) ? part : undefined);
   }
-  for (const [name, part] of listFieldsAt(postBuild, "substitute")) known.set(name, part);
-  return { known, isOpen, left: maxSubstituted };
+  for (const [name, part] of listFieldsAt(postBuild, "substitute")) values.set(name, part);
+  return { values, isIncomplete, budget: maxSubstituted };
 }
 
 function substituteIn(object: RenderedObject, variables: Variables): RenderedObject {
@@ -73,40 +74,40 @@ function substituteIn(object: RenderedObject, variables: Variables): RenderedObj
   const unsetVariables: UnsetVariables[] = [];
   const visit = (value: Value, keys: readonly string[]): Value => {
     if (isList(value)) return value.map((item, index) => visit(item, [...keys, String(index)]));
-    if (isMap(value)) return new Map([...value].map(([name, below]) => [name, visit(below, [...keys, name])]));
+    if (isMap(value)) return new Map([...value].map(([name, child]) => [name, visit(child, [...keys, name])]));
     if (typeof value !== "string" || !/\$[${]/.test(value)) return value;
     const names = findUnset(value, variables);
     if (names.length > 0) unsetVariables.push({ names, keys });
-    const found = substituteText(value, variables);
-    if (found === undefined) return value;
-    const at = keys.reduce(appendToPointer, "");
-    const source = sources.get(at);
-    if (found.source !== undefined) sources.set(at, { ...found.source, ...(source && { writtenBy: source }) });
-    else if (source !== undefined) sources.set(at, { ...source, around: undefined });
-    return found.value;
+    const substituted = substituteText(value, variables);
+    if (substituted === undefined) return value;
+    const pointer = keys.reduce(appendToPointer, "");
+    const source = sources.get(pointer);
+    if (substituted.source !== undefined) sources.set(pointer, { ...substituted.source, ...(source && { writtenBy: source }) });
+    else if (source !== undefined) sources.set(pointer, { ...source, around: undefined });
+    return substituted.value;
   };
   return { ...object, value: visit(object.value, []), sources, unsetVariables };
 }
 
-function findUnset(text: string, { known, isOpen }: Variables): readonly string[] {
+function findUnset(text: string, { values, isIncomplete }: Variables): readonly string[] {
   const used = [...text.replaceAll("$$", escapedDollar).matchAll(/\$\{([A-Za-z_]\w*)[}^,#%/]/g)].map(([, name = ""]) => name);
-  return isOpen ? [] : [...new Set(used)].filter((name) => !known.has(name));
+  return isIncomplete ? [] : [...new Set(used)].filter((name) => !values.has(name));
 }
 
 /** Stands for `$$` while variables are substituted. */
 const escapedDollar = "\0";
 
-/** `source`: where the value is written, where it is that of one variable. */
+/** Substitutes the variables in a string; undefined if the result is uncertain. `source` is set if the result is one variable's value. */
 function substituteText(text: string, variables: Variables): { readonly value: Value; readonly source?: Source } | undefined {
-  const { known, isOpen } = variables;
+  const { values, isIncomplete } = variables;
   let isCertain = !text.includes(escapedDollar);
   const substituteInnermost = (from: string): string =>
-    from.replace(variable, (_, name: string, fallback: string | undefined) => {
-      const value = known.get(name)?.value;
-      variables.left -= typeof value === "string" ? value.length : 0;
-      if (variables.left < 0) isCertain = false;
+    from.replace(variablePattern, (_, name: string, fallback: string | undefined) => {
+      const value = values.get(name)?.value;
+      variables.budget -= typeof value === "string" ? value.length : 0;
+      if (variables.budget < 0) isCertain = false;
       if (!isCertain) return "";
-      if (value === undefined ? isOpen || known.has(name) : /[${}]/.test(String(value))) isCertain = false;
+      if (value === undefined ? isIncomplete || values.has(name) : /[${}]/.test(String(value))) isCertain = false;
       return (typeof value === "string" ? value.replaceAll("\n", "") : "") || (fallback ?? "");
     });
   let result = substituteInnermost(text.replaceAll("$$", escapedDollar));
@@ -114,8 +115,8 @@ function substituteText(text: string, variables: Variables): { readonly value: V
   for (let depth = 0; depth < maxDefaults && isCertain && result.includes("${"); depth++) result = substituteInnermost(result);
   const value = isCertain && !result.includes("${") ? reparseValue(text, result.replaceAll(escapedDollar, "$")) : undefined;
   if (value === undefined) return undefined;
-  const name = onlyVariable.exec(text)?.[1] ?? "";
-  const part = known.get(name);
+  const name = singleVariablePattern.exec(text)?.[1] ?? "";
+  const part = values.get(name);
   if (part === undefined || part.value !== result) return { value };
   const inside = sliceLocatedText(part, 0, result.length);
   const isText = typeof value === "string";
@@ -123,9 +124,9 @@ function substituteText(text: string, variables: Variables): { readonly value: V
 }
 
 const maxDefaults = 8;
-const onlyVariable = /^\$\{([A-Za-z_]\w*)(?::?[=-].*)?\}$/s;
-/** With the forms of a default: `${NAME:=web}`, `${NAME:-web}`. Other operators, such as `${NAME^^}`, stay unknown. */
-const variable = /\$\{([A-Za-z_]\w*)(?::?[=-]([^${}]*))?\}/g;
+const singleVariablePattern = /^\$\{([A-Za-z_]\w*)(?::?[=-].*)?\}$/s;
+/** Matches a variable with an optional default: `${NAME:=web}`, `${NAME:-web}`. Other operators, such as `${NAME^^}`, stay unknown. */
+const variablePattern = /\$\{([A-Za-z_]\w*)(?::?[=-]([^${}]*))?\}/g;
 
 /** Variables are substituted in a YAML text, which is read once more: a plain `3` becomes a number. Undefined where it becomes a map or a list. */
 function reparseValue(before: string, after: string): Value | undefined {

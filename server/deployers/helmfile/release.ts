@@ -53,7 +53,7 @@ export async function renderRelease(
   document: LocatedValue,
   workspace: UnitWorkspace,
 ): Promise<DeployedRendering> {
-  const entry = itemsAt(document, "releases").find((one) => equalValues(one.value, value)) ?? document;
+  const entry = itemsAt(document, "releases").find((item) => equalValues(item.value, value)) ?? document;
   const state = await readState(document, workspace);
   const settings = state.settings.value;
   refuseUnmodelled(entry, state);
@@ -63,9 +63,9 @@ export async function renderRelease(
   const option = (key: string): Value | undefined =>
     valueAt(value, key) ?? valueAt(settings, "helmDefaults", key) ?? valueAt(settings, key);
   const parameters = ["set", "setString"].flatMap((key) =>
-    itemsAt(entry, key).map((one) => readParameter(one, key === "setString", value, workspace)),
+    itemsAt(entry, key).map((item) => readParameter(item, key === "setString", value, workspace)),
   );
-  const values = await Promise.all(itemsAt(entry, "values").map((one) => readValues(one, value, state, workspace)));
+  const values = await Promise.all(itemsAt(entry, "values").map((item) => readValues(item, value, state, workspace)));
   const { release, rendering } = await workspace.renderChart({
     ...(await locateChart(entry, state, workspace)),
     name,
@@ -74,7 +74,7 @@ export async function renderRelease(
       ...(option("reuseValues") === true ? [{ unknown: "the last release" }] : []),
       ...values.flat(),
       ...(listAt(value, "secrets").length > 0 ? [{ unknown: "the release's secrets files" }] : []),
-      ...parameters.flatMap((one) => one.values),
+      ...parameters.flatMap((item) => item.values),
     ],
     flags: parameters.flatMap(({ flags }) => flags),
     skipSchemaValidation: option("skipSchemaValidation") === true,
@@ -119,9 +119,10 @@ async function locateChart(
   const chart = expandReleaseFields(String(at.value), entry.value);
   const folder = await findLocalChart(chart, state.folder, workspace.repository);
   if (folder !== undefined) return { chart: folder };
-  const versionAt = fieldAt(entry, "version");
-  const version = versionAt && String(versionAt.value ?? "");
-  if (chart.startsWith("oci://")) return { chart: "", remote: toRemoteChart(toOciChartSource(chart, version), versionAt ?? at, workspace) };
+  const versionField = fieldAt(entry, "version");
+  const version = versionField && String(versionField.value ?? "");
+  if (chart.startsWith("oci://"))
+    return { chart: "", remote: toRemoteChart(toOciChartSource(chart, version), versionField ?? at, workspace) };
   const [, alias, name = ""] = /^(\w[\w.-]*)\/([\w./-]+)$/.exec(chart) ?? [];
   if (alias === undefined)
     refuseAt(
@@ -129,12 +130,12 @@ async function locateChart(
       `${chart} is not a chart of this repository or of a chart repository`,
       'Check the output of "helmfile template" with -f -',
     );
-  const repository = state.repositories.findLast((one) => stringAt(one, "name") === alias);
+  const repository = state.repositories.findLast((item) => stringAt(item, "name") === alias);
   const url = stringAt(repository, "url") ?? alias;
-  const locked = state.locked.filter((one) => stringAt(one, "name") === name).map((one) => stringAt(one, "version"));
+  const locked = state.locked.filter((item) => stringAt(item, "name") === name).map((item) => stringAt(item, "version"));
   const pinned = locked.length === 1 && !/^v?\d+\.\d+\.\d+(?:$|[-+])/.test(version ?? "") ? locked[0] : version;
   const source = valueAt(repository, "oci") === true ? toOciChartSource(`oci://${url}/${name}`, pinned) : toChartSource(url, name, pinned);
-  return { chart: "", remote: toRemoteChart(source, versionAt ?? at, workspace) };
+  return { chart: "", remote: toRemoteChart(source, versionField ?? at, workspace) };
 }
 
 async function readValues(

@@ -11,14 +11,14 @@ import { itemsAt, mergeLocated, parseObjects } from "../locatedFields.ts";
 export const buildFirst = "Run: helmfile build --embed-values | kubectl ownership check --helmfile -";
 
 export interface HelmfileState {
-  /** Where its relative paths start. */
+  /** The base folder of the helmfile's relative paths. */
   readonly folder: string;
-  /** It is the output of `helmfile build`, in which `{{` is text. */
+  /** Whether the helmfile is the output of `helmfile build`, in which `{{` is text. */
   readonly isBuilt: boolean;
-  /** Its documents and bases, merged. */
+  /** The helmfile's documents and bases, merged. */
   readonly settings: LocatedValue;
   readonly repositories: readonly Value[];
-  /** The entries of its lock file. */
+  /** The entries of the helmfile's lock file. */
   readonly locked: readonly Value[];
 }
 
