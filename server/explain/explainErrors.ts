@@ -20,7 +20,7 @@ export interface ErrorExplainer {
 
 const maxSources = 10;
 
-/** Undefined if the text has no error that is understood. */
+/** Creates an explainer for a tool's output; undefined if no error in it is recognized. */
 export function createExplainer(text: string): ErrorExplainer | undefined {
   const errors = parseErrors(text).map((error) => ({ error, matches: [] as ErrorMatch[] }));
   if (errors.length === 0) return undefined;
@@ -66,17 +66,17 @@ function explainError({ object, path, cause }: ApplyError, matches: readonly Err
 function explainConflict(owner: ManagerIdentity, force: string): { readonly reason: string; readonly advice: string } {
   const name = nameManager(owner, { aliases: {} });
   const reason = `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
-  const rewrites = "Leave the field out of the manifest, or use the live value. After a forced apply it would be written again";
-  if (isPlatformManager(owner.manager)) return { reason, advice: rewrites };
-  const migrate = `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${force}`;
-  const twoTools = `Deploy this field from one place only. If that deployment is retired, take the field over with ${force}`;
+  const controllerAdvice = "Leave the field out of the manifest, or use the live value. After a forced apply it would be written again";
+  if (isPlatformManager(owner.manager)) return { reason, advice: controllerAdvice };
+  const migrationAdvice = `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${force}`;
+  const deployerAdvice = `Deploy this field from one place only. If that deployment is retired, take the field over with ${force}`;
   const byKind: Partial<Record<ManagerKind, string>> = {
     autoscaler: "Remove the field from the manifest and let the autoscaler set it",
-    controller: rewrites,
-    injector: rewrites,
-    clientSide: migrate,
-    deployer: twoTools,
-    release: twoTools,
+    controller: controllerAdvice,
+    injector: controllerAdvice,
+    clientSide: migrationAdvice,
+    deployer: deployerAdvice,
+    release: deployerAdvice,
   };
   return { reason, advice: byKind[findKnownManager(owner)?.kind ?? "program"] ?? `Use the live value, or overwrite it with ${force}` };
 }

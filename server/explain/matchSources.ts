@@ -36,10 +36,10 @@ function matchObject({ object, path: text, cause }: ApplyError, plan: Plan, plan
   const path = snapshot && text !== undefined ? resolvePath(text, snapshot.object.value, snapshot.kind.type) : undefined;
   const manager = "manager" in cause ? cause.manager : undefined;
   const finding = findings.find(
-    (one) =>
-      one.severity === "error" &&
-      printPath(one.path) === (path ? printPath(path) : text) &&
-      (manager === undefined ? one.managers.length === 0 : one.managers.some((owner) => owner.manager === manager)),
+    (candidate) =>
+      candidate.severity === "error" &&
+      printPath(candidate.path) === (path ? printPath(path) : text) &&
+      (manager === undefined ? candidate.managers.length === 0 : candidate.managers.some((owner) => owner.manager === manager)),
   );
   const isOwned = path && states?.before?.managedFields.some((entry) => entry.manager === manager && has(entry.fields, path));
   const isCertain = finding !== undefined || object.name !== undefined;
@@ -55,7 +55,7 @@ function resolvePath(text: string, value: Value, type: SchemaType | undefined): 
   if (text === "") return [];
   for (const [index, part] of partsOf(value, type).entries()) {
     const spellings = [printElement(part.element), `[${part.element.kind === "field" ? part.element.name : index}]`];
-    const step = spellings.find((one) => text.startsWith(one));
+    const step = spellings.find((spelling) => text.startsWith(spelling));
     const rest = step === undefined ? undefined : resolvePath(text.slice(step.length), part.value, part.type);
     if (rest !== undefined) return [part.element, ...rest];
   }

@@ -8,12 +8,12 @@ import { type Refusal, refusals } from "./refusals.ts";
 
 export interface ApplyError {
   readonly object: ObjectHint;
-  /** As kubectl prints it: `.spec.containers[name="web"].image`. */
+  /** The field path as kubectl prints it: `.spec.containers[name="web"].image`. */
   readonly path: string | undefined;
   readonly cause: ManagerIdentity | Refusal;
 }
 
-/** As much as the text says. kubectl's conflicts name no object. */
+/** The parts of an object's identity that the error names. kubectl's conflicts name none. */
 export type ObjectHint = Readonly<Partial<Record<"kind" | "namespace" | "name", string>>>;
 
 /** A log ends with its error, so the end is kept. */
@@ -46,14 +46,16 @@ function findConflicts(text: string): readonly ApplyError[] {
   const field = new RegExp(String.raw` (?:- )?(\.${pathPattern})`, "y");
   return blocks.flatMap((block, index) => {
     const object = findObject(blocks[index - 1]?.slice(-contextLength) ?? "");
-    return [...block.matchAll(heading)].flatMap(({ 0: whole, 1: manager = "", 2: subresource = "", 3: apiVersion = "", index: start }) => {
-      const cause: ManagerIdentity = { manager, subresource, apiVersion, operation: apiVersion === "" ? "Apply" : "Update" };
-      const errors: ApplyError[] = [];
-      field.lastIndex = start + whole.length;
-      for (let match = field.exec(block); match !== null; match = field.exec(block))
-        errors.push({ object, path: match[1]?.replace(/[:,.;']$/, ""), cause });
-      return errors;
-    });
+    return [...block.matchAll(heading)].flatMap(
+      ({ 0: headingText, 1: manager = "", 2: subresource = "", 3: apiVersion = "", index: start }) => {
+        const cause: ManagerIdentity = { manager, subresource, apiVersion, operation: apiVersion === "" ? "Apply" : "Update" };
+        const errors: ApplyError[] = [];
+        field.lastIndex = start + headingText.length;
+        for (let match = field.exec(block); match !== null; match = field.exec(block))
+          errors.push({ object, path: match[1]?.replace(/[:,.;']$/, ""), cause });
+        return errors;
+      },
+    );
   });
 }
 
@@ -64,12 +66,12 @@ function findRefusals(text: string): readonly ApplyError[] {
     // A validation error may quote a whole pod template between its path and its reason.
     const before = text.slice(Math.max(0, end - (cause.pathFrom === "validation" ? 20_000 : contextLength)), end);
     const path = match.groups?.path ?? findPath(cause, before, match[0].length);
-    return { object: cause.isOfCommand ? {} : findObject(before), path: path?.replace(/^\.?/, "."), cause };
+    return { object: cause.isAboutFlags ? {} : findObject(before), path: path?.replace(/^\.?/, "."), cause };
   });
   // The generic reasons come last, and count only for fields without a specific one.
-  const keyOf = ({ object, path }: ApplyError): string => JSON.stringify([object.name, object.kind, path]);
-  const keys = errors.map(keyOf);
-  return errors.filter((error, index) => error.path === undefined || keys.indexOf(keyOf(error)) === index);
+  const getErrorKey = ({ object, path }: ApplyError): string => JSON.stringify([object.name, object.kind, path]);
+  const keys = errors.map(getErrorKey);
+  return errors.filter((error, index) => error.path === undefined || keys.indexOf(getErrorKey(error)) === index);
 }
 
 function findPath({ pathFrom }: Refusal, text: string, reasonLength: number): string | undefined {

@@ -2,10 +2,10 @@
 
 export interface Refusal {
   readonly pattern: RegExp;
-  /** Where the path stands: right before the match, or at the start of a "PATH: Invalid value: …" error. */
+  /** Where the field path appears: right before the match, or at the start of a "PATH: Invalid value: …" error. */
   readonly pathFrom?: "schema" | "validation";
   /** The error is about the command's flags, not about an object. */
-  readonly isOfCommand?: true;
+  readonly isAboutFlags?: true;
   readonly reason: string;
   readonly advice: string;
 }
@@ -48,13 +48,13 @@ export const refusals: readonly Refusal[] = [
   },
   {
     pattern: /forceConflicts enabled when serverSideApply disabled/g,
-    isOfCommand: true,
+    isAboutFlags: true,
     reason: "Helm's --force-conflicts needs server-side apply",
     advice: "Use --server-side=true --force-conflicts together",
   },
   {
     pattern: /cannot use server-side apply and force replace together/g,
-    isOfCommand: true,
+    isAboutFlags: true,
     reason: "Helm's --force-replace does not work with server-side apply",
     advice: "To overwrite conflicting fields, use --force-conflicts instead",
   },

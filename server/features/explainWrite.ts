@@ -67,8 +67,8 @@ export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExpl
   const none = { fields: [], next: [] };
   switch (outcome.verdict) {
     case "undecided": {
-      const why = describeMaskTokens(formatList(outcome.reasons));
-      return { ...none, verdict: "undecided", summary: `Only the cluster can tell what it does to ${name}: ${why}` };
+      const reasons = describeMaskTokens(formatList(outcome.reasons));
+      return { ...none, verdict: "undecided", summary: `Only the cluster can tell what it does to ${name}: ${reasons}` };
     }
     case "refused":
     case "conflict": {
@@ -81,12 +81,12 @@ export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExpl
   const after = { object: outcome.object, managedFields, problems: [] };
   if (before === undefined) return { ...none, verdict: "creates", summary: `${verb} will create ${name}`, after };
   const fields = outcome.unchanged ? [] : listWrittenFields(snapshot, before, after);
-  const changed = fields.filter((field) => !isKept(field)).length;
-  const what = changed > 0 ? formatCount(changed, "field") : fields.length > 0 ? "no value, only who sets it," : "nothing";
+  const changed = fields.filter((field) => !isValueUnchanged(field)).length;
+  const changeSummary = changed > 0 ? formatCount(changed, "field") : fields.length > 0 ? "no value, only who sets it," : "nothing";
   const verdict = fields.length === 0 ? "unchanged" : "changes";
   return {
     verdict,
-    summary: `${verb} will change ${what} in ${name}`,
+    summary: `${verb} will change ${changeSummary} in ${name}`,
     fields,
     next: describeConsequences(snapshot, write, before, after, fields),
     after,
@@ -102,11 +102,11 @@ export function writeDocuments(
 ): { readonly before: string; readonly after: string } | undefined {
   const { live } = snapshot;
   if (!("live" in live) || after === undefined) return undefined;
-  const commented = fields.filter((field) => !isKept(field)).slice(0, maxComments);
+  const commented = fields.filter((field) => !isValueUnchanged(field)).slice(0, maxComments);
   const documents = composeDiff(
     { before: live.live, after, type: snapshot.kind.type },
     {
-      summary: [summary, ...next, ...describeChangedFields(snapshot, fields.filter(isKept))],
+      summary: [summary, ...next, ...describeChangedFields(snapshot, fields.filter(isValueUnchanged))],
       captions: ["Live", "After the write"],
       comments: commented.map((field) => ({ path: field.path, text: describeChangedFields(snapshot, [field]).join("") })),
     },
@@ -121,22 +121,22 @@ const verbs = { replace: "Replace", apply: "Apply", merge: "Patch", strategic: "
  * per group of fields with the same ownership-only change.
  */
 export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields: readonly WrittenField[]): readonly string[] {
-  const settersText = ({ setAfter, setBefore }: WrittenField): string => {
+  const describeOwners = ({ setAfter, setBefore }: WrittenField): string => {
     // Managers that share a display name, such as autoscalers, are shown by their field manager names.
-    const nameOf = (owner: ManagedFieldsEntry): string => {
+    const nameOwner = (owner: ManagedFieldsEntry): string => {
       const name = nameManager(owner, names);
-      const isShared = [...setAfter, ...setBefore].some((one) => one.manager !== owner.manager && nameManager(one, names) === name);
+      const isShared = [...setAfter, ...setBefore].some((other) => other.manager !== owner.manager && nameManager(other, names) === name);
       return isShared ? `"${owner.manager}"` : name;
     };
-    const [after, before] = [setAfter, setBefore].map((owners) => formatList([...new Set(owners.map(nameOf))])) as [string, string];
+    const [after, before] = [setAfter, setBefore].map((owners) => formatList([...new Set(owners.map(nameOwner))])) as [string, string];
     return `${after === "" ? "" : `, set by ${after}`}${before === "" || before === after ? "" : ` (before: ${before})`}`;
   };
   const kept = new Map<string, WrittenField[]>();
-  for (const field of fields.filter(isKept)) kept.set(settersText(field), [...(kept.get(settersText(field)) ?? []), field]);
+  for (const field of fields.filter(isValueUnchanged)) kept.set(describeOwners(field), [...(kept.get(describeOwners(field)) ?? []), field]);
   return [
     ...fields
-      .filter((field) => !isKept(field))
-      .map((field) => `${shortenPath(field.path)}: ${describeFieldWrite(field)}${settersText(field)}`),
+      .filter((field) => !isValueUnchanged(field))
+      .map((field) => `${shortenPath(field.path)}: ${describeFieldWrite(field)}${describeOwners(field)}`),
     ...[...kept].map(
       ([setters, group]) => `${formatPaths(group)}: same value${setters.startsWith(",") ? "" : ", no longer owned"}${setters}`,
     ),
@@ -150,43 +150,47 @@ function describeFieldWrite(field: WrittenField): string {
   const parts = compareParts(before, after);
   if (parts !== undefined) {
     const { lacks, adds, differs } = parts;
-    const said = [["loses", lacks] as const, ["gets", adds] as const, ["has other values in", differs] as const].filter(
+    const changes = [["loses", lacks] as const, ["gets", adds] as const, ["has other values in", differs] as const].filter(
       ([, items]) => items.length > 0,
     );
-    return said.length === 0 ? "another order" : formatList(said.map(([does, items]) => `${does} ${describeParts(parts, items)}`));
+    return changes.length === 0 ? "another order" : formatList(changes.map(([verb, items]) => `${verb} ${describeParts(parts, items)}`));
   }
-  const [was, is] = shortenPair(before, after);
-  return `${was} becomes ${is}`;
+  const [oldText, newText] = shortenPair(before, after);
+  return `${oldText} becomes ${newText}`;
 }
 
-function isKept({ before, after }: WrittenField): boolean {
+function isValueUnchanged({ before, after }: WrittenField): boolean {
   return before !== undefined && after !== undefined && equalValues(before, after);
 }
 
 /** Lists the affected fields in object order, value changes first. */
 function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, after: LiveObject): readonly WrittenField[] {
-  const setters = (live: LiveObject, path: FieldPath): readonly ManagedFieldsEntry[] => {
+  const listOwners = (live: LiveObject, path: FieldPath): readonly ManagedFieldsEntry[] => {
     const { owners, below } = findOwners(live, path, type);
     return (owners.length > 0 ? owners : below.map(({ owner }) => owner)).map(({ entry }) => entry);
   };
   const { removed, modified, added } = compare(before.object, after.object, type);
-  const changed = highest(union(union(removed, modified), added)).filter((path) => !writeMetadata.some((own) => isAtOrBelow(path, own)));
+  const changed = highest(union(union(removed, modified), added)).filter(
+    (path) => !writeMetadata.some((metadataPath) => isAtOrBelow(path, metadataPath)),
+  );
   const isReported = (path: FieldPath): boolean => changed.some((other) => isAtOrBelow(path, other) || isAtOrBelow(other, path));
-  const handed = [...pathsOf(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter((path) => !isReported(path));
-  return [...changed, ...handed].map((path) => ({
+  const reowned = [...pathsOf(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter((path) => !isReported(path));
+  return [...changed, ...reowned].map((path) => ({
     path,
     before: valueAtPath(before.object, path, type),
     after: valueAtPath(after.object, path, type),
-    setBefore: setters(before, path),
-    setAfter: setters(after, path),
+    setBefore: listOwners(before, path),
+    setAfter: listOwners(after, path),
   }));
 }
 
 /** Returns the fields that any manager gained or lost. */
 function findOwnershipChanges(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): FieldSet {
-  const [was, is] = [before, after].map((entries) => new Map(entries.map((entry) => [serializeIdentity(entry), entry.fields])));
-  return [...new Set([...(was?.keys() ?? []), ...(is?.keys() ?? [])])].reduce((all, id) => {
-    const [a, b] = [was?.get(id) ?? emptySet, is?.get(id) ?? emptySet];
+  const [oldFields, newFields] = [before, after].map(
+    (entries) => new Map(entries.map((entry) => [serializeIdentity(entry), entry.fields])),
+  );
+  return [...new Set([...(oldFields?.keys() ?? []), ...(newFields?.keys() ?? [])])].reduce((all, id) => {
+    const [a, b] = [oldFields?.get(id) ?? emptySet, newFields?.get(id) ?? emptySet];
     return union(all, union(difference(a, b), difference(b, a)));
   }, emptySet);
 }
@@ -199,10 +203,10 @@ function describeConsequences(
   after: LiveObject,
   fields: readonly WrittenField[],
 ): readonly string[] {
-  const changed = fields.filter((field) => !isKept(field));
+  const changed = fields.filter((field) => !isValueUnchanged(field));
   return [
     ...(before.managedFields.length > 0 && after.managedFields.length === 0 ? ["All managedFields entries are removed"] : []),
-    ...(isHeld(before.object) && !isHeld(after.object)
+    ...(isHeldByFinalizer(before.object) && !isHeldByFinalizer(after.object)
       ? ["The object is removed: it was being deleted, and this was its last finalizer"]
       : []),
     ...describeNextApplies(snapshot, write, before, after, changed),
@@ -211,7 +215,7 @@ function describeConsequences(
 }
 
 /** An object that is being deleted stays for as long as it has a finalizer. */
-function isHeld(object: Value): boolean {
+function isHeldByFinalizer(object: Value): boolean {
   const finalizers = valueAt(object, "metadata", "finalizers");
   return valueAt(object, "metadata", "deletionTimestamp") !== undefined && isList(finalizers) && finalizers.length > 0;
 }
@@ -231,24 +235,28 @@ function describeNextApplies(
     const config = operation !== "Apply" || subresource !== "" || isWriter ? undefined : extractApplied(before, manager, "", type).value;
     if (config === undefined) return [];
     const force = forcesConflicts(manager, "server-side") === true;
-    const again = predictApply({ live: after, config, type, typeAt, manager, force, subresource, resetFields });
+    const nextApply = predictApply({ live: after, config, type, typeAt, manager, force, subresource, resetFields });
     const name = nameManager(entry, names);
-    if (again.verdict === "accepted") {
-      const undone = changed.filter((field) => field.before !== undefined && hasAgain(field, valueAtPath(again.object, field.path, type)));
+    if (nextApply.verdict === "accepted") {
+      const undone = changed.filter(
+        (field) => field.before !== undefined && isRestored(field, valueAtPath(nextApply.object, field.path, type)),
+      );
       return undone.length === 0 ? [] : [`The next apply by ${name} will undo it: ${formatPaths(undone)}`];
     }
-    if (again.verdict !== "conflict") return [];
-    const touching = again.conflicts.filter(({ path }) =>
+    if (nextApply.verdict !== "conflict") return [];
+    const relatedConflicts = nextApply.conflicts.filter(({ path }) =>
       changed.some((field) => isAtOrBelow(path, field.path) || isAtOrBelow(field.path, path)),
     );
-    const others = [...new Set(touching.map((conflict) => nameManager(conflict.manager, names)))];
-    return touching.length === 0
+    const others = [...new Set(relatedConflicts.map((conflict) => nameManager(conflict.manager, names)))];
+    return relatedConflicts.length === 0
       ? []
-      : [`The next apply by ${name} will fail: ${formatList(others)} ${pluralize(others.length, "sets", "set")} ${formatPaths(touching)}`];
+      : [
+          `The next apply by ${name} will fail: ${formatList(others)} ${pluralize(others.length, "sets", "set")} ${formatPaths(relatedConflicts)}`,
+        ];
   });
 }
 
-function hasAgain({ before }: WrittenField, value: Value | undefined): boolean {
+function isRestored({ before }: WrittenField, value: Value | undefined): boolean {
   return before !== undefined && value !== undefined && equalValues(before, value);
 }
 
@@ -258,7 +266,7 @@ function describeReclaimedFields({ kind, names }: Snapshot, before: LiveObject, 
   return before.managedFields.flatMap((entry) => {
     if (entry.operation === "Apply") return [];
     const isClientSide = getApplyMethod(entry.manager) === "client-side";
-    const again = changed.filter((field) => {
+    const reclaimed = changed.filter((field) => {
       if (isClientSide) {
         const sent = valueAtPath(lastApplied, field.path, kind.type);
         return sent !== undefined && (field.after === undefined || !equalValues(sent, field.after));
@@ -268,9 +276,11 @@ function describeReclaimedFields({ kind, names }: Snapshot, before: LiveObject, 
       return isLost && findKnownManager(entry)?.returns === "yes";
     });
     const name = nameManager(entry, names);
-    if (again.length === 0) return [];
+    if (reclaimed.length === 0) return [];
     return [
-      isClientSide ? `The next ${name} will undo it: ${formatPaths(again)}` : `${capitalize(name)} will write ${formatPaths(again)} again`,
+      isClientSide
+        ? `The next ${name} will undo it: ${formatPaths(reclaimed)}`
+        : `${capitalize(name)} will write ${formatPaths(reclaimed)} again`,
     ];
   });
 }

@@ -10,34 +10,34 @@ import { formatList, toOneLine } from "../../shared/ownership/words.ts";
 import { type Part, partsOf } from "../../shared/typed/atPath.ts";
 import { describeMaskTokens, isTooLargeToPrint, type KnownLiveObject, orderForReading } from "./liveObject.ts";
 
-const identity = setOf(fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace"));
+const identityFields = setOf(fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace"));
 const clientSideOnly = setOf(fieldPath("metadata", "annotations"), fieldPath("metadata", "annotations", lastAppliedAnnotation));
 
-/** A manifest cannot write through a subresource. */
+/** Lists the managers whose fields can be extracted. Subresource entries are skipped, because a manifest cannot write them. */
 export function listExtractableManagers({ live }: KnownLiveObject): readonly string[] {
   return [...new Set(live.live.managedFields.filter(({ subresource }) => subresource === "").map(({ manager }) => manager))];
 }
 
-export function extractManifest(known: KnownLiveObject, manager: string): { readonly text: string } | { readonly problem: string } {
-  const { object, managedFields } = known.live.live;
-  const own = managedFields.filter((entry) => entry.manager === manager && entry.subresource === "");
+export function extractManifest(subject: KnownLiveObject, manager: string): { readonly text: string } | { readonly problem: string } {
+  const { object, managedFields } = subject.live.live;
+  const managerEntries = managedFields.filter((entry) => entry.manager === manager && entry.subresource === "");
   // Applying a manager's Update fields too would change who owns them.
-  const applied = own.find(({ operation }) => operation === "Apply");
-  const entries = applied === undefined ? own : [applied];
+  const applied = managerEntries.find(({ operation }) => operation === "Apply");
+  const entries = applied === undefined ? managerEntries : [applied];
   const owned = entries.map(({ fields }) => fields).reduce(union, emptySet);
   const otherVersion = entries.find(({ apiVersion }) => apiVersion !== stringAt(object, "apiVersion"));
   const refuse = (problem: string) => ({ problem: toOneLine(problem) });
   if (entries.length === 0)
     return refuse(
-      `"${manager}" owns no field that a manifest can set. Managers: ${formatList(listExtractableManagers(known), 20) || "none"}`,
+      `"${manager}" owns no field that a manifest can set. Managers: ${formatList(listExtractableManagers(subject), 20) || "none"}`,
     );
   if (otherVersion !== undefined) return refuse(`"${manager}" wrote the object as ${otherVersion.apiVersion}: read it in that version`);
   if (isTooLargeToPrint(object)) return refuse("The object is too large to extract");
-  if (known.kind.schemaSource === "deduced" && [...pathsOf(owned)].some((path) => path.some(({ kind }) => kind !== "field")))
-    return refuse(`The lists of ${known.object.kind} cannot be extracted without its CRD`);
+  if (subject.kind.schemaSource === "deduced" && [...pathsOf(owned)].some((path) => path.some(({ kind }) => kind !== "field")))
+    return refuse(`The lists of ${subject.object.kind} cannot be extracted without its CRD`);
 
-  const stored = known.object.kind === "Secret" ? renameStringData(owned) : owned;
-  const fields = union(applied === undefined ? difference(stored, clientSideOnly) : stored, identity);
+  const stored = subject.object.kind === "Secret" ? renameStringData(owned) : owned;
+  const fields = union(applied === undefined ? difference(stored, clientSideOnly) : stored, identityFields);
   let hasHidden = false;
   // A map where a string belongs makes the server reject the manifest, instead of storing the placeholder.
   function redact(value: Value): Value {
@@ -47,7 +47,7 @@ export function extractManifest(known: KnownLiveObject, manager: string): { read
     hasHidden = true;
     return new Map([["REPLACE", describeMaskTokens(value)]]);
   }
-  const manifest = redact(orderForReading(select({ value: object, type: known.kind.type }, fields, applied === undefined)));
+  const manifest = redact(orderForReading(selectFields({ value: object, type: subject.kind.type }, fields, applied === undefined)));
   const note = hasHidden ? "# Secret values are hidden. Fill in each REPLACE before you apply this.\n" : "";
   return { text: note + printYaml(manifest, { indent: 2, indentSeq: true }) };
 }
@@ -56,14 +56,14 @@ export function extractManifest(known: KnownLiveObject, manager: string): { read
  * Unlike client-go's extraction, this keeps an owned empty map as `{}` instead of null, and covers Update entries. Those need
  * `addsKeys`, since they can own a field of a list item without its key.
  */
-function select({ value, type }: Pick<Part, "value" | "type">, fields: FieldSet, addsKeys: boolean): Value {
+function selectFields({ value, type }: Pick<Part, "value" | "type">, fields: FieldSet, addsKeys: boolean): Value {
   if (!(isMap(value) || isList(value)) || mergeKind(type, value)?.startsWith("atomic")) return value;
   const kept = partsOf(value, type).flatMap((part): (readonly [string, Value])[] => {
     const { element } = part;
     const below = childAt(fields, element);
     if (below === undefined && !has(fields, [element])) return [];
     const keys = addsKeys && element.kind === "key" ? element.keys.map(({ name }) => fieldPath(name)) : [];
-    return [[element.kind === "field" ? element.name : "", select(part, union(below ?? emptySet, setOf(...keys)), addsKeys)]];
+    return [[element.kind === "field" ? element.name : "", selectFields(part, union(below ?? emptySet, setOf(...keys)), addsKeys)]];
   });
   return isMap(value) ? new Map(kept) : kept.map(([, item]) => item);
 }

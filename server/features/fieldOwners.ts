@@ -12,7 +12,7 @@ import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 export interface OwnedField {
   readonly path: FieldPath;
   readonly value: Value;
-  /** Empty for defaults and for the object's identity. */
+  /** The field's owners; empty for defaults and for the object's identity. */
   readonly managers: readonly ManagedFieldsEntry[];
 }
 

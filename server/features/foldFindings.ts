@@ -9,12 +9,12 @@ const maxInformation = 3;
 /** `findings` must belong to one object and be in text order. */
 export function foldFindings<F extends Pick<Finding, "severity" | "message" | "range">>(findings: readonly F[]): readonly F[] {
   const information = findings.filter(({ severity }) => severity === "information");
-  const more = information.length - maxInformation;
-  if (more <= 0) return findings;
+  const hiddenCount = information.length - maxInformation;
+  if (hiddenCount <= 0) return findings;
   const last = information[maxInformation - 1];
   const folded = new Set(information.slice(maxInformation));
   return findings.flatMap((finding) => {
     if (folded.has(finding)) return [];
-    return finding === last ? [{ ...finding, message: `${finding.message} (and ${more} more in this object)` }] : [finding];
+    return finding === last ? [{ ...finding, message: `${finding.message} (and ${hiddenCount} more in this object)` }] : [finding];
   });
 }

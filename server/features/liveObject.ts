@@ -36,45 +36,47 @@ export interface KnownLiveObject extends Pick<Snapshot, "kind" | "names"> {
   readonly live: Extract<LiveAnswer, { readonly live: LiveObject }>;
 }
 
-/** `asked`: the field to show first. `isBlame`: every field gets its own note, with the recorded names.
- * Undefined of an object so large that nobody would read it, and that would keep others waiting. */
+/**
+ * Prints the object; undefined if it is so large that printing would block the server. `focus` is the field to reveal. With `isBlame`,
+ * every field gets its own comment with the raw manager names.
+ */
 export function printLiveDocument(
-  known: KnownLiveObject,
-  asked: FieldPath,
+  subject: KnownLiveObject,
+  focus: FieldPath,
   { isBlame = false }: { readonly isBlame?: boolean } = {},
 ): LiveDocument | undefined {
-  const object = orderForReading(known.live.live.object);
-  const max = Math.floor(maxLookups / (known.live.live.managedFields.length + 10));
+  const object = orderForReading(subject.live.live.object);
+  const max = Math.floor(maxLookups / (subject.live.live.managedFields.length + 10));
   if (estimateSize(object, max) > max) return undefined;
   const yaml = printYaml(replaceMaskTokens(object), layout);
   const { positionAt } = createLineIndex(yaml);
-  const noteOn = createOwnerDescriber(known, isBlame);
+  const describeOwners = createOwnerDescriber(subject, isBlame);
   const notes = new Map<number, string>();
   const folded: number[] = [];
   let line = 0;
 
   /** Returns the owners shared by a node's whole subtree; undefined if they differ, in which case its children are annotated. */
-  function look(node: YamlNode | undefined, { value, type, path, siblings }: PrintPosition): string | undefined {
+  function annotate(node: YamlNode | undefined, { value, type, path, siblings }: PrintPosition): string | undefined {
     const parts = mergeKind(type, value)?.startsWith("atomic") ? [] : partsOf(value, type);
-    if (parts.length === 0 || node === undefined || !("entries" in node)) return noteOn(path, value, siblings);
-    const found = parts.map((part, index) => {
+    if (parts.length === 0 || node === undefined || !("entries" in node)) return describeOwners(path, value, siblings);
+    const children = parts.map((part, index) => {
       const entry = node.entries[index];
-      const at = positionAt(entry?.start ?? 0).line;
-      const below = { ...part, path: [...path, part.element], siblings: isMap(value) ? value : nothing };
-      if (isAtOrBelow(asked, below.path)) line = at;
-      if (rarelyRead.some((rare) => equalPaths(rare, below.path))) folded.push(at);
-      return { at, note: look(entry?.value, below) };
+      const lineIndex = positionAt(entry?.start ?? 0).line;
+      const child = { ...part, path: [...path, part.element], siblings: isMap(value) ? value : emptyMap };
+      if (isAtOrBelow(focus, child.path)) line = lineIndex;
+      if (rarelyRead.some((rare) => equalPaths(rare, child.path))) folded.push(lineIndex);
+      return { at: lineIndex, note: annotate(entry?.value, child) };
     });
-    const [first] = found;
-    if (!isBlame && found.every(({ note }) => note === first?.note)) return first?.note;
-    for (const { at, note = "" } of found) if (note !== "") notes.set(at, note);
+    const [first] = children;
+    if (!isBlame && children.every(({ note }) => note === first?.note)) return first?.note;
+    for (const { at: lineIndex, note = "" } of children) if (note !== "") notes.set(lineIndex, note);
     return undefined;
   }
 
-  look(parseYaml(yaml, 0).root, { value: object, type: known.kind.type, path: [], siblings: nothing });
-  const head = buildHeader(known).map((text) => `# ${toOneLine(text)}`);
+  annotate(parseYaml(yaml, 0).root, { value: object, type: subject.kind.type, path: [], siblings: emptyMap });
+  const head = buildHeader(subject).map((text) => `# ${toOneLine(text)}`);
   const body = appendComments(yaml.split("\n"), notes);
-  return { text: [...head, ...body].join("\n"), line: line + head.length, folded: folded.map((at) => at + head.length) };
+  return { text: [...head, ...body].join("\n"), line: line + head.length, folded: folded.map((lineIndex) => lineIndex + head.length) };
 }
 
 /**
@@ -83,7 +85,7 @@ export function printLiveDocument(
  */
 const layout: YamlLayout = { indent: 2, indentSeq: true, longestBesideKey: 72 };
 
-/** 30,000 values with ten managers take a second or two. */
+/** Limits values times managers: 30,000 values with ten managers take a second or two. */
 const maxLookups = 600_000;
 
 /** Counts values, weighting long strings by length. Stops just above `max`. */
@@ -111,7 +113,7 @@ interface PrintPosition {
   readonly siblings: ValueMap;
 }
 
-const nothing: ValueMap = new Map();
+const emptyMap: ValueMap = new Map();
 
 const rarelyRead: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
 
@@ -121,19 +123,19 @@ function buildHeader({ object, live, names }: KnownLiveObject): string[] {
   const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
   const stale = live.state === "live" ? live.stale : undefined;
   const age = stale === undefined ? "" : `. It may have changed since ${formatTime(live.readAt)}: ${stale.message}`;
-  const place = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${nameLiveSource(live.source)}`;
-  const head = [`${object.kind} ${name}, ${place}${age}`];
+  const origin = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${nameLiveSource(live.source)}`;
+  const head = [`${object.kind} ${name}, ${origin}${age}`];
   if (live.state === "ownersUnknown") return [...head, "It was saved without managedFields: save it again with --show-managed-fields"];
   if (problems.length > 0) head.push(`Some managedFields entries can't be read: ${formatList(problems)}`);
   if (managedFields.length === 0) return [...head, "It has no managedFields"];
-  const records = managedFields.map((entry) => recordText(entry, names));
-  return [...head, aboutNotes, ...records];
+  const entryLines = managedFields.map((entry) => formatEntry(entry, names));
+  return [...head, legend, ...entryLines];
 }
 
-const aboutNotes = "Each comment names the manager of its line and of everything indented below it";
+const legend = "Each comment names the manager of its line and of everything indented below it";
 
 /** Formats an entry: "- the autoscaler: kube-controller-manager (Update, scale), last write 2026-11-28 17:40 UTC". */
-function recordText(entry: ManagedFieldsEntry, names: Names): string {
+function formatEntry(entry: ManagedFieldsEntry, names: Names): string {
   const { manager, time } = entry;
   const name = nameManager(entry, names);
   const details = describeOperation(entry);
@@ -166,20 +168,22 @@ function createOwnerDescriber({ live: { live }, object, kind, names }: KnownLive
 }
 
 /** Whether an unowned value was defaulted or allocated by Kubernetes, such as a cluster IP. */
-function isFilledIn(found: Default, value: Value, { schemaSource }: KindInfo): boolean {
+function isFilledIn(fieldDefault: Default, value: Value, { schemaSource }: KindInfo): boolean {
   if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0)) return true;
-  return typeof found === "object" ? equalValues(found.value, value) : found === "unknown" && schemaSource !== "deduced";
+  return typeof fieldDefault === "object"
+    ? equalValues(fieldDefault.value, value)
+    : fieldDefault === "unknown" && schemaSource !== "deduced";
 }
 
 /** Orders identifying fields first and status last. Drops managedFields, which the comments replace. */
 export function orderForReading(object: Value): Value {
   if (!isMap(object)) return object;
   const metadata = object.get("metadata");
-  const known = isMap(metadata) ? orderKeys(metadata, ["name", "namespace", "labels", "annotations"]) : new Map<string, Value>();
-  known.delete("managedFields");
-  const all = orderKeys(object, ["apiVersion", "kind", "metadata"], ["status"]);
-  for (const [key, value] of all) all.set(key, key === "metadata" ? known : orderNamesFirst(value));
-  return all;
+  const orderedMetadata = isMap(metadata) ? orderKeys(metadata, ["name", "namespace", "labels", "annotations"]) : new Map<string, Value>();
+  orderedMetadata.delete("managedFields");
+  const ordered = orderKeys(object, ["apiVersion", "kind", "metadata"], ["status"]);
+  for (const [key, value] of ordered) ordered.set(key, key === "metadata" ? orderedMetadata : orderNamesFirst(value));
+  return ordered;
 }
 
 function orderNamesFirst(value: Value): Value {
@@ -206,10 +210,10 @@ export function describeMaskTokens(text: string): string {
 
 /** Appends the comments, aligned in one column except on longer lines. */
 function appendComments(lines: readonly string[], notes: ReadonlyMap<number, string>): string[] {
-  const lengths = [...notes.keys()].map((at) => lines[at]?.length ?? 0).filter((length) => length <= maxColumn);
+  const lengths = [...notes.keys()].map((lineIndex) => lines[lineIndex]?.length ?? 0).filter((length) => length <= maxColumn);
   const column = Math.max(0, ...lengths);
-  return lines.map((line, at) => {
-    const note = notes.get(at);
+  return lines.map((line, lineIndex) => {
+    const note = notes.get(lineIndex);
     return note === undefined ? line : `${line.padEnd(column)}  # ${toOneLine(note)}`;
   });
 }

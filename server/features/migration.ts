@@ -10,16 +10,16 @@ import { formatCount, formatList, nameLiveSource, pluralize, shortenPath } from 
 import { composeDiff } from "./diffDocuments.ts";
 
 /** Lists the effects in order, such as "will fail: …" or "will cut replicas from 5 to 1, the default". Never empty. */
-export function describeMigrationEffects(snapshot: Snapshot, move: Migration): readonly string[] {
-  const { applier, conflicts, removed, changed } = move;
-  const isOwn = applier.force !== true && conflictsWithItselfOnly(move);
-  const contested = isOwn ? [] : conflicts.slice(0, maxConflicts).map((conflict) => describeConflict(snapshot, conflict));
-  const more = isOwn ? 0 : conflicts.length - contested.length;
+export function describeMigrationEffects(snapshot: Snapshot, migration: Migration): readonly string[] {
+  const { applier, conflicts, removed, changed } = migration;
+  const hasOnlySelfConflicts = applier.force !== true && conflictsWithItselfOnly(migration);
+  const contested = hasOnlySelfConflicts ? [] : conflicts.slice(0, maxConflicts).map((conflict) => describeConflict(snapshot, conflict));
+  const omittedCount = hasOnlySelfConflicts ? 0 : conflicts.length - contested.length;
   const verdict = applier.force === true ? "will overwrite" : "will fail unless forced:";
-  const lost = describeRemovals({ ...snapshot, applier }, removed);
-  const others = changed.filter((path) => isOwn || !conflicts.some((conflict) => equalPaths(conflict.path, path)));
+  const removals = describeRemovals({ ...snapshot, applier }, removed);
+  const otherChanges = changed.filter((path) => hasOnlySelfConflicts || !conflicts.some((conflict) => equalPaths(conflict.path, path)));
   const texts = [
-    ...(isOwn
+    ...(hasOnlySelfConflicts
       ? [
           `needs --force-conflicts: ${formatList(
             conflicts.map(({ path }) => shortenPath(path)),
@@ -28,9 +28,9 @@ export function describeMigrationEffects(snapshot: Snapshot, move: Migration): r
         ]
       : []),
     ...contested.map((text) => `${verdict} ${text}`),
-    ...(more > 0 ? [`${verdict} ${formatCount(more, "more field")}`] : []),
-    ...lost.map((text) => `will ${text}`),
-    ...(others.length > 0 ? [`will change ${formatCount(others.length, "field")} to what the file says`] : []),
+    ...(omittedCount > 0 ? [`${verdict} ${formatCount(omittedCount, "more field")}`] : []),
+    ...removals.map((text) => `will ${text}`),
+    ...(otherChanges.length > 0 ? [`will change ${formatCount(otherChanges.length, "field")} to what the file says`] : []),
   ];
   return texts.length > 0 ? texts : ["will change nothing but managedFields"];
 }
@@ -40,13 +40,13 @@ export function buildMigrationDocuments(
   snapshot: Snapshot,
 ): { readonly before: string; readonly after: string } | { readonly problem: string } {
   const { live } = snapshot;
-  const move = predictMigration(snapshot);
-  if (move === undefined || live.state !== "live") return { problem: "nothing to migrate, it was not applied client-side" };
-  if ("problem" in move) return move;
+  const migration = predictMigration(snapshot);
+  if (migration === undefined || live.state !== "live") return { problem: "nothing to migrate, it was not applied client-side" };
+  if ("problem" in migration) return migration;
   const { before, after } = composeDiff(
-    { before: live.live, after: move.after, type: snapshot.kind.type },
+    { before: live.live, after: migration.after, type: snapshot.kind.type },
     {
-      summary: describeMigrationEffects(snapshot, move).map((text) => `The first server-side apply ${text}`),
+      summary: describeMigrationEffects(snapshot, migration).map((text) => `The first server-side apply ${text}`),
       captions: [`Live (${nameLiveSource(live.source)})`, "After the migration"],
     },
   );

@@ -24,9 +24,9 @@ export interface ObjectStatus {
   readonly text?: string;
   /** The number of conflicts, or of fields that would change. */
   readonly count: number;
-  /** The context or the saved file that it is compared with. */
+  /** The context or the saved file that the object is compared with. */
   readonly place: string | undefined;
-  /** "server-side as team-cd", "by Argo CD, on a manual sync" */
+  /** Who applies the object and how, such as "server-side as team-cd" or "by Argo CD, on a manual sync". */
   readonly appliedBy: string | undefined;
   /** Whether the object can be migrated to server-side apply. */
   readonly canMove: boolean;
@@ -54,7 +54,7 @@ export function describeObjectStatus(snapshot: Snapshot): ObjectStatus {
   const common = {
     count: 0,
     place: "source" in live ? nameContext(live.source) : undefined,
-    appliedBy: applier.decided ? [describeApplier(applier), ...waitText(snapshot)].join(", ") : undefined,
+    appliedBy: applier.decided ? [describeApplier(applier), ...describePause(snapshot)].join(", ") : undefined,
     canMove: live.state === "live" && isAppliedClientSide(live.live),
   };
   const predicted = predictEffect(snapshot);
@@ -76,7 +76,7 @@ export function describeVerdict({ sentence, effect }: ObjectStatus, unitName: st
 }
 
 /** Explains why Flux or Argo CD is not currently applying the object. */
-function waitText({ policy }: Snapshot): readonly string[] {
+function describePause({ policy }: Snapshot): readonly string[] {
   if (policy?.paused === undefined) return [];
   return [policy.paused === "suspended" ? "but suspended" : "on a manual sync"];
 }
@@ -122,7 +122,7 @@ function predictEffect(snapshot: Snapshot): Omit<StatusDetails, "sentence"> | un
 function describeUnpredictable(snapshot: Snapshot): StatusDetails {
   const { applier, live, kind, object, now } = snapshot;
   if (live.state === "live" && live.stale !== undefined) {
-    const text = troubles[live.stale.state](nameContext(live.source));
+    const text = failureTexts[live.stale.state](nameContext(live.source));
     return {
       state: "unreachable",
       sentence: `Not checked: ${text}`,
@@ -135,8 +135,8 @@ function describeUnpredictable(snapshot: Snapshot): StatusDetails {
     return { state: "notChecked", sentence: "Not checked", reason: applier.evidence };
   }
   const onServer = kind.schemaSource === "deduced" ? `no schema found for ${object.kind}` : "only the cluster can tell";
-  const why = snapshot.policy?.unmodelled?.[0] ?? (applier.with === "server-side" ? onServer : `applied ${describeApplier(applier)}`);
-  return { state: "notChecked", sentence: `Not checked: ${why}`, reason: formatList(getOutcome(snapshot).uncertain) };
+  const reason = snapshot.policy?.unmodelled?.[0] ?? (applier.with === "server-side" ? onServer : `applied ${describeApplier(applier)}`);
+  return { state: "notChecked", sentence: `Not checked: ${reason}`, reason: formatList(getOutcome(snapshot).uncertain) };
 }
 
 function describeObstacle(
@@ -161,16 +161,16 @@ function describeObstacle(
     case "ownersNotTracked":
       return { state: "notChecked", reason: live.message };
     default:
-      return { state: "unreachable", text: troubles[live.state](nameContext(live.source)), reason: live.message };
+      return { state: "unreachable", text: failureTexts[live.state](nameContext(live.source)), reason: live.message };
   }
 }
 
 /** Short status bar texts for cluster failures. */
-const troubles = {
-  unreachable: (place: string) => `${place} unreachable`,
-  slow: (place: string) => `${place} doesn't answer`,
-  signedOut: (place: string) => `signed out of ${place}`,
-  denied: (place: string) => `no access to ${place}`,
+const failureTexts = {
+  unreachable: (context: string) => `${context} unreachable`,
+  slow: (context: string) => `${context} doesn't answer`,
+  signedOut: (context: string) => `signed out of ${context}`,
+  denied: (context: string) => `no access to ${context}`,
 } as const;
 
 type DecidedApplier = Extract<Applier, { readonly decided: true }>;
@@ -179,18 +179,18 @@ function nameContext(source: LiveSource): string {
   return source.from === "file" ? source.file : source.context;
 }
 
-/** Which apply is meant: "server-side as team-cd", "by Helm, with force". */
+/** Describes the applier, such as "server-side as team-cd", "by Helm, with force". */
 export function describeApplier({
   manager,
-  with: way,
+  with: method,
   force,
 }: Pick<DecidedApplier, "manager" | "with"> & Partial<Pick<DecidedApplier, "force">>): string {
-  if (way === "helm3") return "by Helm 3";
+  if (method === "helm3") return "by Helm 3";
   if (manager === kubectlClientSide) return "client-side by kubectl";
-  const identity = { manager, operation: way === "server-side" ? "Apply" : "Update", apiVersion: "", subresource: "" } as const;
+  const identity = { manager, operation: method === "server-side" ? "Apply" : "Update", apiVersion: "", subresource: "" } as const;
   const kind = manager === "kubectl" ? undefined : findKnownManager(identity)?.kind;
   const isTool = kind === "deployer" || kind === "release";
   // Flux and Argo CD always override conflicts, and their own "force" option means recreating the object.
   const forced = force === true && !forcesConflicts(manager, "server-side") ? ", with force" : "";
-  return isTool ? `by ${nameManager(identity, { aliases: {} })}${forced}` : `${way} as ${manager}${forced}`;
+  return isTool ? `by ${nameManager(identity, { aliases: {} })}${forced}` : `${method} as ${manager}${forced}`;
 }

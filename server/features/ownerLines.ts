@@ -16,55 +16,57 @@ export interface ManagedObject extends Pick<Snapshot, "applier" | "names" | "now
 }
 
 /** Describes a field's owners. `isReported`: a finding already names the first, so only its managedFields entry is shown. */
-export function describeSetters(recorded: ManagedObject, path: FieldPath, isReported = false): string[] {
-  const { live, kind } = recorded;
+export function describeSetters(subject: ManagedObject, path: FieldPath, isReported = false): string[] {
+  const { live, kind } = subject;
   if (live.managedFields.length === 0) return [describeMissingManagedFields(live)];
-  const { own, others, whole } = groupSetters(recorded, path);
-  const counts = whole === "" ? describeFieldCounts(recorded, path) : undefined;
-  const ofWhole = listWholeListOwners(recorded, path).map((name) => `${name} owns the list, but none of its items`);
-  if (counts !== undefined) return [counts, ...ofWhole];
-  if (ofWhole.length > 0 && isList(valueAtPath(live.object, path, kind.type))) return ofWhole;
+  const { own, others, atomicNote } = groupOwners(subject, path);
+  const counts = atomicNote === "" ? describeFieldCounts(subject, path) : undefined;
+  const listOwnerLines = listWholeListOwners(subject, path).map((name) => `${name} owns the list, but none of its items`);
+  if (counts !== undefined) return [counts, ...listOwnerLines];
+  if (listOwnerLines.length > 0 && isList(valueAtPath(live.object, path, kind.type))) return listOwnerLines;
   const [first, ...rest] = others;
   if (first === undefined)
-    return own[0] === undefined ? ["No field manager owns it", ...ofWhole] : [describeOwnEntry(own[0], recorded, whole)];
-  const also = [...(own.length > 0 ? ["this file"] : []), ...rest.map(({ entry }) => nameOwner(recorded, entry))];
-  const record = recordText(first, recorded, whole);
+    return own[0] === undefined ? ["No field manager owns it", ...listOwnerLines] : [describeOwnEntry(own[0], subject, atomicNote)];
+  const coOwners = [...(own.length > 0 ? ["this file"] : []), ...rest.map(({ entry }) => nameOwner(subject, entry))];
+  const entryText = formatEntry(first, subject, atomicNote);
   return [
-    isReported || includesManagerName(recorded, first) ? record : `Set by ${nameOwner(recorded, first.entry)} · ${record}`,
-    ...(also.length > 0 ? [`Also set by ${formatList(also)}`] : []),
+    isReported || includesManagerName(subject, first) ? entryText : `Set by ${nameOwner(subject, first.entry)} · ${entryText}`,
+    ...(coOwners.length > 0 ? [`Also set by ${formatList(coOwners)}`] : []),
   ];
 }
 
 /** Describes the co-owners of a field whose live value matches the file; undefined if there are none. */
-export function describeCoOwners(recorded: ManagedObject, path: FieldPath, value: Value): string[] | undefined {
-  const { applier } = recorded;
-  const { others, whole } = groupSetters(recorded, path);
+export function describeCoOwners(subject: ManagedObject, path: FieldPath, value: Value): string[] | undefined {
+  const { applier } = subject;
+  const { others, atomicNote } = groupOwners(subject, path);
   if (!applier.decided || others.length === 0) return undefined;
-  const names = formatList(others.map(({ entry }) => nameOwner(recorded, entry)));
+  const names = formatList(others.map(({ entry }) => nameOwner(subject, entry)));
   const warning = applier.with === "server-side" && applier.force !== true ? ": another value here will conflict" : "";
-  const records = others.filter((other) => !includesManagerName(recorded, other)).map((other) => recordText(other, recorded));
-  return [`Also set by ${names} to the same value (${escapeMarkdown(shortenValue(value, 40))})${warning}${whole}`, ...records];
+  const entryTexts = others.filter((other) => !includesManagerName(subject, other)).map((other) => formatEntry(other, subject));
+  return [`Also set by ${names} to the same value (${escapeMarkdown(shortenValue(value, 40))})${warning}${atomicNote}`, ...entryTexts];
 }
 
-interface Setters {
+interface OwnerGroups {
   /** The entries of the file's applier, under any of its manager names. */
   readonly own: readonly Owner[];
   /** All other owners, most recent writer first. */
   readonly others: readonly Owner[];
-  /** " · atomic list, owned as a whole" for such a list or map, and for everything in it. */
-  readonly whole: string;
+  /** A suffix such as " · atomic list, owned as a whole" if the field is atomic or inside an atomic value; otherwise empty. */
+  readonly atomicNote: string;
 }
 
-function groupSetters(recorded: ManagedObject, path: FieldPath): Setters {
-  const { owners, at } = findOwners(recorded.live, path, recorded.kind.type);
-  const { live, kind } = recorded;
-  const merging = mergeKind(typeAtPath(kind.type, at), valueAtPath(live.object, at, kind.type));
+function groupOwners(subject: ManagedObject, path: FieldPath): OwnerGroups {
+  const { owners, at: ownedPath } = findOwners(subject.live, path, subject.kind.type);
+  const { live, kind } = subject;
+  const strategy = mergeKind(typeAtPath(kind.type, ownedPath), valueAtPath(live.object, ownedPath, kind.type));
   // Without a schema every list looks atomic; only an entry for the list itself confirms it.
-  const isAtomic = merging?.startsWith("atomic") === true && owners.length > 0;
+  const isAtomic = strategy?.startsWith("atomic") === true && owners.length > 0;
   return {
-    own: owners.filter(({ entry }) => isOwnEntry(recorded, entry)),
-    others: owners.filter(({ entry }) => !isOwnEntry(recorded, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
-    whole: isAtomic ? ` · ${at.length < path.length ? `${formatCode(shortenPath(at))} is an ` : ""}${merging}, owned as a whole` : "",
+    own: owners.filter(({ entry }) => isOwnEntry(subject, entry)),
+    others: owners.filter(({ entry }) => !isOwnEntry(subject, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
+    atomicNote: isAtomic
+      ? ` · ${ownedPath.length < path.length ? `${formatCode(shortenPath(ownedPath))} is an ` : ""}${strategy}, owned as a whole`
+      : "",
   };
 }
 
@@ -73,8 +75,8 @@ function getWriteTime({ entry }: Owner): number {
 }
 
 /** Returns an owner's display name, such as 'this file', 'the autoscaler' or '"ops"'. */
-function nameOwner(recorded: ManagedObject, entry: ManagedFieldsEntry): string {
-  return escapeMarkdown(nameOwners(recorded, [entry]));
+function nameOwner(subject: ManagedObject, entry: ManagedFieldsEntry): string {
+  return escapeMarkdown(nameOwners(subject, [entry]));
 }
 
 /** Whether the display name already contains the field manager name. */
@@ -83,30 +85,30 @@ function includesManagerName({ names }: ManagedObject, { entry }: Owner): boolea
 }
 
 /** Formats an entry: "`kube-controller-manager` (Update, scale) · last write 3 hours ago". The time is per entry, not per field. */
-function recordText({ entry, sure }: Owner, { now }: ManagedObject, whole = ""): string {
+function formatEntry({ entry, sure }: Owner, { now }: ManagedObject, atomicNote = ""): string {
   const { manager, operation, subresource, apiVersion, time } = entry;
   const details = [operation, subresource, sure ? "" : `as ${apiVersion}`].filter((detail) => detail !== "").join(", ");
   const when = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
-  return `${formatCode(manager)} (${escapeMarkdown(details)})${when}${whole}`;
+  return `${formatCode(manager)} (${escapeMarkdown(details)})${when}${atomicNote}`;
 }
 
 /** Formats the applier's own entry: "Set by this file · `team-cd`, last apply 43 days ago". */
-function describeOwnEntry({ entry }: Owner, recorded: ManagedObject, whole = ""): string {
-  const { applier, now } = recorded;
+function describeOwnEntry({ entry }: Owner, subject: ManagedObject, atomicNote = ""): string {
+  const { applier, now } = subject;
   const applied = applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
   const when = entry.time === undefined ? "" : `, last ${applied ? "apply" : "write"} ${escapeMarkdown(formatAge(entry.time, now))}`;
-  return `Set by this file · ${formatCode(entry.manager)}${applied ? "" : ` (${entry.operation})`}${when}${whole}`;
+  return `Set by this file · ${formatCode(entry.manager)}${applied ? "" : ` (${entry.operation})`}${when}${atomicNote}`;
 }
 
 /**
  * Counts fields per owner: "Set by this file (22 fields) and the autoscaler (1)". The count for a whole object excludes status,
  * which no file sets.
  */
-export function describeFieldCounts(recorded: ManagedObject, path: FieldPath): string | undefined {
+export function describeFieldCounts(subject: ManagedObject, path: FieldPath): string | undefined {
   const counts = new Map<string, number>();
-  for (const { owner, fields } of findOwners(recorded.live, path, recorded.kind.type).below) {
+  for (const { owner, fields } of findOwners(subject.live, path, subject.kind.type).below) {
     if (path.length === 0 && owner.entry.subresource === "status") continue;
-    const name = nameOwner(recorded, owner.entry);
+    const name = nameOwner(subject, owner.entry);
     counts.set(name, (counts.get(name) ?? 0) + fields);
   }
   const names = [...counts].map(([name, fields], index) => `${name} (${index === 0 ? formatCount(fields, "field") : fields})`);
@@ -127,13 +129,13 @@ export function describeMissingManagedFields({ problems }: LiveObject): string {
 function listWholeListOwners({ live, kind: { type, schemaSource } }: ManagedObject, path: FieldPath): string[] {
   if (schemaSource === "deduced") return [];
   for (let length = 1; length <= path.length; length++) {
-    const at = path.slice(0, length);
-    const value = valueAtPath(live.object, at, type);
+    const listPath = path.slice(0, length);
+    const value = valueAtPath(live.object, listPath, type);
     if (!isList(value) || value.length === 0) continue;
-    if (mergeKind(typeAtPath(type, at), value)?.startsWith("atomic") !== false) return [];
-    const { owners, below } = findOwners(live, at, type);
-    const alone = owners.filter(({ entry }) => !below.some(({ owner }) => owner.entry === entry));
-    if (alone.length > 0) return alone.map(({ entry }) => formatCode(entry.manager));
+    if (mergeKind(typeAtPath(type, listPath), value)?.startsWith("atomic") !== false) return [];
+    const { owners, below } = findOwners(live, listPath, type);
+    const listOnlyOwners = owners.filter(({ entry }) => !below.some(({ owner }) => owner.entry === entry));
+    if (listOnlyOwners.length > 0) return listOnlyOwners.map(({ entry }) => formatCode(entry.manager));
   }
   return [];
 }

@@ -30,8 +30,8 @@ export function describeOwners(snapshot: Snapshot, written: FieldPath, isBlock: 
   const isOwn = foreign.length < entries.size;
   const owners = { others, isOwn, isRepeated: path.length < written.length || (isBlock && value === undefined) };
   if (others.length === 0) return owners;
-  const what = value === undefined && entries.size > 1 ? "part of this" : `this${isOwn ? " too" : ""}`;
-  const claim = `${truncate(formatList(others, 2), 38)} ${pluralize(others.length, "sets", "set")} ${what}`;
+  const target = value === undefined && entries.size > 1 ? "part of this" : `this${isOwn ? " too" : ""}`;
+  const claim = `${truncate(formatList(others, 2), 38)} ${pluralize(others.length, "sets", "set")} ${target}`;
   return { ...owners, note: isOwn || live.stale !== undefined ? claim : withLiveValue(claim, value) };
 }
 

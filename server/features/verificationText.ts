@@ -10,11 +10,11 @@ export interface VerificationText {
 }
 
 /** The maximum number of differences listed individually. */
-const max = 20;
+const maxDifferences = 20;
 
 export function describeVerification({ outcome, answer, differences }: Verification): VerificationText {
-  const told = differences.slice(0, max).map(describeDifference);
-  const details = differences.length > max ? [...told, `and ${differences.length - max} more`] : told;
+  const listed = differences.slice(0, maxDifferences).map(describeDifference);
+  const details = differences.length > maxDifferences ? [...listed, `and ${differences.length - maxDifferences} more`] : listed;
   return {
     summary: summarizeVerification(outcome, describeAnswer(answer), differences),
     details: outcome === "decided" && answer.kind === "refused" ? [] : details,
@@ -31,6 +31,6 @@ function summarizeVerification(outcome: Verification["outcome"], answer: string,
     const filled = differences.filter(({ cause }) => cause === "defaulted" || cause === "admitted" || cause === "filledIn").length;
     return filled === 0 ? `As expected, ${answer}` : `As expected, ${answer} and fill in ${formatCount(filled, "field")}`;
   }
-  const unforeseen = differences.filter((difference) => !isExpected(difference)).length;
-  return unforeseen > 0 ? `Not as expected in ${formatCount(unforeseen, "place")}: ${answer}` : `Not as expected: ${answer}`;
+  const unexpected = differences.filter((difference) => !isExpected(difference)).length;
+  return unexpected > 0 ? `Not as expected in ${formatCount(unexpected, "place")}: ${answer}` : `Not as expected: ${answer}`;
 }

@@ -59,13 +59,13 @@ export function composeMigrationCommands(
   return [...(chart === undefined ? [] : ['# Give it what "helm template" prints, as always']), command.trimEnd()];
 }
 
-/** Where only manifests were given, only the user knows the chart and its values. */
+/** Builds the `helm upgrade` command. Without `source` the chart and its values are unknown, so it has a placeholder. */
 function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSource | undefined): readonly string[] {
   if (live.state !== "live" || live.source.from !== "cluster") return [];
   const release = readReleaseAnnotations(live.live.object);
   if (release === undefined) return [];
-  const place = [`--namespace=${release.namespace}`, `--kube-context=${live.source.context}`];
-  const flags = [...place, "--server-side=true", ...(force ? ["--force-conflicts"] : [])];
+  const targetFlags = [`--namespace=${release.namespace}`, `--kube-context=${live.source.context}`];
+  const flags = [...targetFlags, "--server-side=true", ...(force ? ["--force-conflicts"] : [])];
   const command = composeCommandLine(["helm", "upgrade", release.name, ...(source?.chart ?? ["CHART"]), ...flags]);
   if (command === undefined) return [];
   if (source === undefined) return ["# Put your chart and its values in the place of CHART, as always", command.trimEnd()];
@@ -73,8 +73,8 @@ function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSou
 }
 
 /** Returns one sentence per tool on the extra steps needed to restore its previous behaviour. */
-export function describeRollbackSteps(moving: readonly { readonly as?: string }[]): readonly string[] {
-  const managers = new Set(moving.map(({ as }) => as));
+export function describeRollbackSteps(objects: readonly { readonly as?: string }[]): readonly string[] {
+  const managers = new Set(objects.map(({ as }) => as));
   const advice = [...managers].flatMap((manager) => {
     if (manager === undefined || manager === kubectlManager) return [];
     if (manager === flux) return ["Suspend Flux for these objects first: it migrates them again at its next run."];
@@ -90,9 +90,9 @@ export function describeRollbackSteps(moving: readonly { readonly as?: string }[
 export function composeUndoCommand(snapshot: Snapshot): string | undefined {
   const target = toLiveTarget(snapshot);
   if (target?.source.from !== "cluster") return undefined;
-  const records = valueAt(target.live.object, "metadata", "managedFields") ?? [new Map()];
+  const managedFields = valueAt(target.live.object, "metadata", "managedFields") ?? [new Map()];
   const command = composeKubectl(target, ["patch", formatResourceArgument(target), "--type=json", "--patch-file=/dev/stdin"]);
-  const patch = escapeInvisible(printJson([createPatchOperation("replace", ["metadata", "managedFields"], records)]));
+  const patch = escapeInvisible(printJson([createPatchOperation("replace", ["metadata", "managedFields"], managedFields)]));
   // Use a here-document, since managedFields can exceed the argument size limit.
   return command && `${command.trimEnd()} <<'END'\n${patch}\nEND\n`;
 }
@@ -104,7 +104,7 @@ export async function writeUndo(
 ): Promise<{ readonly name: string } | { readonly problem: string }> {
   if (commands.reduce((sum, { length }) => sum + length, 0) > maxLength)
     return { problem: "the managedFields of so many objects don't fit into one file: migrate fewer at a time" };
-  const text = `${undoHead}${describeRollbackSteps(objects)
+  const text = `${undoHeader}${describeRollbackSteps(objects)
     .map((line) => `# ${line}\n`)
     .join("")}${commands.join("")}`;
   const names = name === undefined ? defaultNames : [name];
@@ -116,25 +116,25 @@ export async function writeUndo(
     } catch (error) {
       if (getErrorCode(error) !== "EEXIST")
         return { problem: `cannot write ${candidate}: ${error instanceof Error ? error.message : String(error)}` };
-      if (await holds(file, text)) return { name: candidate };
+      if (await hasContent(file, text)) return { name: candidate };
     }
   }
   return { problem: `${names.at(-1)} is there already and is not written over: name another file with --undo` };
 }
 
-async function holds(file: string, text: string): Promise<boolean> {
+async function hasContent(file: string, text: string): Promise<boolean> {
   return readRegularFile(file, maxLength).then(
     (content) => content.toString() === text,
     () => false,
   );
 }
 
-const undoHead = `# Restores managedFields as they were before the migration to server-side apply. Run it with sh.
+const undoHeader = `# Restores managedFields as they were before the migration to server-side apply. Run it with sh.
 # It does not restore removed values, and it discards the ownership that other managers have gained since.
 `;
 
 /** Candidate file names, tried in order until one is free or has identical content. */
 const defaultNames: readonly string[] = Array.from({ length: 99 }, (_, index) => `undo-migration${index === 0 ? "" : `-${index + 1}`}.sh`);
 
-/** Enough for tens of thousands of objects. */
+/** The undo file's size limit; enough for tens of thousands of objects. */
 const maxLength = 100 * 1024 * 1024;

@@ -64,16 +64,16 @@ export interface MigrationOptions {
 export function planMigration(plan: Plan, { folder, isForced, nameOf }: MigrationOptions): MigrationPlan {
   const { unit, release } = plan;
   const objects = listSentObjects([plan]);
-  const snapshotsOf = (some: readonly SentObject[]): readonly Snapshot[] => some.flatMap(({ snapshot }) => snapshot ?? []);
+  const listSnapshots = (sent: readonly SentObject[]): readonly Snapshot[] => sent.flatMap(({ snapshot }) => snapshot ?? []);
   const root = release?.chart ?? (unit.source.kind === "kustomization" ? unit.source.folder : undefined);
   const isRendered = unit.deployer === undefined || objects.some(({ snapshot }) => snapshot?.rendered !== undefined);
   const applies: MigrationPlan[] = [];
   if (root !== undefined && isRendered) {
     const name = path.relative(folder, root) || ".";
-    applies.push(planApply(name, release ? toChartSource(release, folder) : ["-k", name], snapshotsOf(objects), isForced));
+    applies.push(planApply(name, release ? toChartSource(release, folder) : ["-k", name], listSnapshots(objects), isForced));
   } else {
-    for (const [name, ofFile] of groupBy(objects, ({ file }) => nameOf(file)))
-      applies.push(planApply(name, ["-f", name === "<stdin>" ? "-" : name], snapshotsOf(ofFile), isForced));
+    for (const [name, fileObjects] of groupBy(objects, ({ file }) => nameOf(file)))
+      applies.push(planApply(name, ["-f", name === "<stdin>" ? "-" : name], listSnapshots(fileObjects), isForced));
   }
   const all = mergeMigrationPlans(applies);
   // A unit that could not be rendered must not end in "Nothing to migrate".
@@ -81,26 +81,31 @@ export function planMigration(plan: Plan, { folder, isForced, nameOf }: Migratio
 }
 
 function planApply(name: string, source: MigrationSource, snapshots: readonly Snapshot[], isForced: boolean): MigrationPlan {
-  const found = snapshots.flatMap((snapshot) => {
-    const move = predictMigration(snapshot);
-    return move === undefined ? [] : [{ snapshot, move: isForced && !("problem" in move) ? forceMigration(move) : move }];
+  const predictions = snapshots.flatMap((snapshot) => {
+    const migration = predictMigration(snapshot);
+    return migration === undefined
+      ? []
+      : [{ snapshot, migration: isForced && !("problem" in migration) ? forceMigration(migration) : migration }];
   });
-  const moves = found.flatMap(({ move }) => ("problem" in move ? [] : [move]));
-  const managers = [...new Set(moves.map(({ applier }) => applier.manager))];
+  const migrations = predictions.flatMap(({ migration }) => ("problem" in migration ? [] : [migration]));
+  const managers = [...new Set(migrations.map(({ applier }) => applier.manager))];
   // The same command also applies the objects that don't migrate, so forcing must not take any of their fields.
-  const isCalm = snapshots.every((snapshot) => found.some((one) => one.snapshot === snapshot) || isWithoutConflict(snapshot));
-  const undo = found.flatMap(({ snapshot }) => composeUndoCommand(snapshot) ?? []);
+  const areOthersConflictFree = snapshots.every(
+    (snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot),
+  );
+  const undo = predictions.flatMap(({ snapshot }) => composeUndoCommand(snapshot) ?? []);
   // Offer no commands unless every object has an undo command.
   const commands =
-    undo.length < found.length
+    undo.length < predictions.length
       ? []
       : managers.flatMap((manager) => {
-          const own = moves.filter(({ applier }) => applier.manager === manager);
-          const force = own.some(({ applier }) => applier.force) || (isCalm && isForceHarmless(own));
+          const managerMigrations = migrations.filter(({ applier }) => applier.manager === manager);
+          const force =
+            managerMigrations.some(({ applier }) => applier.force) || (areOthersConflictFree && isForceHarmless(managerMigrations));
           return composeMigrationCommands(source, snapshots, { manager, force });
         });
   return {
-    objects: found.map(({ snapshot, move }) => toMigratedObject(name, snapshot, move)),
+    objects: predictions.map(({ snapshot, migration }) => toMigratedObject(name, snapshot, migration)),
     unread: snapshots.filter(({ live }) => live.state !== "live" && live.state !== "absent").length,
     absent: snapshots.filter(({ live }) => live.state === "absent").length,
     live: snapshots.filter(({ live }) => live.state === "live").length,
@@ -110,8 +115,8 @@ function planApply(name: string, source: MigrationSource, snapshots: readonly Sn
 }
 
 /** Whether there are conflicts, but none with another party's manager. */
-function isForceHarmless(moves: readonly Migration[]): boolean {
-  const contested = moves.filter(({ conflicts }) => conflicts.length > 0);
+function isForceHarmless(migrations: readonly Migration[]): boolean {
+  const contested = migrations.filter(({ conflicts }) => conflicts.length > 0);
   return contested.length > 0 && contested.every(conflictsWithItselfOnly);
 }
 
@@ -120,36 +125,38 @@ function isWithoutConflict(snapshot: Snapshot): boolean {
 }
 
 export function mergeMigrationPlans(plans: readonly MigrationPlan[]): MigrationPlan {
-  const sumOf = (count: "unread" | "absent" | "live"): number => plans.reduce((sum, plan) => sum + plan[count], 0);
+  const sumCounts = (count: "unread" | "absent" | "live"): number => plans.reduce((sum, plan) => sum + plan[count], 0);
   return {
     objects: plans.flatMap(({ objects }) => objects),
-    unread: sumOf("unread"),
-    absent: sumOf("absent"),
-    live: sumOf("live"),
+    unread: sumCounts("unread"),
+    absent: sumCounts("absent"),
+    live: sumCounts("live"),
     commands: [...new Set(plans.flatMap(({ commands }) => commands))],
     undo: plans.flatMap(({ undo }) => undo),
   };
 }
 
-function forceMigration(move: Migration): Migration {
-  return { ...move, applier: { ...move.applier, force: true } };
+function forceMigration(migration: Migration): Migration {
+  return { ...migration, applier: { ...migration.applier, force: true } };
 }
 
-function toMigratedObject(file: string, snapshot: Snapshot, move: Migration | NoMigration): MigratedObject {
+function toMigratedObject(file: string, snapshot: Snapshot, migration: Migration | NoMigration): MigratedObject {
   const { apiVersion, kind, namespace, name = "" } = snapshot.object;
   const object = { apiVersion, kind, namespace, name };
-  if ("problem" in move) {
-    const why = toOneLine(move.problem);
-    const said = move.isRefused ? { summary: [why], refused: why } : { summary: [`not checked: ${why}`], notPredicted: why };
-    return { file, object, ...said, conflicts: [], takenOver: [], removed: [], changed: [] };
+  if ("problem" in migration) {
+    const reason = toOneLine(migration.problem);
+    const outcome = migration.isRefused
+      ? { summary: [reason], refused: reason }
+      : { summary: [`not checked: ${reason}`], notPredicted: reason };
+    return { file, object, ...outcome, conflicts: [], takenOver: [], removed: [], changed: [] };
   }
-  const { applier, conflicts, taken, removed, changed } = move;
+  const { applier, conflicts, taken, removed, changed } = migration;
   return {
     file,
     object,
     as: applier.manager,
-    summary: describeMigrationEffects(snapshot, move),
-    conflicts: applier.force === true || conflictsWithItselfOnly(move) ? [] : conflicts.map(({ path }) => printPath(path)),
+    summary: describeMigrationEffects(snapshot, migration),
+    conflicts: applier.force === true || conflictsWithItselfOnly(migration) ? [] : conflicts.map(({ path }) => printPath(path)),
     takenOver: taken.map(({ manager }) => manager),
     removed: removed.map(({ path }) => printPath(path)),
     changed: changed.map(printPath),
@@ -168,21 +175,21 @@ export function planText({ objects, unread, absent, live }: MigrationPlan): stri
     return "Nothing to migrate: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
   if (objects.length === 0)
     return unread === 0 ? "Nothing to migrate: no object was applied client-side" : `The result of the migration is not known: ${unknown}`;
-  const told = objects.filter((object) => isHarmed(object) || object.notPredicted !== undefined);
-  const others = objects.length - told.length;
+  const listed = objects.filter((object) => isHarmed(object) || object.notPredicted !== undefined);
+  const others = objects.length - listed.length;
   return [
     describeMigrationVerdict(objects),
-    ...told.map(({ file, object, summary }) => [`${file}: ${formatObjectKey(object)}`, ...summary.map((text) => `  ${text}`)].join("\n")),
-    ...(told.length > 0 && others > 0 ? [`${formatCount(others, "other object")} ${pluralize(others, "keeps", "keep")} all fields`] : []),
+    ...listed.map(({ file, object, summary }) => [`${file}: ${formatObjectKey(object)}`, ...summary.map((text) => `  ${text}`)].join("\n")),
+    ...(listed.length > 0 && others > 0 ? [`${formatCount(others, "other object")} ${pluralize(others, "keeps", "keep")} all fields`] : []),
     ...(unread > 0 ? [unknown] : []),
   ].join("\n\n");
 }
 
 /** Formats the verdict, such as "The migration to server-side apply will remove fields from 3 of 12 objects". */
 export function describeMigrationVerdict(objects: readonly MigratedObject[]): string {
-  const count = (isMeant: (object: MigratedObject) => boolean): number => objects.filter(isMeant).length;
+  const count = (matches: (object: MigratedObject) => boolean): number => objects.filter(matches).length;
   const all = formatCount(objects.length, "object");
-  const extent = (preposition: string, some: number): string => (objects.length === 1 ? "" : ` ${preposition} ${some} of ${all}`);
+  const extent = (preposition: string, affected: number): string => (objects.length === 1 ? "" : ` ${preposition} ${affected} of ${all}`);
   const losing = count(({ removed }) => removed.length > 0);
   const failing = count(({ conflicts }) => conflicts.length > 0);
   const refused = count((object) => object.refused !== undefined);

@@ -5,14 +5,14 @@ import { toOneLine } from "../../shared/ownership/words.ts";
 import { extractManifest, listExtractableManagers } from "../features/extractManifest.ts";
 import { type KnownLiveObject, printLiveDocument } from "../features/liveObject.ts";
 
-/** `manager` is a name as an earlier answer listed it. */
-export function presentLiveObject(known: KnownLiveObject, id: string, path: FieldPath, manager: string | undefined): LiveObjectAnswer {
-  const title = toOneLine(`${known.object.kind} ${known.object.name}`);
-  const names = listExtractableManagers(known);
+/** Prints the live object or, with `manager`, extracts that manager's fields. `manager` is the one-line name from an earlier answer. */
+export function presentLiveObject(subject: KnownLiveObject, id: string, path: FieldPath, manager: string | undefined): LiveObjectAnswer {
+  const title = toOneLine(`${subject.object.kind} ${subject.object.name}`);
+  const names = listExtractableManagers(subject);
   const shown =
     manager === undefined
-      ? printLiveDocument(known, path)
-      : extractManifest(known, names.find((name) => toOneLine(name) === manager) ?? manager);
+      ? printLiveDocument(subject, path)
+      : extractManifest(subject, names.find((name) => toOneLine(name) === manager) ?? manager);
   if (shown === undefined) return { problem: `${title} is too large to show: read it with kubectl get` };
   return "problem" in shown ? shown : { id, title, managers: names.map(toOneLine), line: 0, folded: [], ...shown };
 }

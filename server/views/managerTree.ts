@@ -18,8 +18,8 @@ const lastApplied = fieldPath("metadata", "annotations", lastAppliedAnnotation);
 
 export function buildManagerTree(plan: Plan, planned: PlannedObject, target: PreviewTarget): readonly TreeNode[] {
   const { states, applier } = planned;
-  if (states?.before === undefined) return [note("The live object is not available")];
-  if (isTooLargeToPrint(states.before.object)) return [note("The live object is too large to list")];
+  if (states?.before === undefined) return [createNote("The live object is not available")];
+  if (isTooLargeToPrint(states.before.object)) return [createNote("The live object is too large to list")];
   const byManager = new Map<ManagedFieldsEntry, OwnedField[]>(states.before.managedFields.map((entry) => [entry, []]));
   for (const owned of listFieldOwners(states.before, states.type)) {
     for (const entry of owned.managers) byManager.get(entry)?.push(owned);
@@ -28,7 +28,8 @@ export function buildManagerTree(plan: Plan, planned: PlannedObject, target: Pre
     const isOwn = applier !== undefined && isOwnEntry({ applier, names: states.names }, entry);
     const identity = toOneLine(`${entry.manager} (${[entry.operation, entry.subresource].filter((part) => part !== "").join(", ")})`);
     const children = fields.slice(0, maxFields).map((owned) => buildFieldNode(plan, planned, owned, target));
-    if (fields.length > maxFields) children.push({ ...note(`${fields.length - maxFields} more in the live object`), target, livePath: [] });
+    if (fields.length > maxFields)
+      children.push({ ...createNote(`${fields.length - maxFields} more in the live object`), target, livePath: [] });
     const failing = isOwn ? 0 : children.filter(({ outcome }) => outcome === "fail").length;
     return {
       id: identity,
@@ -46,7 +47,7 @@ export function buildManagerTree(plan: Plan, planned: PlannedObject, target: Pre
       children: makeIdsUnique(children),
     };
   });
-  return managers.length === 0 ? [note("The live object has no managedFields")] : makeIdsUnique(managers);
+  return managers.length === 0 ? [createNote("The live object has no managedFields")] : makeIdsUnique(managers);
 }
 
 function buildFieldNode(
@@ -71,6 +72,6 @@ function buildFieldNode(
   };
 }
 
-function note(label: string): TreeNode {
+function createNote(label: string): TreeNode {
   return { id: "note", kind: "note", label, description: "" };
 }

@@ -13,7 +13,7 @@ import { countActions, describeActions } from "../plan/summary.ts";
 import { applyConflict } from "../rules/applyConflict.ts";
 import { identifyFinding, identifyObject, makeIdsUnique, toFileLocation } from "./identity.ts";
 
-/** Each diff costs the editor two documents. The view previews any other object singly. */
+/** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */
 const maxDiffs = 100;
 const maxProblems = 100;
 
@@ -50,8 +50,8 @@ export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams)
   if (first === undefined) return explainEmptyPreview(plans, target.object !== undefined);
   const units = [...new Set(plans.map(({ unit }) => unit.name))].join(", ");
   const overview = target.object === undefined ? describeUnits(plans, units, selected.length) : [];
-  const diffs = selected.map((one) => buildDiff(one, one === first ? overview : []));
-  return { title: toOneLine(target.object === undefined ? units : titleOf(first.planned)), target, diffs };
+  const diffs = selected.map((previewed) => buildDiff(previewed, previewed === first ? overview : []));
+  return { title: toOneLine(target.object === undefined ? units : formatTitle(first.planned)), target, diffs };
 }
 
 function explainEmptyPreview(plans: readonly Plan[], wantsObject: boolean): NoLiveObject {
@@ -76,7 +76,7 @@ function describeUnits(plans: readonly Plan[], names: string, shown: number): re
   ];
 }
 
-function titleOf({ object }: PlannedObject): string {
+function formatTitle({ object }: PlannedObject): string {
   return toOneLine(`${object.kind} ${object.name}`);
 }
 
@@ -96,7 +96,7 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
         : [...verified.summary.split(/\n(?!- )/), ...(verified.object === undefined ? verified.details : [])]),
     ],
     captions: [`${planned.live?.state === "absent" ? "Does not exist yet" : "Live"}${status?.place ? ` (${status.place})` : ""}`, caption],
-    comments: findings.map((one) => ({ path: one.path, text: describeFinding(one, planned) })),
+    comments: findings.map((finding) => ({ path: finding.path, text: describeFinding(finding, planned) })),
   });
   const problems = findings.map(
     (finding, index): PreviewProblem => ({
@@ -107,7 +107,7 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
       choices: toChoices(finding.fixes ?? [], unitName !== undefined),
     }),
   );
-  return { id, title: titleOf(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
+  return { id, title: formatTitle(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
 }
 
 /** Where a dry run contradicts the prediction, the cluster is right. */
@@ -119,14 +119,14 @@ function reconcileVerdict(predicted: string, { action, verdict, verified }: Plan
   return action === "fail" ? `✖ ${predicted}` : predicted;
 }
 
-/** The diff already shows a conflict's field and both values. */
+/** The diff comment for a finding. A conflict names only the managers, because the diff already shows the field and both values. */
 function describeFinding(finding: PlannedFinding, { states }: PlannedObject): string {
   if (finding.code !== applyConflict.code || finding.managers.length === 0 || states?.after === undefined)
     return `${finding.severity === "error" ? "✖ Error:" : "⚠"} ${composeShortHeadline(finding)}`;
   return `✖ Conflict with ${formatList([...new Set(finding.managers.map((manager) => nameManager(manager, states.names)))])}`;
 }
 
-/** The outcomes that only a plan knows. All others are worded as in the lens. */
+/** Describes the actions that only a plan knows; undefined for those that are worded as in the code lens. */
 function describeAction({ action, notChecked }: PlannedObject): string | undefined {
   if (notChecked !== undefined) return `Not checked: ${notChecked.reason}`;
   if (action === "create") return "Apply would create it";
@@ -134,11 +134,11 @@ function describeAction({ action, notChecked }: PlannedObject): string | undefin
   return action === "replace" ? "⚠ Apply would delete it and create it again" : undefined;
 }
 
-function chooseRightSide({ action, verdict, verified, states: known }: PlannedObject): {
+function chooseRightSide({ action, verdict, verified, states: plannedStates }: PlannedObject): {
   readonly states: StatePair;
   readonly caption: string;
 } {
-  const states: StatePair = known ?? { before: undefined, after: undefined, type: deducedType };
+  const states: StatePair = plannedStates ?? { before: undefined, after: undefined, type: deducedType };
   const { before, type } = states;
   if (verified?.object !== undefined)
     return { states: { before, after: { object: verified.object }, type }, caption: "After the apply, as the dry run returned it" };

@@ -25,16 +25,16 @@ export function mergeResults(
   for (const newer of open) {
     const { plan } = newer;
     if (rendered.some((other) => holdsFileOf(other.plan, plan))) continue;
-    const earlier = checked.find(({ unit }) => unit.id === plan.unit.id) ?? checked.find((one) => holdsFileOf(one, plan));
+    const earlier = checked.find(({ unit }) => unit.id === plan.unit.id) ?? checked.find((candidate) => holdsFileOf(candidate, plan));
     // The editor reads only some live objects of a large or hidden file, and does not render units that a file merely declares.
     const isIncomplete = plan.objects.length === 0 || plan.objects.some(({ live }) => live?.state === "pending");
     if (earlier !== undefined && isIncomplete && isCurrent(earlier)) continue;
     const { unit } = earlier ?? plan;
-    const known = results.get(unit.id)?.parts ?? [];
-    if (earlier === undefined && plan.objects.length === 0 && known.length > 0) continue;
-    const isWhole = unit.id === plan.unit.id && plan.unit.source.kind !== "files" && !plan.isPartial;
-    const kept = isWhole ? [] : known.map((part) => ({ ...part, plan: subtract(part.plan, plan) }));
-    const gaps = plan.gaps.filter(({ isOutsideOpenFile }) => !isOutsideOpenFile || earlier === undefined || isWhole);
+    const existingParts = results.get(unit.id)?.parts ?? [];
+    if (earlier === undefined && plan.objects.length === 0 && existingParts.length > 0) continue;
+    const replacesUnit = unit.id === plan.unit.id && plan.unit.source.kind !== "files" && !plan.isPartial;
+    const kept = replacesUnit ? [] : existingParts.map((part) => ({ ...part, plan: subtract(part.plan, plan) }));
+    const gaps = plan.gaps.filter(({ isOutsideOpenFile }) => !isOutsideOpenFile || earlier === undefined || replacesUnit);
     results.set(unit.id, { unit, parts: [...kept, gaps.length === plan.gaps.length ? newer : { ...newer, plan: { ...plan, gaps } }] });
   }
   return [...results.values()];
@@ -51,8 +51,8 @@ function subtract(older: Plan, newer: Plan): Plan {
   const replaced = new Set(sameUnit.map(({ object }) => identifyObject(object)));
   return {
     ...older,
-    objects: older.objects.filter((one) => one.file !== file && !replaced.has(identifyObject(one.object))),
+    objects: older.objects.filter((entry) => entry.file !== file && !replaced.has(identifyObject(entry.object))),
     gaps: older.gaps.filter((gap) => gap.file !== file && !newer.gaps.some(({ reason }) => reason === gap.reason && file === undefined)),
-    leftOut: older.leftOut.filter((one) => one.file !== file),
+    leftOut: older.leftOut.filter((entry) => entry.file !== file),
   };
 }

@@ -27,7 +27,7 @@ function buildUnitNode({ unit, parts }: UnitResult): TreeNode {
   const plans = parts.map(({ plan }) => plan);
   const counts = countActions(plans);
   const children = parts.flatMap(({ plan, uri }) => [
-    ...plan.objects.map((one) => buildObjectNode(plan, one, uri)),
+    ...plan.objects.map((planned) => buildObjectNode(plan, planned, uri)),
     ...buildGapNodes(plan),
   ]);
   return {
