@@ -36,15 +36,15 @@ export interface CommandOptions {
 
 export function registerCommands({ log, connections, liveObjects, diffView, server }: CommandOptions): vscode.Disposable {
   const { registerCommand } = vscode.commands;
-  const agreed = new Set<string>();
+  const confirmedClusters = new Set<string>();
   const comparison = createComparison(diffView);
-  const moves = createMigrations(comparison);
+  const migrations = createMigrations(comparison);
   /** `from`: the Explorer selection or an object's position. Defaults to the cursor. */
   const preview = async (from: VerifyParams | vscode.Uri | undefined, chosen: readonly vscode.Uri[] = []): Promise<void> => {
-    const running = server();
-    if (running === undefined) return askForManifest();
-    if (from instanceof vscode.Uri) await moves.previewAll(running, chosen.length > 0 ? chosen : [from]);
-    else await moves.preview(running, from ?? getParamsAtCursor());
+    const runningServer = server();
+    if (runningServer === undefined) return askForManifest();
+    if (from instanceof vscode.Uri) await migrations.previewAll(runningServer, chosen.length > 0 ? chosen : [from]);
+    else await migrations.preview(runningServer, from ?? getParamsAtCursor());
   };
   return vscode.Disposable.from(
     registerCommand(connectCommand, (link?: VerifyParams) => connect(server(), connections, link)),
@@ -53,10 +53,10 @@ export function registerCommands({ log, connections, liveObjects, diffView, serv
       liveObjects.open(link ?? (isInManifest() ? getParamsAtCursor() : undefined)),
     ),
     comparison,
-    moves,
+    migrations,
     registerCommand(previewMoveCommand, preview),
     registerCommand("fieldOwnership.explainWrite", () => explainWrite(server(), getParamsAtCursor(), comparison)),
-    registerCommand(verifyCommand, (lens?: VerifyParams) => verify(server(), agreed, lens)),
+    registerCommand(verifyCommand, (lens?: VerifyParams) => verify(server(), confirmedClusters, lens)),
     registerCommand(menuCommand, (lens?: VerifyParams) => openMenu(server(), connections, lens)),
     registerCommand(refreshCommand, () => server()?.refresh()),
     registerCommand("fieldOwnership.showLog", () => log.show()),
@@ -66,9 +66,9 @@ export function registerCommands({ log, connections, liveObjects, diffView, serv
 }
 
 async function openMenu(server: Server | undefined, connections: Connections, lens: VerifyParams | undefined): Promise<void> {
-  const place = lens ?? getParamsAtCursor();
-  if (place === undefined || server === undefined) return void askForManifest();
-  await showMenu({ server, connections, place });
+  const location = lens ?? getParamsAtCursor();
+  if (location === undefined || server === undefined) return void askForManifest();
+  await showMenu({ server, connections, place: location });
 }
 
 /** "Connect to Cluster": shows which programs, files and hosts are involved before connecting. */
@@ -84,7 +84,6 @@ async function connect(server: Server | undefined, connections: Connections, lin
   else if (await confirm(target.question, target.detail, "Connect")) await connections.add(target);
 }
 
-/** "Disconnect from Cluster". */
 async function disconnect(connections: Connections): Promise<void> {
   const items = connections
     .list()
@@ -94,24 +93,21 @@ async function disconnect(connections: Connections): Promise<void> {
   if (picked) await connections.remove(picked.connection);
 }
 
-/**
- * "Try a Dry Run" for the object of a lens or at the cursor. Asks for confirmation once per cluster and editor session; `agreed`
- * holds the confirmed clusters.
- */
-async function verify(server: Server | undefined, agreed: Set<string>, params: VerifyParams | undefined): Promise<void> {
-  const place = params ?? getParamsAtCursor();
-  if (place === undefined || server === undefined) return void askForManifest();
-  const plan = await server.planDryRun(place);
+/** "Try a Dry Run" for the object of a lens or at the cursor. Asks for confirmation once per cluster and editor session. */
+async function verify(server: Server | undefined, confirmedClusters: Set<string>, params: VerifyParams | undefined): Promise<void> {
+  const location = params ?? getParamsAtCursor();
+  if (location === undefined || server === undefined) return void askForManifest();
+  const plan = await server.planDryRun(location);
   if ("problem" in plan) return void notify(`Can't try a dry run: ${plan.problem}.`);
   const cluster = JSON.stringify([plan.plan.context, plan.plan.server]);
-  if (!agreed.has(cluster) && !(await confirm(plan.question, plan.detail, "Send"))) return;
-  agreed.add(cluster);
+  if (!confirmedClusters.has(cluster) && !(await confirm(plan.question, plan.detail, "Send"))) return;
+  confirmedClusters.add(cluster);
   const before = vscode.window.activeTextEditor?.selection;
-  const { summary, severity } = await server.sendDryRun({ ...place, agreed: plan.plan });
-  const isWaiting = before !== undefined && vscode.window.activeTextEditor?.selection.isEqual(before) === true;
+  const { summary, severity } = await server.sendDryRun({ ...location, agreed: plan.plan });
+  const isCursorUnmoved = before !== undefined && vscode.window.activeTextEditor?.selection.isEqual(before) === true;
   // Don't take focus if the user has switched to another file.
-  if (isWaiting) await vscode.commands.executeCommand(previewApplyCommand, place);
-  if (!isWaiting || severity === "warning") void notify(summary, { warns: severity === "warning" });
+  if (isCursorUnmoved) await vscode.commands.executeCommand(previewApplyCommand, location);
+  if (!isCursorUnmoved || severity === "warning") void notify(summary, { warns: severity === "warning" });
 }
 
 function isInManifest(): boolean {

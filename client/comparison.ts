@@ -4,13 +4,13 @@ import type { ComparedStates, MigrateFilesAnswer, VerifyParams } from "../shared
 import { offerNextStep } from "./liveObjects.ts";
 import { askForManifest } from "./plainText.ts";
 import type { DiffView } from "./preview/diffView.ts";
-import { readOnlyTexts } from "./readOnlyTexts.ts";
+import { createReadOnlyTexts } from "./readOnlyTexts.ts";
 
 const scheme = "field-ownership-script";
 
 export interface Comparison extends vscode.Disposable {
-  /** `place`: the object's position, if there is an editor. `what` names the operation in the title. */
-  show(place: VerifyParams | undefined, found: ComparedStates | undefined, what: string): Promise<void>;
+  /** Shows one diff. `location` is the object's position, if there is an editor; `operation` appears in the title. */
+  show(location: VerifyParams | undefined, compared: ComparedStates | undefined, operation: string): Promise<void>;
   /** The diffs of many objects in one editor. */
   showAll(states: readonly FileStates[], title: string): Promise<void>;
   /** Opens a script for the user to run in their own terminal. */
@@ -20,20 +20,20 @@ export interface Comparison extends vscode.Disposable {
 type FileStates = Extract<MigrateFilesAnswer, { readonly states: unknown }>["states"][number];
 
 export function createComparison(view: DiffView): Comparison {
-  const texts = readOnlyTexts(scheme);
+  const texts = createReadOnlyTexts(scheme);
   return {
-    async show(place, found, what) {
-      if (place === undefined || found === undefined) return void askForManifest();
+    async show(location, compared, operation) {
+      if (location === undefined || compared === undefined) return void askForManifest();
       // Don't await the notification, or the command would run until it is dismissed.
-      if ("problem" in found) return void offerNextStep(found, place);
-      const title = `${found.title}: before and after ${what}`;
-      await view.open({ id: `${title} ${place.uri}`, title, diffs: [{ ...found, id: "" }] });
+      if ("problem" in compared) return void offerNextStep(compared, location);
+      const title = `${compared.title}: before and after ${operation}`;
+      await view.open({ id: `${title} ${location.uri}`, title, diffs: [{ ...compared, id: "" }] });
     },
     showAll: (states, title) =>
       view.open({
         id: title,
         title,
-        diffs: states.map((found, index) => ({ ...found, id: String(index), title: `${found.file}/${found.title}` })),
+        diffs: states.map((compared, index) => ({ ...compared, id: String(index), title: `${compared.file}/${compared.title}` })),
       }),
     async showScript(text, name) {
       const uri = vscode.Uri.from({ scheme, path: `/${name}` });

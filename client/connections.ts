@@ -23,33 +23,32 @@ interface StoredConnections extends Connection {
 }
 
 /** Differs from the key of older, less specific approvals, so that the user is asked for those again. */
-const key = "agreedConnections";
+const connectionsKey = "agreedConnections";
 
 const contextsKey = "chosenContexts";
 
-/** `ofWorkspace`: the workspace-scoped state. */
-export function openConnections(memory: vscode.Memento, ofWorkspace: vscode.Memento): Connections & vscode.Disposable {
+export function openConnections(globalState: vscode.Memento, workspaceState: vscode.Memento): Connections & vscode.Disposable {
   const changed = new vscode.EventEmitter<void>();
   const chosen = new vscode.EventEmitter<void>();
-  const contexts = (): Readonly<Record<string, string>> => ofWorkspace.get(contextsKey, {});
+  const contexts = (): Readonly<Record<string, string>> => workspaceState.get(contextsKey, {});
   const machine = os.hostname();
-  const all = (): readonly StoredConnections[] => memory.get<readonly StoredConnections[]>(key, []);
+  const listStored = (): readonly StoredConnections[] => globalState.get<readonly StoredConnections[]>(connectionsKey, []);
   const others = (identity: string): readonly StoredConnections[] =>
-    all().filter((known) => known.machine !== machine || known.identity !== identity);
-  const keep = async (next: readonly StoredConnections[]): Promise<void> => {
-    await memory.update("connections", undefined);
-    await memory.update(key, next);
+    listStored().filter((stored) => stored.machine !== machine || stored.identity !== identity);
+  const save = async (next: readonly StoredConnections[]): Promise<void> => {
+    await globalState.update("connections", undefined);
+    await globalState.update(connectionsKey, next);
     changed.fire();
   };
   return {
-    list: () => all().filter((known) => known.machine === machine),
-    add: ({ context, server, identity }) => keep([...others(identity), { context, server, identity, machine }]),
-    remove: ({ identity }) => keep(others(identity)),
+    list: () => listStored().filter((stored) => stored.machine === machine),
+    add: ({ context, server, identity }) => save([...others(identity), { context, server, identity, machine }]),
+    remove: ({ identity }) => save(others(identity)),
     onChange: changed.event,
     contexts,
     async chooseContext(insteadOf, context) {
       const { [insteadOf]: _, ...others } = contexts();
-      await ofWorkspace.update(contextsKey, context === undefined ? others : { ...others, [insteadOf]: context });
+      await workspaceState.update(contextsKey, context === undefined ? others : { ...others, [insteadOf]: context });
       chosen.fire();
     },
     onChoose: chosen.event,

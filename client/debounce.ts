@@ -13,8 +13,8 @@ export function debounce(delayMs: number, work: (isCurrent: () => boolean) => Pr
   return {
     schedule() {
       clearTimeout(timer);
-      const own = setTimeout(() => work(() => timer === own).catch(onError), delayMs);
-      timer = own;
+      const scheduled = setTimeout(() => work(() => timer === scheduled).catch(onError), delayMs);
+      timer = scheduled;
     },
     dispose() {
       clearTimeout(timer);

@@ -15,7 +15,10 @@ export function isManifest(document: vscode.TextDocument): boolean {
   return isServed(document) && (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()));
 }
 
-/** A chart's values look like any YAML. They count by their name, or where a `.field-ownership.yaml` above them names a release. */
+/**
+ * Whether a document may be Helm values. They look like any YAML, so the file name decides, or the nearest `.field-ownership.yaml` naming a
+ * release.
+ */
 export async function mayBeValues(document: vscode.TextDocument): Promise<boolean> {
   if (!isServed(document) || document.languageId === "json") return false;
   if (/(?:\/Chart|values[\w.-]{0,100})\.ya?ml$/.test(document.uri.path)) return true;
@@ -35,11 +38,11 @@ export function readTextIfExists(file: vscode.Uri): Thenable<string | undefined>
 
 /** The folder of a file and those above it, up to the workspace folder. */
 export function listEnclosingFolders(file: vscode.Uri): readonly vscode.Uri[] {
-  const top = vscode.workspace.getWorkspaceFolder(file)?.uri.path;
+  const root = vscode.workspace.getWorkspaceFolder(file)?.uri.path;
   const folders: vscode.Uri[] = [];
-  for (let at = file; top !== undefined && at.path.length > top.length; ) {
-    at = vscode.Uri.joinPath(at, "..");
-    folders.push(at);
+  for (let folder = file; root !== undefined && folder.path.length > root.length; ) {
+    folder = vscode.Uri.joinPath(folder, "..");
+    folders.push(folder);
   }
   return folders;
 }

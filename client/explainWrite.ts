@@ -18,7 +18,7 @@ interface WriteKindItem extends vscode.QuickPickItem, Pick<ExplainWriteParams, "
   readonly ask?: () => Promise<string | undefined>;
 }
 
-const ways: readonly WriteKindItem[] = [
+const writeKinds: readonly WriteKindItem[] = [
   { label: "Replace it with this object", description: "PUT, as most controllers do", how: "replace", manager: "my-controller" },
   { label: "Apply this object", description: "server-side", how: "apply", manager: "my-controller" },
   { label: "Apply this object by force", description: "as Flux and operators do", how: "apply", force: true, manager: "my-controller" },
@@ -49,25 +49,28 @@ const ways: readonly WriteKindItem[] = [
   },
 ];
 
-/** `place`: the object's position; undefined if there is no editor. */
-export async function explainWrite(server: Server | undefined, place: VerifyParams | undefined, comparison: Comparison): Promise<void> {
-  if (place === undefined || server === undefined) return void askForManifest();
-  const way = await vscode.window.showQuickPick(ways, { title: "What is written to the live object?", matchOnDescription: true });
-  const text = await way?.ask?.();
-  if (way === undefined || (way.ask !== undefined && text === undefined)) return;
-  const manager = await vscode.window.showInputBox({ title: "Who writes it? The name of the field manager", value: way.manager });
+/** `location` is the object's position; undefined if there is no editor. */
+export async function explainWrite(server: Server | undefined, location: VerifyParams | undefined, comparison: Comparison): Promise<void> {
+  if (location === undefined || server === undefined) return void askForManifest();
+  const writeKind = await vscode.window.showQuickPick(writeKinds, {
+    title: "What is written to the live object?",
+    matchOnDescription: true,
+  });
+  const text = await writeKind?.ask?.();
+  if (writeKind === undefined || (writeKind.ask !== undefined && text === undefined)) return;
+  const manager = await vscode.window.showInputBox({ title: "Who writes it? The name of the field manager", value: writeKind.manager });
   if (manager === undefined) return;
-  const { how, subresource = "", force = false } = way;
-  const answer = await server.explainWrite({ ...place, how, subresource, force, manager, ...(text !== undefined && { text }) });
-  await comparison.show(place, answer, "the write");
+  const { how, subresource = "", force = false } = writeKind;
+  const answer = await server.explainWrite({ ...location, how, subresource, force, manager, ...(text !== undefined && { text }) });
+  await comparison.show(location, answer, "the write");
 }
 
 async function askForFile(): Promise<string | undefined> {
-  const found = await vscode.window.showOpenDialog({
+  const files = await vscode.window.showOpenDialog({
     title: "Choose the patch file",
     filters: { "YAML and JSON": ["yaml", "yml", "json"] },
   });
-  const [file] = found ?? [];
+  const [file] = files ?? [];
   return file && (await vscode.workspace.openTextDocument(file)).getText();
 }
 

@@ -21,7 +21,7 @@ import {
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import type { Connections } from "./connections.ts";
 import { askForManifest, escapeUiText, notify } from "./plainText.ts";
-import { writeRule } from "./projectConfig.ts";
+import { saveInProjectConfig } from "./projectConfig.ts";
 import { createSeparator, pick, type QuickPickRow } from "./quickPick.ts";
 import { prepareReleaseSetup } from "./releases.ts";
 import type { Server } from "./server.ts";
@@ -35,7 +35,7 @@ export interface MenuOptions {
 
 /** Shows the menu, preselecting the row that the status item asks about. */
 export async function showMenu(options: MenuOptions): Promise<void> {
-  const menu = await options.server.menuOf(options.place);
+  const menu = await options.server.getMenu(options.place);
   if (menu === null) return void askForManifest();
   const releaseSetup = await prepareReleaseSetup(options.server, options.place, menu.ruleFile, menu.opensAt === "release");
   if (menu.opensAt === "release" && (await releaseSetup?.adoptOnlyRelease())) return;
@@ -44,7 +44,7 @@ export async function showMenu(options: MenuOptions): Promise<void> {
     const description = escapeUiText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
     return { label: `$(error) ${escapeUiText(message)}`, description, run: () => jumpTo({ uri, position }, position) };
   });
-  const who: QuickPickRow | undefined = appliedBy && {
+  const applierRow: QuickPickRow | undefined = appliedBy && {
     label: "Applied by",
     description: escapeUiText(`${appliedBy.text} (${appliedBy.evidence})`),
     run: () => chooseApplier(options, menu, appliedBy),
@@ -63,7 +63,7 @@ export async function showMenu(options: MenuOptions): Promise<void> {
     : undefined;
   const overlay: QuickPickRow | undefined = menu.overlays && {
     label: "Part of",
-    description: escapeUiText(getApplierName(menu.overlays.find(({ isNow }) => isNow)?.path) ?? "several overlays: choose one"),
+    description: escapeUiText(toRelativePath(menu.overlays.find(({ isNow }) => isNow)?.path) ?? "several overlays: choose one"),
     run: () => chooseOverlay(options, menu, menu.overlays ?? []),
   };
   const chartRow: QuickPickRow | undefined = releaseSetup && {
@@ -76,20 +76,20 @@ export async function showMenu(options: MenuOptions): Promise<void> {
     description: escapeUiText(`${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`),
     run: () => readRelease(options, menu.release?.name ?? ""),
   };
-  const concerned = { appliedBy: who, comparedWith: connect ?? cluster, overlay, release: chartRow };
+  const rowsByTopic = { appliedBy: applierRow, comparedWith: connect ?? cluster, overlay, release: chartRow };
   const rows = [
     ...(errors.length === 0 ? [] : [createSeparator(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errors]),
     createSeparator("This file"),
     ...(overlay === undefined ? [] : [overlay]),
     ...(chartRow === undefined ? [] : [chartRow]),
-    ...(who === undefined ? [] : [who]),
+    ...(applierRow === undefined ? [] : [applierRow]),
     cluster,
     ...(connect === undefined ? [] : [connect]),
     ...(release === undefined ? [] : [release]),
     createSeparator("Actions"),
     ...listActionRows(options, menu),
   ];
-  await pick(errors.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail", rows, menu.opensAt && concerned[menu.opensAt]);
+  await pick(errors.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail", rows, menu.opensAt && rowsByTopic[menu.opensAt]);
 }
 
 function listActionRows({ place, connections }: MenuOptions, { canCheck, canMove, hasLive, ruleFile }: Menu): readonly QuickPickRow[] {
@@ -123,18 +123,18 @@ async function readRelease({ server, place }: MenuOptions, name: string): Promis
 
 async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: Menu, appliedBy: AppliedBy): Promise<void> {
   const { comment, choices, isSetByProjectConfig } = appliedBy;
-  const keepHere = ({ manager, applyWith }: Applier): Promise<void> =>
-    keep(options, { manager, applyWith }, { ruleFile, isSetByProjectConfig, partOf });
+  const saveApplier = ({ manager, applyWith }: Applier): Promise<void> =>
+    saveChoice(options, { manager, applyWith }, { ruleFile, isSetByProjectConfig, partOf });
   // A directive comment overrides any other choice, so jump to it.
   if (comment !== undefined) return jumpTo(options.place, comment);
   const rows = choices.map((choice): QuickPickRow => {
     const description = escapeUiText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
-    return { label: escapeUiText(choice.text), description, run: () => keepHere(choice) };
+    return { label: escapeUiText(choice.text), description, run: () => saveApplier(choice) };
   });
   const other: QuickPickRow = {
     label: "Another name…",
     description: "the --field-manager of your apply",
-    run: () => askForManagerName(keepHere),
+    run: () => askForManagerName(saveApplier),
   };
   await pick("Which tool applies this file?", [...rows, other]);
 }
@@ -143,25 +143,25 @@ async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: Menu, a
 async function chooseOverlay(options: MenuOptions, { ruleFile }: Menu, overlays: readonly OverlayChoice[]): Promise<void> {
   const rows = overlays.map(
     ({ path: overlay, isNow, would = "" }): QuickPickRow => ({
-      label: escapeUiText(getApplierName(overlay) ?? ""),
+      label: escapeUiText(toRelativePath(overlay) ?? ""),
       description: isNow ? "current" : escapeUiText(would),
-      run: () => keep(options, { overlay }, { ruleFile, isSetByProjectConfig: true, partOf: undefined }),
+      run: () => saveChoice(options, { overlay }, { ruleFile, isSetByProjectConfig: true, partOf: undefined }),
     }),
   );
   await pick("Check this file with which overlay?", rows);
 }
 
-function getApplierName(place: string | undefined): string | undefined {
-  return place === undefined ? undefined : vscode.workspace.asRelativePath(place, false);
+function toRelativePath(file: string | undefined): string | undefined {
+  return file === undefined ? undefined : vscode.workspace.asRelativePath(file, false);
 }
 
-async function askForManagerName(keepHere: (applier: Applier) => Promise<void>): Promise<void> {
+async function askForManagerName(saveApplier: (applier: Applier) => Promise<void>): Promise<void> {
   const manager = await vscode.window.showInputBox({
     title: "Which tool applies this file?",
     prompt: "The name that your apply sends as --field-manager",
     validateInput: (name) => (/^[!-~]{1,128}$/.test(name.trim()) ? undefined : "Enter a name without spaces"),
   });
-  if (manager !== undefined) await keepHere({ manager: manager.trim(), applyWith: "server-side" });
+  if (manager !== undefined) await saveApplier({ manager: manager.trim(), applyWith: "server-side" });
 }
 
 type Applier = Extract<FileChoice, { readonly manager: string }>;
@@ -174,36 +174,36 @@ interface SaveTargets {
 }
 
 /** Asks where to save the choice, and saves it. */
-async function keep(
+async function saveChoice(
   { server, place }: MenuOptions,
   chosen: FileChoice,
   { ruleFile, isSetByProjectConfig, partOf }: SaveTargets,
 ): Promise<void> {
   const uri = partOf === undefined ? vscode.Uri.parse(place.uri) : vscode.Uri.file(partOf);
   const folder = vscode.workspace.getWorkspaceFolder(uri);
-  if (folder === undefined) return keepInSettings(uri, chosen, vscode.ConfigurationTarget.Global);
-  const rules = ruleFile === undefined ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml") : vscode.Uri.file(ruleFile);
-  const file = path.relative(path.dirname(rules.fsPath), uri.fsPath).replaceAll("\\", "/");
-  const around = path.posix.dirname(file);
+  if (folder === undefined) return saveInSettings(uri, chosen, vscode.ConfigurationTarget.Global);
+  const configFile = ruleFile === undefined ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml") : vscode.Uri.file(ruleFile);
+  const file = path.relative(path.dirname(configFile.fsPath), uri.fsPath).replaceAll("\\", "/");
+  const parentFolder = path.posix.dirname(file);
   const written =
-    "overlay" in chosen ? { overlay: path.relative(path.dirname(rules.fsPath), chosen.overlay).replaceAll("\\", "/") || "." } : chosen;
-  const rule = (pattern: string) => () => writeRule(server, rules, pattern, written);
+    "overlay" in chosen ? { overlay: path.relative(path.dirname(configFile.fsPath), chosen.overlay).replaceAll("\\", "/") || "." } : chosen;
+  const rule = (pattern: string) => () => saveInProjectConfig(server, configFile, pattern, written);
   const description = "saved in .field-ownership.yaml";
   const rows: QuickPickRow[] = [
     { label: `Only ${escapeUiText(path.posix.basename(file))}`, description, run: rule(file) },
-    around === "."
+    parentFolder === "."
       ? { label: "All files", description, run: rule("**") }
-      : { label: `All files in ${escapeUiText(around)}`, description, run: rule(`${around}/**`) },
+      : { label: `All files in ${escapeUiText(parentFolder)}`, description, run: rule(`${parentFolder}/**`) },
   ];
   const settings: QuickPickRow = {
     label: "All files",
     description: "saved in the workspace settings",
-    run: () => keepInSettings(uri, chosen, vscode.ConfigurationTarget.Workspace),
+    run: () => saveInSettings(uri, chosen, vscode.ConfigurationTarget.Workspace),
   };
   await pick("Use this choice for which files?", isSetByProjectConfig ? rows : [...rows, settings]);
 }
 
-async function keepInSettings(uri: vscode.Uri, chosen: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
+async function saveInSettings(uri: vscode.Uri, chosen: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
   const settings = vscode.workspace.getConfiguration("fieldOwnership", uri);
   // There is no setting for an overlay or a release.
   if ("overlay" in chosen || "release" in chosen) return;
@@ -214,7 +214,7 @@ async function keepInSettings(uri: vscode.Uri, chosen: FileChoice, target: vscod
 
 async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, partOf }: Menu): Promise<void> {
   const { connections, server, place } = options;
-  const { contexts, context: now, insteadOf, isChosen, namespace } = comparedWith;
+  const { contexts, context: currentContext, insteadOf, isChosen, namespace } = comparedWith;
   const choose = async (context: string | undefined): Promise<void> => {
     await connections.chooseContext(insteadOf, context);
     const target = await server.targetOf(vscode.Uri.parse(place.uri));
@@ -225,7 +225,7 @@ async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, par
     ...(isChosen ? [{ label: "Use the configured context", description: "clears your choice", run: () => choose(undefined) }] : []),
     ...contexts.map((context) => ({
       label: escapeUiText(context),
-      description: context === now ? "current" : "",
+      description: context === currentContext ? "current" : "",
       run: () => choose(context),
     })),
     ...(namespace === undefined ? [] : [createSeparator("Namespace"), createNamespaceRow(options, namespace, { ruleFile, partOf })]),
@@ -238,7 +238,7 @@ async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, par
 function createNamespaceRow(
   options: MenuOptions,
   { name: value, text, isSetByProjectConfig }: Namespace,
-  kept: Omit<SaveTargets, "isSetByProjectConfig">,
+  saveTargets: Omit<SaveTargets, "isSetByProjectConfig">,
 ): QuickPickRow {
   const run = async (): Promise<void> => {
     const namespace = await vscode.window.showInputBox({
@@ -247,7 +247,7 @@ function createNamespaceRow(
       value,
       validateInput: (name) => (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name) ? undefined : "Use lowercase letters, digits and dashes"),
     });
-    if (namespace !== undefined) await keep(options, { namespace }, { ...kept, isSetByProjectConfig });
+    if (namespace !== undefined) await saveChoice(options, { namespace }, { ...saveTargets, isSetByProjectConfig });
   };
   return { label: "Another namespace…", description: text === "" ? "" : `currently ${escapeUiText(text)}`, run };
 }
@@ -257,12 +257,12 @@ type Namespace = NonNullable<ComparedWith["namespace"]>;
 /** Lets the user pick saved live objects and stores their workspace-relative path in the settings. */
 async function chooseSaved({ uri }: VerifyParams): Promise<void> {
   const folder = vscode.workspace.getWorkspaceFolder(vscode.Uri.parse(uri));
-  const found = await vscode.window.showOpenDialog({
+  const picked = await vscode.window.showOpenDialog({
     title: "A live object, saved with its managed fields",
     filters: { "YAML and JSON": ["yaml", "yml", "json"] },
     ...(folder && { defaultUri: folder.uri }),
   });
-  const [file] = found ?? [];
+  const [file] = picked ?? [];
   if (file === undefined) return;
   const name = folder === undefined ? file.fsPath : path.relative(folder.uri.fsPath, file.fsPath).replaceAll("\\", "/");
   const settings = vscode.workspace.getConfiguration("fieldOwnership");
@@ -272,8 +272,8 @@ async function chooseSaved({ uri }: VerifyParams): Promise<void> {
 }
 
 async function jumpTo({ uri }: VerifyParams, position: TextPosition): Promise<void> {
-  const at = toPosition(position);
-  await vscode.window.showTextDocument(vscode.Uri.parse(uri), { selection: new vscode.Range(at, at) });
+  const cursor = toPosition(position);
+  await vscode.window.showTextDocument(vscode.Uri.parse(uri), { selection: new vscode.Range(cursor, cursor) });
 }
 
 function toPosition({ line, character }: TextPosition): vscode.Position {

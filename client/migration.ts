@@ -11,8 +11,8 @@ import { askForManifest, escapeUiText, notify } from "./plainText.ts";
 import type { Server } from "./server.ts";
 
 export interface MigrationPreviews extends vscode.Disposable {
-  /** Asks for the scope and previews it. `place`: the cursor position, if there is an editor. */
-  preview(server: Server, place: VerifyParams | undefined): Promise<void>;
+  /** Asks for the scope and previews it. `location` is the cursor position, if there is an editor. */
+  preview(server: Server, location: VerifyParams | undefined): Promise<void>;
   /** Previews all manifests in these files and folders. */
   previewAll(server: Server, chosen: readonly vscode.Uri[]): Promise<void>;
 }
@@ -26,17 +26,18 @@ const maxFiles = 2_000;
 
 export function createMigrations(comparison: Comparison): MigrationPreviews {
   /** The most recent preview and its migration commands. */
-  let last: { readonly title: string; readonly showCommands: () => Promise<void> } | undefined;
+  let lastPreview: { readonly title: string; readonly showCommands: () => Promise<void> } | undefined;
   /** Also offer the commands in the diff's title bar, since notifications disappear quickly. */
-  const follow = (): void => {
-    const isShown = last !== undefined && vscode.window.tabGroups.activeTabGroup.activeTab?.label.startsWith(last.title) === true;
+  const updateContext = (): void => {
+    const isShown =
+      lastPreview !== undefined && vscode.window.tabGroups.activeTabGroup.activeTab?.label.startsWith(lastPreview.title) === true;
     void vscode.commands.executeCommand("setContext", "fieldOwnership.showsMove", isShown);
   };
 
-  const listening = vscode.Disposable.from(
-    vscode.window.tabGroups.onDidChangeTabs(follow),
-    vscode.window.tabGroups.onDidChangeTabGroups(follow),
-    vscode.commands.registerCommand("fieldOwnership.showMoveCommands", () => last?.showCommands()),
+  const subscriptions = vscode.Disposable.from(
+    vscode.window.tabGroups.onDidChangeTabs(updateContext),
+    vscode.window.tabGroups.onDidChangeTabGroups(updateContext),
+    vscode.commands.registerCommand("fieldOwnership.showMoveCommands", () => lastPreview?.showCommands()),
   );
 
   async function previewAll(server: Server, chosen: readonly vscode.Uri[]): Promise<void> {
@@ -46,47 +47,47 @@ export function createMigrations(comparison: Comparison): MigrationPreviews {
     if (first === undefined) return void notify(`There is no YAML or JSON file in ${name}.`);
     if (uris.length > maxFiles) return void notify(`${name} has more than ${maxFiles} YAML and JSON files: choose a folder in it.`);
     const folder = (vscode.workspace.getWorkspaceFolder(first)?.uri ?? vscode.Uri.joinPath(first, "..")).toString();
-    const ask = (what: string, writesCommands: boolean) =>
+    const requestMigration = (progressTitle: string, writesCommands: boolean) =>
       vscode.window.withProgress(
-        { location: vscode.ProgressLocation.Notification, title: escapeUiText(what), cancellable: true },
-        async (_, stop) => {
-          const answer = await server.migrateFiles({ uris: uris.map(String), folder, writesCommands }, stop);
-          return stop.isCancellationRequested ? undefined : answer;
+        { location: vscode.ProgressLocation.Notification, title: escapeUiText(progressTitle), cancellable: true },
+        async (_, token) => {
+          const answer = await server.migrateFiles({ uris: uris.map(String), folder, writesCommands }, token);
+          return token.isCancellationRequested ? undefined : answer;
         },
       );
     const showCommands = async (): Promise<void> => {
-      const answer = await ask("Writing the undo script", true);
+      const answer = await requestMigration("Writing the undo script", true);
       if (answer === undefined) return;
       if ("problem" in answer) void notify(`${answer.problem}.`);
       else if (answer.script !== undefined) await comparison.showScript(answer.script, "move-to-server-side-apply.sh");
     };
 
-    const found = await ask(`Reading the live objects of ${name}`, false);
-    if (found === undefined) return;
-    if ("problem" in found) {
+    const preview = await requestMigration(`Reading the live objects of ${name}`, false);
+    if (preview === undefined) return;
+    if ("problem" in preview) {
       // The connect command needs an open file.
-      if (found.next !== undefined) await vscode.workspace.openTextDocument(first);
-      return void offerNextStep(found, { uri: first.toString(), position: { line: 0, character: 0 } });
+      if (preview.next !== undefined) await vscode.workspace.openTextDocument(first);
+      return void offerNextStep(preview, { uri: first.toString(), position: { line: 0, character: 0 } });
     }
-    const title = escapeUiText(`${name}: before and after ${move}`);
-    last = found.hasCommands ? { title, showCommands } : undefined;
-    if (found.states.length > 0) await comparison.showAll(found.states, title);
-    follow();
-    const button = found.hasCommands ? { button: "Show Commands" } : {};
+    const title = escapeUiText(`${name}: before and after ${operationName}`);
+    lastPreview = preview.hasCommands ? { title, showCommands } : undefined;
+    if (preview.states.length > 0) await comparison.showAll(preview.states, title);
+    updateContext();
+    const button = preview.hasCommands ? { button: "Show Commands" } : {};
     // Don't await the notification, or the command would run until it is dismissed.
-    void notify(`${found.summary}.`, button).then((clicked) => (clicked ? showCommands() : undefined));
+    void notify(`${preview.summary}.`, button).then((clicked) => (clicked ? showCommands() : undefined));
   }
 
   return {
     previewAll,
-    async preview(server, place) {
-      if (place === undefined) return askForManifest();
-      const uri = vscode.Uri.parse(place.uri);
-      const previewObject = async (): Promise<void> => comparison.show(place, await server.move(place), move);
+    async preview(server, location) {
+      if (location === undefined) return askForManifest();
+      const uri = vscode.Uri.parse(location.uri);
+      const previewObject = async (): Promise<void> => comparison.show(location, await server.move(location), operationName);
       if (uri.scheme !== "file") return previewObject();
       const scopes: readonly Scope[] = [
         { label: "The object at the cursor", show: previewObject },
-        ...listScopes(uri).map(({ of, ...item }) => ({ ...item, show: () => previewAll(server, [of]) })),
+        ...listScopes(uri).map(({ scopeUri, ...item }) => ({ ...item, show: () => previewAll(server, [scopeUri]) })),
       ];
       const chosen = await vscode.window.showQuickPick(scopes, {
         title: "What do you want to migrate to server-side apply?",
@@ -94,35 +95,37 @@ export function createMigrations(comparison: Comparison): MigrationPreviews {
       });
       await chosen?.show();
     },
-    dispose: () => listening.dispose(),
+    dispose: () => subscriptions.dispose(),
   };
 }
 
-const move = "the migration to server-side apply";
+const operationName = "the migration to server-side apply";
 
 /** Lists the selectable scopes: the file, its folder and the workspace. */
-function listScopes(file: vscode.Uri): readonly (vscode.QuickPickItem & { readonly of: vscode.Uri })[] {
+function listScopes(file: vscode.Uri): readonly (vscode.QuickPickItem & { readonly scopeUri: vscode.Uri })[] {
   const folder = vscode.Uri.joinPath(file, "..");
   const workspace = vscode.workspace.getWorkspaceFolder(file);
-  const isTop = workspace?.uri.fsPath === folder.fsPath;
+  const isWorkspaceRoot = workspace?.uri.fsPath === folder.fsPath;
   return [
-    { label: escapeUiText(path.basename(file.fsPath)), description: "all objects of this file", of: file },
-    ...(isTop
+    { label: escapeUiText(path.basename(file.fsPath)), description: "all objects of this file", scopeUri: file },
+    ...(isWorkspaceRoot
       ? []
       : [
           {
             label: escapeUiText(vscode.workspace.asRelativePath(folder, false)),
             description: "this folder and its subfolders",
-            of: folder,
+            scopeUri: folder,
           },
         ]),
-    ...(workspace === undefined ? [] : [{ label: escapeUiText(workspace.name), description: "the whole workspace", of: workspace.uri }]),
+    ...(workspace === undefined
+      ? []
+      : [{ label: escapeUiText(workspace.name), description: "the whole workspace", scopeUri: workspace.uri }]),
   ];
 }
 
 async function findManifests(uri: vscode.Uri): Promise<readonly vscode.Uri[]> {
   const { type } = await vscode.workspace.fs.stat(uri);
   if ((type & vscode.FileType.Directory) === 0) return [uri];
-  const found = await vscode.workspace.findFiles(new vscode.RelativePattern(uri, "**/*.{yaml,yml,json}"), undefined, maxFiles + 1);
-  return found.sort((a, b) => (a.path < b.path ? -1 : 1));
+  const files = await vscode.workspace.findFiles(new vscode.RelativePattern(uri, "**/*.{yaml,yml,json}"), undefined, maxFiles + 1);
+  return files.sort((a, b) => (a.path < b.path ? -1 : 1));
 }

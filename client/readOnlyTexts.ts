@@ -6,10 +6,10 @@ export interface ReadOnlyTexts extends vscode.Disposable {
   put(uri: vscode.Uri, text: string): void;
 }
 
-export function readOnlyTexts(scheme: string): ReadOnlyTexts {
+export function createReadOnlyTexts(scheme: string): ReadOnlyTexts {
   const texts = new Map<string, string>();
   const changed = new vscode.EventEmitter<vscode.Uri>();
-  const listening = vscode.Disposable.from(
+  const subscriptions = vscode.Disposable.from(
     changed,
     vscode.workspace.registerTextDocumentContentProvider(scheme, {
       onDidChange: changed.event,
@@ -24,6 +24,6 @@ export function readOnlyTexts(scheme: string): ReadOnlyTexts {
       texts.set(uri.toString(), text);
       changed.fire(uri);
     },
-    dispose: () => listening.dispose(),
+    dispose: () => subscriptions.dispose(),
   };
 }

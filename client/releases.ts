@@ -4,7 +4,7 @@ import * as vscode from "vscode";
 import { connectCommand, type FileChoice, type SeenHelmRelease, type VerifyParams } from "../shared/messages.ts";
 import { listEnclosingFolders, readTextIfExists } from "./documents.ts";
 import { escapeUiText } from "./plainText.ts";
-import { writeRule } from "./projectConfig.ts";
+import { saveInProjectConfig } from "./projectConfig.ts";
 import { pick, type QuickPickRow } from "./quickPick.ts";
 import type { Server } from "./server.ts";
 
@@ -24,16 +24,16 @@ type ReleaseChoice = Extract<FileChoice, { readonly release: string }>;
 const maxFiles = 200;
 const title = "Which Helm release is this?";
 
-/** Undefined for a file that is neither in a chart nor, by `isValues`, a values file. */
+/** Prepares the choice of a release; undefined unless the file is in a chart or is a values file (`isValues`). */
 export async function prepareReleaseSetup(
   server: Server,
-  place: VerifyParams,
+  location: VerifyParams,
   ruleFile: string | undefined,
   isValues: boolean,
 ): Promise<ReleaseSetup | undefined> {
-  const file = vscode.Uri.parse(place.uri);
+  const file = vscode.Uri.parse(location.uri);
   const workspace = vscode.workspace.getWorkspaceFolder(file);
-  const chart = await findChartAround(file);
+  const chart = await findEnclosingChart(file);
   if (workspace === undefined || (chart === undefined && !isValues)) return undefined;
   const config = ruleFile === undefined ? vscode.Uri.joinPath(workspace.uri, ".field-ownership.yaml") : vscode.Uri.file(ruleFile);
   const relative = (uri: vscode.Uri): string => path.relative(path.dirname(config.fsPath), uri.fsPath).replaceAll("\\", "/") || ".";
@@ -41,13 +41,13 @@ export async function prepareReleaseSetup(
   const isOverride = inChart !== undefined && !/^(?:values\.yaml$|Chart\.|templates\/|charts\/|crds\/)/.test(inChart);
 
   function saveLocal({ folder }: LocalChart, choice: ReleaseChoice, values: vscode.Uri | undefined): Promise<void> {
-    return writeRule(server, config, `${relative(folder)}/**`, { ...choice, ...(values && { values: relative(values) }) });
+    return saveInProjectConfig(server, config, `${relative(folder)}/**`, { ...choice, ...(values && { values: relative(values) }) });
   }
 
   const complete = async (choice: ReleaseChoice, label?: string): Promise<void> => {
     if (chart === undefined) {
       const source = await askForChart(label);
-      return source && writeRule(server, config, relative(file), { ...choice, ...source });
+      return source && saveInProjectConfig(server, config, relative(file), { ...choice, ...source });
     }
     if (isOverride) return saveLocal(chart, choice, file);
     const rows = (await findValuesFiles(workspace, chart)).map(
@@ -72,16 +72,16 @@ export async function prepareReleaseSetup(
     if (release !== undefined) await complete({ release });
   }
 
-  async function listReleases(): Promise<Record<"all" | "ofChart", readonly SeenHelmRelease[]>> {
+  async function listReleases(): Promise<Record<"all" | "chartReleases", readonly SeenHelmRelease[]>> {
     // A release is listed once for each of its subcharts.
-    const all = await server.helmReleases({ uri: place.uri });
-    const ofChart = all.filter((release) => chart !== undefined && parseChartLabel(release.chart).name === chart.name);
-    return { all, ofChart: [...new Map(ofChart.map((release) => [`${release.namespace}/${release.name}`, release])).values()] };
+    const all = await server.helmReleases({ uri: location.uri });
+    const chartReleases = all.filter((release) => chart !== undefined && parseChartLabel(release.chart).name === chart.name);
+    return { all, chartReleases: [...new Map(chartReleases.map((release) => [`${release.namespace}/${release.name}`, release])).values()] };
   }
 
   async function choose(): Promise<void> {
-    const { all, ofChart } = await listReleases();
-    const rows = (ofChart.length > 0 ? ofChart : all).map(
+    const { all, chartReleases } = await listReleases();
+    const rows = (chartReleases.length > 0 ? chartReleases : all).map(
       ({ name, namespace, chart: label }): QuickPickRow => ({
         label: escapeUiText(name),
         description: escapeUiText([`namespace ${namespace}`, label ?? []].flat().join(" · ")),
@@ -93,7 +93,7 @@ export async function prepareReleaseSetup(
       rows.push({
         label: "Connect…",
         description: "to list the cluster's releases",
-        run: () => vscode.commands.executeCommand(connectCommand, place).then(choose),
+        run: () => vscode.commands.executeCommand(connectCommand, location).then(choose),
       });
     return rows.length === 0 ? askForName() : pick(title, [...rows, { label: "Another name…", run: askForName }]);
   }
@@ -103,7 +103,7 @@ export async function prepareReleaseSetup(
     async adoptOnlyRelease() {
       // A further values file of a configured chart is probably for another cluster.
       if (chart === undefined || (isOverride && (await readTextIfExists(config))?.includes("release:"))) return false;
-      const [only, other] = (await listReleases()).ofChart;
+      const [only, other] = (await listReleases()).chartReleases;
       if (only === undefined || other !== undefined) return false;
       await saveLocal(chart, { release: only.name, namespace: only.namespace }, isOverride ? file : undefined);
       return true;
@@ -127,12 +127,12 @@ async function askForChart(label: string | undefined): Promise<Pick<ReleaseChoic
 
 /** Splits a `helm.sh/chart` label such as "shop-1.2.0", which has `_` for a version's `+`. */
 function parseChartLabel(label = ""): { readonly name?: string; readonly version?: string } {
-  const at = label.search(/-v?\d+\.\d/);
-  return at < 0 ? {} : { name: label.slice(0, at), version: label.slice(at + 1).replace("_", "+") };
+  const separator = label.search(/-v?\d+\.\d/);
+  return separator < 0 ? {} : { name: label.slice(0, separator), version: label.slice(separator + 1).replace("_", "+") };
 }
 
-/** The outermost one. */
-async function findChartAround(file: vscode.Uri): Promise<LocalChart | undefined> {
+/** Finds the outermost chart that contains the file. */
+async function findEnclosingChart(file: vscode.Uri): Promise<LocalChart | undefined> {
   for (const folder of listEnclosingFolders(file).toReversed()) {
     const text = await readTextIfExists(vscode.Uri.joinPath(folder, "Chart.yaml"));
     if (text !== undefined) return { folder, name: /^name: *["']?([\w.-]+)/m.exec(text)?.[1] ?? path.posix.basename(folder.path) };

@@ -20,11 +20,11 @@ export function registerSample({ extensionUri, globalStorageUri }: vscode.Extens
 /** Opens the sample file on the left and the walkthrough on the right. */
 async function showFirstField(sample: vscode.Uri): Promise<void> {
   const document = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(sample, firstFile));
-  const place = document.positionAt(document.getText().indexOf(firstField));
+  const position = document.positionAt(document.getText().indexOf(firstField));
   await vscode.window.showTextDocument(document, {
     viewColumn: vscode.ViewColumn.One,
     preview: false,
-    selection: new vscode.Range(place, place),
+    selection: new vscode.Range(position, position),
   });
   await vscode.commands.executeCommand("workbench.action.openWalkthrough", { category: walkthrough, step: "why" }, true);
 }

@@ -74,7 +74,7 @@ export interface Server extends vscode.Disposable, Pick<FeatureHost, "request"> 
   /** The cluster that a document is compared with. */
   targetOf(uri: vscode.Uri): Promise<TargetAnswer>;
   /** Returns the status item's menu; null if the server doesn't handle the document. */
-  menuOf(params: VerifyParams): Promise<Menu | null>;
+  getMenu(params: VerifyParams): Promise<Menu | null>;
   /** Returns the edits that save an applier choice in `.field-ownership.yaml`. */
   ruleEdits(params: RuleEditsParams): Promise<RuleEditsAnswer>;
   /** Reloads cached live objects, schemas and files. */
@@ -156,11 +156,11 @@ export function startServer({
         ...watch.middleware,
         workspace: {
           handleApplyEdit: async (params, next) =>
-            (await editAsTyped(client, params)) ?? next(params, new vscode.CancellationTokenSource().token),
+            (await applyEditInEditor(client, params)) ?? next(params, new vscode.CancellationTokenSource().token),
           async configuration({ items }, token, next) {
-            const found = await next({ items }, token);
-            if (!Array.isArray(found)) return found;
-            return found.map((settings: unknown, index) => {
+            const sections = await next({ items }, token);
+            if (!Array.isArray(sections)) return sections;
+            return sections.map((settings: unknown, index) => {
               const item = items[index];
               const scope = item?.scopeUri === undefined ? undefined : client.protocol2CodeConverter.asUri(item.scopeUri);
               return item?.section === section ? annotateClusterChoice(settings, scope) : settings;
@@ -173,34 +173,36 @@ export function startServer({
   );
 
   /** A failed notification is harmless: the server receives the full state when it restarts. */
-  const tell = (notification: string, params?: object): void =>
+  const sendNotification = (notification: string, params?: object): void =>
     void client.sendNotification(notification, params).catch((error: unknown) => log.debug(`${notification} was not sent:`, String(error)));
-  const tellVisible = (): void => {
+  const sendVisibleFiles = (): void => {
     const shown = vscode.window.visibleTextEditors.map(({ document: { uri } }) => findManifestOfLiveObject(uri) ?? uri);
     const uris = [...shown, ...listPreviewed()].map((uri) => client.code2ProtocolConverter.asUri(uri));
-    tell(visibleNotification, { uris: [...new Set(uris)] } satisfies VisibleParams);
+    sendNotification(visibleNotification, { uris: [...new Set(uris)] } satisfies VisibleParams);
   };
-  const listening = vscode.Disposable.from(
+  const subscriptions = vscode.Disposable.from(
     showStatus(client),
     watch.start(client),
     client.onNotification(checkProgressNotification, onCheckProgress),
     vscode.window.tabGroups.onDidChangeTabs(() => {
-      if (client.isRunning() && listPreviewed().length > 0) tellVisible();
+      if (client.isRunning() && listPreviewed().length > 0) sendVisibleFiles();
     }),
     client.onNotification(hostNeededNotification, ({ host }: HostNeededParams) => onHostNeeded(host)),
     client.onNotification(liveObjectsNotification, ({ uris }: LiveObjectsParams) => {
       onAnswersChanged();
       return liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri)));
     }),
-    connections.onChange(() => tell(connectedNotification, { identities: identities() } satisfies ConnectedParams)),
-    connections.onChoose(() => tell(chosenContextsNotification, { contexts: connections.contexts() } satisfies ChosenContextsParams)),
-    vscode.workspace.onDidGrantWorkspaceTrust(() => tell(trustedNotification)),
+    connections.onChange(() => sendNotification(connectedNotification, { identities: identities() } satisfies ConnectedParams)),
+    connections.onChoose(() =>
+      sendNotification(chosenContextsNotification, { contexts: connections.contexts() } satisfies ChosenContextsParams),
+    ),
+    vscode.workspace.onDidGrantWorkspaceTrust(() => sendNotification(trustedNotification)),
     vscode.window.onDidChangeVisibleTextEditors(() => {
-      if (client.isRunning()) tellVisible();
+      if (client.isRunning()) sendVisibleFiles();
     }),
     client.onDidChangeState(({ newState }) => {
       if (newState !== State.Running) return;
-      tellVisible();
+      sendVisibleFiles();
       onAnswersChanged();
     }),
   );
@@ -212,9 +214,9 @@ export function startServer({
       const params: TargetParams = { uri: client.code2ProtocolConverter.asUri(uri) };
       return client.sendRequest(targetRequest, params);
     },
-    menuOf: (params) => client.sendRequest(menuRequest, params),
+    getMenu: (params) => client.sendRequest(menuRequest, params),
     ruleEdits: (params) => client.sendRequest(ruleEditsRequest, params),
-    refresh: () => tell(refreshNotification),
+    refresh: () => sendNotification(refreshNotification),
     liveObject: (params) => client.sendRequest(liveObjectRequest, params),
     move: (params) => client.sendRequest(migrationRequest, params),
     migrateFiles: (params, token) => client.sendRequest(migrateFilesRequest, params, token),
@@ -225,7 +227,7 @@ export function startServer({
     sendDryRun: (params) => client.sendRequest(verifyRequest, params),
     applyFix: (params) => client.sendRequest(applyFixRequest, params),
     dispose() {
-      listening.dispose();
+      subscriptions.dispose();
       return client.dispose();
     },
   };
@@ -236,8 +238,8 @@ function annotateClusterChoice(settings: unknown, scope: vscode.Uri | undefined)
   if (typeof settings !== "object" || settings === null) return settings;
   const configuration = vscode.workspace.getConfiguration(section, scope);
   const chosenByWorkspace = (["kubeconfig", "context"] as const).find((name) => {
-    const known = configuration.inspect<string>(`cluster.${name}`);
-    return configuration.get(`cluster.${name}`) !== (known?.globalValue ?? known?.defaultValue);
+    const inspected = configuration.inspect<string>(`cluster.${name}`);
+    return configuration.get(`cluster.${name}`) !== (inspected?.globalValue ?? inspected?.defaultValue);
   });
   return { ...settings, cluster: { ...configuration.get<object>("cluster"), chosenByWorkspace } };
 }
@@ -246,7 +248,10 @@ function annotateClusterChoice(settings: unknown, scope: vscode.Uri | undefined)
  * Applies an edit through the file's editor, so that read-only files are respected. VS Code hides quick fixes in such files but
  * not our hover links, and a workspace edit would bypass the protection. Returns undefined if no editor shows the file.
  */
-async function editAsTyped(client: LanguageClient, { edit }: ApplyWorkspaceEditParams): Promise<ApplyWorkspaceEditResult | undefined> {
+async function applyEditInEditor(
+  client: LanguageClient,
+  { edit }: ApplyWorkspaceEditParams,
+): Promise<ApplyWorkspaceEditResult | undefined> {
   const [change, ...others] = edit.documentChanges ?? [];
   if (change === undefined || !TextDocumentEdit.is(change) || others.length > 0) return undefined;
   const { uri, version } = change.textDocument;

@@ -26,7 +26,7 @@ export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
   });
 
   /** Returns a message's document URI, unless the document is excluded after a hang. */
-  function documentOf(params: unknown): string | undefined {
+  function getDocumentUri(params: unknown): string | undefined {
     const uri = (params as { readonly textDocument?: { readonly uri?: string } } | undefined)?.textDocument?.uri;
     return uri === undefined || leftAlone.has(uri) ? undefined : uri;
   }
@@ -35,7 +35,7 @@ export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
     middleware: {
       async sendRequest(type, params, token, next) {
         if (type === aliveRequest) return next(type, params, token);
-        const answered = watchdog.sent(documentOf(params));
+        const answered = watchdog.sent(getDocumentUri(params));
         try {
           return await next(type, params, token);
         } finally {
@@ -43,7 +43,7 @@ export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
         }
       },
       sendNotification(type, next, params) {
-        watchdog.sent(documentOf(params));
+        watchdog.sent(getDocumentUri(params));
         return next(type, params);
       },
     },
@@ -53,7 +53,7 @@ export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
       let server = client.serverProcess;
       process.once("exit", () => server?.kill());
       // Cluster data can also hang the server while the user is idle, so probe it regularly.
-      const eachMinute = setInterval(() => watchdog.sent(undefined), 60_000);
+      const probeTimer = setInterval(() => watchdog.sent(undefined), 60_000);
       return vscode.Disposable.from(
         client.onDidChangeState(({ newState }) => {
           watchdog.reset();
@@ -64,7 +64,7 @@ export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
         }),
         {
           dispose() {
-            clearInterval(eachMinute);
+            clearInterval(probeTimer);
             watchdog.reset();
           },
         },

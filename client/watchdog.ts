@@ -23,55 +23,55 @@ const maxSilentTicks = 10;
 
 export function createWatchdog({ ask, hangs }: WatchdogOptions): Watchdog {
   /** Unanswered messages, in send order. */
-  const open = new Set<{ readonly uri: string | undefined }>();
+  const unanswered = new Set<{ readonly uri: string | undefined }>();
   let timer: NodeJS.Timeout | undefined;
   let silentTicks = 0;
-  let isAsked = false;
-  let debugged = false;
+  let isPingPending = false;
+  let isDebugged = false;
   /** Counts resets, so that responses from before a restart are ignored. */
   let round = 0;
 
   function reset(): void {
-    open.clear();
+    unanswered.clear();
     clearInterval(timer);
     timer = undefined;
     silentTicks = 0;
-    isAsked = false;
+    isPingPending = false;
     round++;
   }
 
   function tick(): void {
-    if (!isAsked) {
-      if (open.size === 0) reset();
-      else void askOnce();
-    } else if (++silentTicks >= maxSilentTicks && !debugged) {
-      const oldest = [...open].find(({ uri }) => uri !== undefined);
+    if (!isPingPending) {
+      if (unanswered.size === 0) reset();
+      else void pingOnce();
+    } else if (++silentTicks >= maxSilentTicks && !isDebugged) {
+      const oldest = [...unanswered].find(({ uri }) => uri !== undefined);
       reset();
       hangs(oldest?.uri);
     }
   }
 
-  async function askOnce(): Promise<void> {
-    const own = round;
-    const before = [...open];
-    isAsked = true;
-    const answer = await ask().catch(() => debugged);
-    if (own !== round) return;
-    debugged = answer;
-    for (const message of before) open.delete(message);
-    isAsked = false;
+  async function pingOnce(): Promise<void> {
+    const startRound = round;
+    const before = [...unanswered];
+    isPingPending = true;
+    const answer = await ask().catch(() => isDebugged);
+    if (startRound !== round) return;
+    isDebugged = answer;
+    for (const message of before) unanswered.delete(message);
+    isPingPending = false;
     silentTicks = 0;
   }
 
   return {
     sent(uri) {
       const message = { uri };
-      open.add(message);
+      unanswered.add(message);
       timer ??= setInterval(tick, tickMs);
       return () => {
         // Messages are processed in order, so earlier ones for the same document are complete too.
-        for (const earlier of open.has(message) ? open : []) {
-          if (earlier.uri === uri) open.delete(earlier);
+        for (const earlier of unanswered.has(message) ? unanswered : []) {
+          if (earlier.uri === uri) unanswered.delete(earlier);
           if (earlier === message) break;
         }
       };
@@ -83,6 +83,6 @@ export function createWatchdog({ ask, hangs }: WatchdogOptions): Watchdog {
 /** Sends SIGTERM, then SIGKILL, since a stopped process doesn't handle SIGTERM. */
 export function endProcess(server: ChildProcess | undefined): void {
   server?.kill();
-  const killing = setTimeout(() => server?.kill("SIGKILL"), 2_000);
-  server?.once("exit", () => clearTimeout(killing));
+  const killTimer = setTimeout(() => server?.kill("SIGKILL"), 2_000);
+  server?.once("exit", () => clearTimeout(killTimer));
 }

@@ -27,8 +27,8 @@ export function registerExplainError(host: FeatureHost): vscode.Disposable {
   return vscode.commands.registerCommand("fieldOwnership.explainError", async () => {
     const editor = vscode.window.activeTextEditor;
     const selected = editor?.document.getText(editor.selection).trim();
-    const ofSelection = selected ? await explain(selected) : undefined;
-    const answer = ofSelection && "errors" in ofSelection ? ofSelection : await explain(await vscode.env.clipboard.readText());
+    const selectionAnswer = selected ? await explain(selected) : undefined;
+    const answer = selectionAnswer && "errors" in selectionAnswer ? selectionAnswer : await explain(await vscode.env.clipboard.readText());
     if ("problem" in answer) return void notify(`${answer.problem}. Select or copy it, then run this command again.`);
     const rows = answer.errors.flatMap(toRows);
     const options = { title: "Why the apply failed", placeHolder: "Choose an error to go to its line", matchOnDetail: true };
@@ -50,7 +50,7 @@ function toRows(error: ExplainedError): readonly ErrorRow[] {
   };
   if (sources.length === 0) return [{ ...row, description: "no source line found" }];
   return sources.map((source) => {
-    const place = `${vscode.workspace.asRelativePath(vscode.Uri.parse(source.uri))}:${source.range.start.line + 1}`;
-    return { ...row, source, description: escapeUiText(`${source.isCertain ? "" : "possibly "}${place} · ${source.object}`) };
+    const location = `${vscode.workspace.asRelativePath(vscode.Uri.parse(source.uri))}:${source.range.start.line + 1}`;
+    return { ...row, source, description: escapeUiText(`${source.isCertain ? "" : "possibly "}${location} · ${source.object}`) };
   });
 }

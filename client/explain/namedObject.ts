@@ -16,18 +16,18 @@ export function registerNamedObjects(host: FeatureHost, liveObjects: LiveObjects
       placeHolder: "deployment/web -n shop",
       validateInput: (text) => (referencePattern.test(text.trim()) ? undefined : "Enter TYPE/NAME, optionally followed by -n NAMESPACE"),
     });
-    const [whole, type = "", name = "", namespace] = referencePattern.exec(reference?.trim() ?? "") ?? [];
-    if (whole === undefined) return;
+    const [match, type = "", name = "", namespace] = referencePattern.exec(reference?.trim() ?? "") ?? [];
+    if (match === undefined) return;
     const uri = vscode.Uri.from({ scheme: "field-ownership-object", path: `/${type}/${namespace ?? "-"}/${name}` }).toString();
-    const place = { uri, position: { line: 0, character: 0 } };
+    const location = { uri, position: { line: 0, character: 0 } };
     const read = () => host.request(namedObjectRequest, { uri, type, name, namespace });
     let answer = await read();
     if ("problem" in answer && answer.next === "connect") {
-      await vscode.commands.executeCommand(connectCommand, place);
+      await vscode.commands.executeCommand(connectCommand, location);
       answer = await read();
     }
     if ("problem" in answer) void notify(`${answer.problem}.`);
-    else await liveObjects.open(place);
+    else await liveObjects.open(location);
   }
 
   async function extract(): Promise<void> {

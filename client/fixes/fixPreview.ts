@@ -1,9 +1,9 @@
-/** VS Code's diff of a file and its fixed text, with a button that writes it. Nothing changes before that, and a closed diff leaves nothing. */
+/** Previews fixes as a diff of a file and its fixed text. The file changes only when the user clicks the diff's write button. */
 import path from "node:path";
 import * as vscode from "vscode";
 import { type PreviewParams, previewFixesCommand } from "../../shared/messages.ts";
 import { notify } from "../plainText.ts";
-import { readOnlyTexts } from "../readOnlyTexts.ts";
+import { createReadOnlyTexts } from "../readOnlyTexts.ts";
 
 /** The scheme of the fixed texts; package.json's menus name it. */
 const scheme = "field-ownership-fixed";
@@ -17,47 +17,47 @@ export interface FixPreview {
 }
 
 interface FixPreviews extends vscode.Disposable {
-  /** Undefined if the file has changed since the edits were computed. */
+  /** Opens the diff; undefined if the file has changed since the edits were computed. */
   open(params: PreviewParams, onClose?: () => void): Promise<FixPreview | undefined>;
 }
 
 export function createFixPreviews(): FixPreviews {
-  const texts = readOnlyTexts(scheme);
+  const texts = createReadOnlyTexts(scheme);
   /** The open diffs, by the URI of the fixed text. */
-  const shown = new Map<string, FixPreview>();
+  const openPreviews = new Map<string, FixPreview>();
 
-  async function open(first: PreviewParams, onClose?: () => void): Promise<FixPreview | undefined> {
-    const document = await findUnchangedDocument(first);
+  async function open(initial: PreviewParams, onClose?: () => void): Promise<FixPreview | undefined> {
+    const document = await findUnchangedDocument(initial);
     if (document === undefined) return undefined;
     const fixed = document.uri.with({ scheme, query: document.uri.scheme });
     const key = fixed.toString();
-    await shown.get(key)?.close();
-    let latest = Promise.resolve<PreviewParams | undefined>(first);
+    await openPreviews.get(key)?.close();
+    let latest = Promise.resolve<PreviewParams | undefined>(initial);
     const preview: FixPreview = {
       async update(load) {
         latest = latest.then(load, load);
         const params = await latest;
-        if (params === undefined || (await findUnchangedDocument(first)) === undefined) await preview.close();
+        if (params === undefined || (await findUnchangedDocument(initial)) === undefined) await preview.close();
         else texts.put(fixed, applyFixToText(document, params));
       },
       async write() {
         const params = await latest;
-        const current = await findUnchangedDocument(first);
+        const current = await findUnchangedDocument(initial);
         if (current !== undefined && params !== undefined && params.edits.length > 0) await writeTo(current, params);
         // The file has its own editor by now, so closing the diff does not close the document.
         await preview.close();
       },
       async close() {
-        if (shown.get(key) !== preview) return;
-        shown.delete(key);
+        if (openPreviews.get(key) !== preview) return;
+        openPreviews.delete(key);
         onClose?.();
         await vscode.window.tabGroups.close(findTabs(key));
       },
     };
-    texts.put(fixed, applyFixToText(document, first));
-    const title = `${first.title}: ${path.posix.basename(document.uri.path)}`;
+    texts.put(fixed, applyFixToText(document, initial));
+    const title = `${initial.title}: ${path.posix.basename(document.uri.path)}`;
     await vscode.commands.executeCommand("vscode.diff", document.uri, fixed, title, { preview: true });
-    shown.set(key, preview);
+    openPreviews.set(key, preview);
     return preview;
   }
 
@@ -65,18 +65,18 @@ export function createFixPreviews(): FixPreviews {
   async function write(clicked?: vscode.Uri): Promise<void> {
     const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
     const fixed = clicked ?? (input instanceof vscode.TabInputTextDiff ? input.modified : undefined);
-    if (fixed !== undefined) await shown.get(fixed.toString())?.write();
+    if (fixed !== undefined) await openPreviews.get(fixed.toString())?.write();
   }
 
-  const registered = vscode.Disposable.from(
+  const subscriptions = vscode.Disposable.from(
     texts,
     vscode.commands.registerCommand(previewFixesCommand, async (params: PreviewParams) => void (await open(params))),
     vscode.commands.registerCommand("fieldOwnership.writeFixes", write),
     vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
-      for (const [key, preview] of shown) if (closed.length > 0 && findTabs(key).length === 0) void preview.close();
+      for (const [key, preview] of openPreviews) if (closed.length > 0 && findTabs(key).length === 0) void preview.close();
     }),
   );
-  return { open, dispose: () => registered.dispose() };
+  return { open, dispose: () => subscriptions.dispose() };
 }
 
 /** Applies edits through the file's editor, so that read-only files are respected. */
@@ -101,13 +101,13 @@ async function findUnchangedDocument({ uri, version }: PreviewParams): Promise<v
 
 function applyFixToText(document: vscode.TextDocument, { edits }: PreviewParams): string {
   const text = document.getText();
-  let [fixed, done] = ["", 0];
+  let [fixed, offset] = ["", 0];
   for (const { range, newText } of edits) {
     const { start, end } = toEditorRange(range);
-    fixed += text.slice(done, document.offsetAt(start)) + newText;
-    done = document.offsetAt(end);
+    fixed += text.slice(offset, document.offsetAt(start)) + newText;
+    offset = document.offsetAt(end);
   }
-  return fixed + text.slice(done);
+  return fixed + text.slice(offset);
 }
 
 function toEditorRange({ start, end }: PreviewParams["edits"][number]["range"]): vscode.Range {

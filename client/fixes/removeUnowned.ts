@@ -57,7 +57,7 @@ export function registerFixes(host: FeatureHost): vscode.Disposable {
     void vscode.commands.executeCommand("setContext", contextKey, false);
   }
 
-  function tick(event: vscode.TreeCheckboxChangeEvent<FieldItem>): void {
+  function onCheckboxChange(event: vscode.TreeCheckboxChangeEvent<FieldItem>): void {
     if (choice === undefined) return;
     const { scope, ticked, preview } = choice;
     for (const [{ fieldIds }, state] of event.items) {
@@ -76,7 +76,7 @@ export function registerFixes(host: FeatureHost): vscode.Disposable {
     previews,
     changed,
     view,
-    view.onDidChangeCheckboxState(tick),
+    view.onDidChangeCheckboxState(onCheckboxChange),
     // An editor's context menu passes the URI of its file.
     vscode.commands.registerCommand(removeUnownedCommand, (from?: UnownedScope | vscode.Uri) => {
       const target = from ?? vscode.window.activeTextEditor?.document.uri;

@@ -15,9 +15,9 @@ const groups = [
 ] as const;
 
 export function buildItems(fields: readonly UnownedRow[]): readonly FieldItem[] {
-  const namesObject = new Set(fields.map(({ object }) => object)).size > 1;
+  const hasSeveralObjects = new Set(fields.map(({ object }) => object)).size > 1;
   const toItem = (field: UnownedRow): FieldItem => {
-    const description = escapeUiText([namesObject ? field.object : "", field.reason].filter(Boolean).join(" · "));
+    const description = escapeUiText([hasSeveralObjects ? field.object : "", field.reason].filter(Boolean).join(" · "));
     const label = escapeUiText(field.name);
     const control = field.state === "locked" ? { iconPath: new vscode.ThemeIcon("lock") } : { checkboxState: toCheckboxState([field]) };
     return { id: field.id, label, description, tooltip: `${label}\n${description}`, ...control, fieldIds: [field.id], children: [] };

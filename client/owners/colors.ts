@@ -4,7 +4,7 @@ import * as vscode from "vscode";
 const paletteSize = 8;
 const storageKey = "managerColors";
 
-/** Undefined stands for the manager that applies the file. */
+/** Returns a manager's colour; `name` is undefined for the manager that applies the file. */
 export type ManagerColors = (name: string | undefined) => vscode.ThemeColor;
 
 /** The first managers of a workspace get distinct colours, which are remembered. Later ones share them by a hash of the name. */

@@ -13,7 +13,7 @@ const delayMs = 150;
 const marginLines = 200;
 const columnWidth = 18;
 
-export function registerOwnerDecorations(host: FeatureHost, colorOf: ManagerColors): vscode.Disposable {
+export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerColors): vscode.Disposable {
   const { createTextEditorDecorationType } = vscode.window;
   const notes = createTextEditorDecorationType({
     after: { color: new vscode.ThemeColor("editorCodeLens.foreground"), margin: "0 0 0 3ch", fontStyle: "italic" },
@@ -41,11 +41,11 @@ export function registerOwnerDecorations(host: FeatureHost, colorOf: ManagerColo
       notes,
       noted.flatMap((line) => toNote(document, line)),
     );
-    const byLine = new Map(showsColumn ? owners.map((one) => [one.line, one]) : []);
+    const byLine = new Map(showsColumn ? owners.map((lineOwners) => [lineOwners.line, lineOwners]) : []);
     const lines = byLine.size === 0 ? [] : Array.from({ length: lastLine - firstLine + 1 }, (_, index) => firstLine + index);
     editor.setDecorations(
       column,
-      lines.map((line) => toColumnCell(line, byLine.get(line), colorOf)),
+      lines.map((line) => toColumnCell(line, byLine.get(line), getColor)),
     );
     const selected = byLine.get(cursor)?.others[0];
     const related = selected === undefined ? [] : owners.filter(({ others }) => others.includes(selected));
@@ -95,10 +95,10 @@ function toNote(document: vscode.TextDocument, { line, note }: LineOwners): vsco
 }
 
 /** Lines without a manager get an empty cell, which keeps the text aligned. */
-function toColumnCell(line: number, owners: LineOwners | undefined, colorOf: ManagerColors): vscode.DecorationOptions {
+function toColumnCell(line: number, owners: LineOwners | undefined, getColor: ManagerColors): vscode.DecorationOptions {
   const other = owners?.others[0];
   const contentText = owners === undefined ? "\u00a0" : `▎${formatNames(owners)}`;
-  const before = { contentText, color: colorOf(other), fontWeight: other === undefined ? "normal" : "bold" };
+  const before = { contentText, color: getColor(other), fontWeight: other === undefined ? "normal" : "bold" };
   return { range: new vscode.Range(line, 0, line, 0), renderOptions: { before } };
 }
 

@@ -55,19 +55,19 @@ export function registerChoices(host: FeatureHost, previews: Previews): vscode.D
 
   async function offerNext(): Promise<void> {
     const preview = previews.list().find(isFocused);
-    const all = preview?.diffs.flatMap((diff) => (diff.problems ?? []).map((problem) => ({ preview, diff, problem }))) ?? [];
-    const keyOf = ({ diff, problem }: Conflict): string => `${diff.id} ${problem.id}`;
-    const next = all[all.findIndex((conflict) => keyOf(conflict) === lastOffered) + 1] ?? all[0];
+    const conflicts = preview?.diffs.flatMap((diff) => (diff.problems ?? []).map((problem) => ({ preview, diff, problem }))) ?? [];
+    const getKey = ({ diff, problem }: Conflict): string => `${diff.id} ${problem.id}`;
+    const next = conflicts[conflicts.findIndex((conflict) => getKey(conflict) === lastOffered) + 1] ?? conflicts[0];
     if (next === undefined) return void notify("This preview shows no conflicts.");
-    lastOffered = keyOf(next);
+    lastOffered = getKey(next);
     reveal(next);
     await offerChoices(next);
   }
 
   function provideCodeLenses({ uri }: vscode.TextDocument): vscode.CodeLens[] {
-    const at = parseDiffUri(uri);
-    const preview = at?.side === "after" ? previews.find(at.tab) : undefined;
-    const diff = preview?.diffs.find(({ id }) => id === at?.diff);
+    const diffSide = parseDiffUri(uri);
+    const preview = diffSide?.side === "after" ? previews.find(diffSide.tab) : undefined;
+    const diff = preview?.diffs.find(({ id }) => id === diffSide?.diff);
     if (preview === undefined || diff === undefined) return [];
     const lenses = (diff.problems ?? []).flatMap((problem) => toLenses({ preview, diff, problem }));
     const unsaved = listUnsaved(preview).map((document) => path.basename(document.fileName));
@@ -97,7 +97,9 @@ function toLenses(conflict: Conflict): readonly vscode.CodeLens[] {
   const commands: vscode.Command[] = choices.flatMap(({ title, label }) =>
     label === undefined ? [] : { title: escapeUiText(label), tooltip: title, command: chooseCommand, arguments: [conflict, title] },
   );
-  return [...commands, { title: "More…", command: chooseCommand, arguments: [conflict] }].map((one) => new vscode.CodeLens(range, one));
+  return [...commands, { title: "More…", command: chooseCommand, arguments: [conflict] }].map(
+    (command) => new vscode.CodeLens(range, command),
+  );
 }
 
 function reveal({ preview, diff, problem }: Conflict): void {

@@ -7,7 +7,7 @@ export const diffScheme = "field-ownership-after";
 /** package.json gives this language word wrap, lenses and folding of unchanged lines in diffs. */
 const language = "kubernetes-apply-preview";
 
-/** One tab. */
+/** The contents of one diff editor tab. */
 export interface DiffTab {
   readonly id: string;
   readonly title: string;
@@ -26,9 +26,9 @@ export function createDiffView(): DiffView {
   const changed = new vscode.EventEmitter<vscode.Uri>();
 
   function provideTextDocumentContent(uri: vscode.Uri): string {
-    const at = parseDiffUri(uri);
-    const diff = at && tabs.get(at.tab)?.diffs.find(({ id }) => id === at.diff);
-    return at && diff ? diff[at.side] : "# This preview has expired. Open it again.\n";
+    const diffSide = parseDiffUri(uri);
+    const diff = diffSide && tabs.get(diffSide.tab)?.diffs.find(({ id }) => id === diffSide.diff);
+    return diffSide && diff ? diff[diffSide.side] : "# This preview has expired. Open it again.\n";
   }
 
   function update(tab: DiffTab): void {

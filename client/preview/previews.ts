@@ -55,7 +55,9 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
 
   /** A title bar button passes the file's URI, the command palette nothing. */
   async function open(argument: PreviewApplyParams | vscode.Uri | undefined): Promise<void> {
-    const editor = [vscode.window.activeTextEditor, ...vscode.window.visibleTextEditors].find((one) => one && isServed(one.document));
+    const editor = [vscode.window.activeTextEditor, ...vscode.window.visibleTextEditors].find(
+      (candidate) => candidate && isServed(candidate.document),
+    );
     const from = argument ?? editor?.document.uri;
     if (from === undefined) return void askForManifest();
     const params = from instanceof vscode.Uri ? { uri: from.toString() } : from;
@@ -76,7 +78,7 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
     const diffs = preview.diffs
       .map(({ id, title }) => fresh.find((diff) => diff.id === id) ?? { id, title, before: "", after: `# ${reason}\n` })
       .map((diff) => (hasMore ? addNotice(diff, "⚠ More objects change now. Click here to show them") : diff));
-    // VS Code loses a click on a lens that is being replaced, so lenses are replaced only for a reason.
+    // VS Code loses a click on a lens that is being replaced, so lenses are replaced only when something changed.
     const state = JSON.stringify([diffs, vscode.workspace.textDocuments.flatMap(({ uri, isDirty }) => (isDirty ? uri.toString() : []))]);
     if (state === shownStates.get(preview.target)) return;
     shownStates.set(preview.target, state);

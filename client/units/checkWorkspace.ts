@@ -21,7 +21,7 @@ export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): 
   const options = { location: vscode.ProgressLocation.Notification, title: "Checking the workspace", cancellable: true };
   return vscode.window.withProgress(options, async (progress, token) => {
     let percent = 0;
-    const listening = host.onCheckProgress(({ done, total }) => {
+    const subscription = host.onCheckProgress(({ done, total }) => {
       const increment = Math.max(0, (100 * done) / total - percent);
       percent += increment;
       progress.report({ increment, message: `${done} of ${total} units` });
@@ -33,7 +33,7 @@ export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): 
       const summary = await host.request(checkWorkspaceRequest, { uris: files }, token);
       return files.length < maxFiles ? summary : `${summary}. Only the first ${maxFiles} files were read`;
     } finally {
-      listening.dispose();
+      subscription.dispose();
     }
   });
 }

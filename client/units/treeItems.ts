@@ -16,7 +16,7 @@ const outcomeIcons: Readonly<Record<NonNullable<TreeNode["outcome"]>, readonly [
   unchanged: ["check", "descriptionForeground"],
 };
 
-export function toTreeItem(node: TreeNode, colorOf: ManagerColors): vscode.TreeItem {
+export function toTreeItem(node: TreeNode, getColor: ManagerColors): vscode.TreeItem {
   const { id, kind, label, description, tooltip, source, livePath } = node;
   return {
     id,
@@ -26,15 +26,15 @@ export function toTreeItem(node: TreeNode, colorOf: ManagerColors): vscode.TreeI
     tooltip: escapeUiText(tooltip ?? `${label}: ${description}`),
     accessibilityInformation: { label: escapeUiText(`${label}, ${description}`) },
     contextValue: kind,
-    iconPath: chooseIcon(node, colorOf),
+    iconPath: chooseIcon(node, getColor),
     collapsibleState: chooseState(node),
     ...((source ?? livePath) && { command: { title: "Open", command: revealNodeCommand, arguments: [node] } }),
   };
 }
 
-function chooseIcon({ kind, outcome, label, isOwn, livePath }: TreeNode, colorOf: ManagerColors): vscode.ThemeIcon {
+function chooseIcon({ kind, outcome, label, isOwn, livePath }: TreeNode, getColor: ManagerColors): vscode.ThemeIcon {
   if (outcome !== undefined) return new vscode.ThemeIcon(outcomeIcons[outcome][0], new vscode.ThemeColor(outcomeIcons[outcome][1]));
-  if (kind === "manager") return new vscode.ThemeIcon("circle-filled", colorOf(isOwn ? undefined : label));
+  if (kind === "manager") return new vscode.ThemeIcon("circle-filled", getColor(isOwn ? undefined : label));
   if (livePath !== undefined) return new vscode.ThemeIcon("cloud", new vscode.ThemeColor("disabledForeground"));
   return new vscode.ThemeIcon(kind === "field" ? "symbol-field" : "info");
 }

@@ -48,29 +48,30 @@ export function registerUnitView(host: FeatureHost, { colors, previews, liveObje
   async function refresh(isCurrent: () => boolean): Promise<void> {
     if (!host.isStarted()) return;
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
-    const found = await host.request(unitProblemsRequest, listOpenFiles());
-    if (isCurrent()) showProblems(problems, found);
+    const unitProblems = await host.request(unitProblemsRequest, listOpenFiles());
+    if (isCurrent()) showProblems(problems, unitProblems);
     await refreshTree();
   }
   const update = debounce(delayMs, refresh, host.logError);
 
   async function runCheck(): Promise<void> {
     if (check?.isRunning) return;
-    const own = { isRunning: true };
-    check = own;
+    const thisCheck = { isRunning: true };
+    check = thisCheck;
     try {
       view.message = "";
       await vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
       await vscode.commands.executeCommand(`${viewId}.focus`);
       const summary = await checkWorkspace(host, update.schedule);
-      if (check === own) view.message = `Workspace check at ${new Date().toLocaleTimeString([], { timeStyle: "short" })}: ${summary}.`;
+      if (check === thisCheck)
+        view.message = `Workspace check at ${new Date().toLocaleTimeString([], { timeStyle: "short" })}: ${summary}.`;
     } finally {
-      own.isRunning = false;
+      thisCheck.isRunning = false;
       update.schedule();
     }
   }
 
-  /** Results of another cluster or other settings would mislead. */
+  /** Discards the workspace check, whose results would mislead after a change of cluster or settings. */
   async function clearCheck(): Promise<void> {
     if (check === undefined) return;
     check = undefined;

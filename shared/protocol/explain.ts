@@ -19,16 +19,16 @@ export interface ExplainedError {
 
 export interface ErrorSource extends FileLocation {
   readonly object: string;
-  /** False if the object merely has the field. */
+  /** False if the error names no object, and this one matches only because it has the field. */
   readonly isCertain: boolean;
 }
 
-/** Afterwards `uri` stands for the object in other requests, as a manifest's URI would. */
+/** Reads a live object by type and name. Afterwards `uri` identifies it in other requests, as a manifest's URI would. */
 export const namedObjectRequest: RequestType<NamedObjectParams, LiveObjectAnswer> = { method: "fieldOwnership/namedObject" };
 
 export interface NamedObjectParams {
   readonly uri: string;
-  /** As kubectl takes it: "deploy", "widgets.example.org". */
+  /** The resource type as kubectl takes it: "deploy", "widgets.example.org". */
   readonly type: string;
   readonly name: string;
   readonly namespace: string | undefined;

@@ -7,7 +7,7 @@ export const removeUnownedCommand = "fieldOwnership.removeUnownedFields";
 
 export interface UnownedScope {
   readonly uri: string;
-  /** In the object that is meant. Absent: all objects of the file. */
+  /** A position in the object to fix; absent for all objects of the file. */
   readonly position?: TextPosition;
 }
 
@@ -18,7 +18,7 @@ export interface UnownedParams extends UnownedScope {
 
 export interface UnownedRow {
   readonly id: string;
-  /** "Deployment shop/web" */
+  /** The object's display name, such as "Deployment shop/web". */
   readonly object: string;
   readonly name: string;
   readonly cause: "serverSet" | "default" | "otherManager" | "noManager";

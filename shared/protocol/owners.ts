@@ -5,7 +5,7 @@ export const lineOwnersRequest: RequestType<LineOwnersParams, readonly LineOwner
 
 export interface LineOwnersParams {
   readonly uri: string;
-  /** Zero-based and inclusive. */
+  /** The requested line range, zero-based and inclusive. */
   readonly firstLine: number;
   readonly lastLine: number;
 }
@@ -13,11 +13,11 @@ export interface LineOwnersParams {
 export interface FieldOwners {
   /** Display names of the managers other than the one that applies this file. */
   readonly others: readonly string[];
-  /** The manager that applies this file owns the field. */
+  /** Whether the manager that applies this file owns the field. */
   readonly isOwn: boolean;
-  /** "the autoscaler sets this · live 5". Absent if there are no other managers. */
+  /** The end-of-line note, such as "the autoscaler sets this · live 5". Absent if there are no other managers. */
   readonly note?: string;
-  /** Another line of the same field has the same note. */
+  /** Whether another line of the same field has the same note. */
   readonly isRepeated: boolean;
 }
 

@@ -26,13 +26,13 @@ export interface PreviewApplyParams extends PreviewTarget {
 export interface ApplyPreview {
   readonly title: string;
   readonly target: PreviewTarget;
-  /** Never empty. */
+  /** One diff per object; never empty. */
   readonly diffs: readonly ObjectDiff[];
 }
 
 export interface ObjectDiff {
   readonly id: string;
-  /** "Deployment storefront" */
+  /** The object's kind and name, such as "Deployment storefront". */
   readonly title: string;
   readonly before: string;
   readonly after: string;

@@ -26,11 +26,11 @@ export interface TreeNode {
   readonly outcome?: "fail" | "create" | "update" | "replace" | "delete" | "unchanged" | "notChecked";
   readonly source?: FileLocation;
   readonly target?: PreviewTarget;
-  /** Of an object: it exists, so it has field managers to list. */
+  /** For an object: whether it exists, and so has field managers to list. */
   readonly isLive?: boolean;
-  /** Of a manager: it applies this unit. */
+  /** For a manager: whether it applies this unit. */
   readonly isOwn?: boolean;
-  /** Of a field that is only in the live object. */
+  /** For a field that is only in the live object: its path there. */
   readonly livePath?: readonly string[];
   readonly children?: readonly TreeNode[];
 }
