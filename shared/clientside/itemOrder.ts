@@ -5,7 +5,7 @@
  */
 import { isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { sortStablyAsGo } from "./goSort.ts";
-import { directiveKey, findByKey, mergeKeyOf, type Walk } from "./patching.ts";
+import { directiveKey, findByKey, requireMergeKey, type Walk } from "./patching.ts";
 
 /** How the items of a list are identified. */
 export interface ItemKeys {
@@ -19,85 +19,85 @@ export interface ItemKeys {
  * Orders a merged list. Items in the patch follow the patch's order and the rest follow the live order. The two are interleaved: a
  * live-only item comes first only if it did in the live list.
  */
-export function arrange(walk: Walk, merged: ValueList, order: ValueList, live: ValueList, keys: ItemKeys): ValueList {
+export function orderMergedItems(walk: Walk, merged: ValueList, order: ValueList, live: ValueList, keys: ItemKeys): ValueList {
   const { mergeKey } = keys;
-  const named = new Set<Value>();
+  const orderedKeys = new Set<Value>();
   for (const item of order) {
-    if (mergeKey === "") named.add(item);
-    else if (isMap(item) && item.has(mergeKey)) named.add(item.get(mergeKey) ?? null);
+    if (mergeKey === "") orderedKeys.add(item);
+    else if (isMap(item) && item.has(mergeKey)) orderedKeys.add(item.get(mergeKey) ?? null);
   }
   const patched: Value[] = [];
   const others: Value[] = [];
   for (const item of merged) {
-    const key = mergeKey === "" ? item : mergeKeyOf(walk, item, mergeKey);
-    (named.has(key) ? patched : others).push(item);
+    const key = mergeKey === "" ? item : requireMergeKey(walk, item, mergeKey);
+    (orderedKeys.has(key) ? patched : others).push(item);
   }
-  const [left, right] = [sortBy(walk, others, live, keys), sortBy(walk, patched, order, keys)];
+  const [left, right] = [sortByOrder(walk, others, live, keys), sortByOrder(walk, patched, order, keys)];
   if (left.length === 0) return right;
-  return right.length === 0 ? left : weave(left, right, placesIn(walk, live, keys));
+  return right.length === 0 ? left : interleave(left, right, createIndexLookup(walk, live, keys));
 }
 
 /** The items in the order in which another list has them; those to be deleted come last. */
-export function sortBy(walk: Walk, items: ValueList, order: ValueList, keys: ItemKeys): ValueList {
-  if (keys.maps) for (const list of [items, order]) for (const item of list) mergeKeyOf(walk, item, keys.mergeKey);
+export function sortByOrder(walk: Walk, items: ValueList, order: ValueList, keys: ItemKeys): ValueList {
+  if (keys.maps) for (const list of [items, order]) for (const item of list) requireMergeKey(walk, item, keys.mergeKey);
   const isDeletion = (item: Value): boolean => keys.maps && isMap(item) && item.get(directiveKey) === "delete";
   const rest = items.filter((item) => !isDeletion(item));
   if (rest.length < 2) return rest.length === items.length ? items : [...rest, ...items.filter(isDeletion)];
-  const placeOf = placesIn(walk, order, keys);
-  const placed = rest.map((item) => ({ item, place: placeOf(item) }));
-  if (placed.every(({ place }) => place >= 0)) placed.sort((a, b) => a.place - b.place);
+  const getIndex = createIndexLookup(walk, order, keys);
+  const indexed = rest.map((item) => ({ item, index: getIndex(item) }));
+  if (indexed.every(({ index }) => index >= 0)) indexed.sort((a, b) => a.index - b.index);
   // Go's comparator is true in both directions if either item has no index.
-  else sortStablyAsGo(placed, (a, b) => a.place < 0 || b.place < 0 || a.place < b.place);
-  const sorted = placed.map(({ item }) => item);
+  else sortStablyAsGo(indexed, (a, b) => a.index < 0 || b.index < 0 || a.index < b.index);
+  const sorted = indexed.map(({ item }) => item);
   return rest.length === items.length ? sorted : [...sorted, ...items.filter(isDeletion)];
 }
 
-type PlaceOf = (item: Value) => number;
+type IndexLookup = (item: Value) => number;
 
 /** Builds a lookup for the first index of an item's key in a list; −1 if absent. */
-function placesIn(walk: Walk, list: ValueList, { maps, mergeKey }: ItemKeys): PlaceOf {
-  const keyOf = (item: Value): Value => (maps ? ((isMap(item) ? item.get(mergeKey) : null) ?? null) : item);
-  const places = new Map<Value, number>();
-  for (const [place, item] of list.entries()) {
-    const key = keyOf(item);
-    if (!places.has(key)) places.set(key, place);
+function createIndexLookup(walk: Walk, list: ValueList, { maps, mergeKey }: ItemKeys): IndexLookup {
+  const getKey = (item: Value): Value => (maps ? ((isMap(item) ? item.get(mergeKey) : null) ?? null) : item);
+  const indexes = new Map<Value, number>();
+  for (const [index, item] of list.entries()) {
+    const key = getKey(item);
+    if (!indexes.has(key)) indexes.set(key, index);
   }
-  return (item) => findByKey(walk, places, keyOf(item)) ?? -1;
+  return (item) => findByKey(walk, indexes, getKey(item)) ?? -1;
 }
 
-function weave(others: ValueList, patched: ValueList, placeOf: PlaceOf): ValueList {
-  const woven: Value[] = [];
+function interleave(others: ValueList, patched: ValueList, getIndex: IndexLookup): ValueList {
+  const result: Value[] = [];
   let i = 0;
   let j = 0;
   while (i < others.length && j < patched.length) {
-    const other = placeOf(others[i] as Value);
-    const next = placeOf(patched[j] as Value);
-    woven.push((other >= 0 && next >= 0 && other < next ? others[i++] : patched[j++]) as Value);
+    const other = getIndex(others[i] as Value);
+    const next = getIndex(patched[j] as Value);
+    result.push((other >= 0 && next >= 0 && other < next ? others[i++] : patched[j++]) as Value);
   }
-  for (; i < others.length; i++) woven.push(others[i] as Value);
-  for (; j < patched.length; j++) woven.push(patched[j] as Value);
-  return woven;
+  for (; i < others.length; i++) result.push(others[i] as Value);
+  for (; j < patched.length; j++) result.push(patched[j] as Value);
+  return result;
 }
 
 /** Deduplicates scalars in place by moving the last item over each duplicate, and returns the new length. */
-export function dropRepeated(items: Value[]): number {
+export function dedupeInPlace(items: Value[]): number {
   const distinct = new Set(items).size;
   let length = items.length;
   if (length === distinct) return length;
-  const placesOf = new Map<Value, number[]>();
-  const note = (place: number): void => {
-    const places = placesOf.get(items[place] as Value);
-    if (places === undefined) placesOf.set(items[place] as Value, [place]);
-    else places.push(place);
+  const indexesByValue = new Map<Value, number[]>();
+  const recordIndex = (index: number): void => {
+    const indexes = indexesByValue.get(items[index] as Value);
+    if (indexes === undefined) indexesByValue.set(items[index] as Value, [index]);
+    else indexes.push(index);
   };
-  for (const place of items.keys()) note(place);
+  for (const index of items.keys()) recordIndex(index);
   for (let i = 0; length > distinct; i++) {
     const item = items[i] as Value;
     // The old index of a moved item is beyond the new length.
-    for (const place of (placesOf.get(item) ?? []).sort((a, b) => a - b)) {
-      if (place <= i || place >= length) continue;
-      while (place < length && items[place] === item) items[place] = items[--length] as Value;
-      if (place < length) note(place);
+    for (const index of (indexesByValue.get(item) ?? []).sort((a, b) => a - b)) {
+      if (index <= i || index >= length) continue;
+      while (index < length && items[index] === item) items[index] = items[--length] as Value;
+      if (index < length) recordIndex(index);
     }
   }
   return length;

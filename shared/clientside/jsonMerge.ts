@@ -32,18 +32,18 @@ export function withoutNulls(value: Value): Value {
 
 /** Creates a three-way JSON merge patch. */
 export function createJsonMergePatch({ original, modified, current }: ThreeWayInputs): Patched {
-  const wanted = inFloats(modified);
+  const wanted = toFloatMap(modified);
   const patch = applyJsonMergePatch(
-    partOf(diff(inFloats(original), wanted), "deletions"),
-    partOf(diff(inFloats(current), wanted), "changes"),
+    filterPatch(diff(toFloatMap(original), wanted), "deletions"),
+    filterPatch(diff(toFloatMap(current), wanted), "changes"),
   );
-  const changed = fixedFields.find((path) => valueAt(patch, ...path) !== undefined);
+  const changed = identityFields.find((path) => valueAt(patch, ...path) !== undefined);
   if (changed === undefined) return { value: patch };
   return { problem: { path: fieldPath(...changed), message: `precondition failed for: ${printGo(patch)}` } };
 }
 
 /** Identity fields that an apply must not change. */
-const fixedFields = [["apiVersion"], ["kind"], ["metadata", "name"]];
+const identityFields = [["apiVersion"], ["kind"], ["metadata", "name"]];
 
 /** The patch from one map to another. */
 function diff(from: ValueMap, to: ValueMap): ValueMap {
@@ -60,25 +60,25 @@ function diff(from: ValueMap, to: ValueMap): ValueMap {
 }
 
 /** Extracts either the deletions (nulls) or the changes from a patch. An empty map counts as a change. */
-function partOf(patch: ValueMap, wanted: "deletions" | "changes"): ValueMap {
+function filterPatch(patch: ValueMap, wanted: "deletions" | "changes"): ValueMap {
   const part = new Map<string, Value>();
   for (const [key, value] of patch) {
     if (isMap(value) && value.size > 0) {
-      const below = partOf(value, wanted);
+      const below = filterPatch(value, wanted);
       if (below.size > 0) part.set(key, below);
     } else if ((value === null) === (wanted === "deletions")) part.set(key, value);
   }
   return part;
 }
 
-function inFloats(map: ValueMap): ValueMap {
-  return new Map([...map].map(([key, value]) => [key, inFloat(value)]));
+function toFloatMap(map: ValueMap): ValueMap {
+  return new Map([...map].map(([key, value]) => [key, toFloatValue(value)]));
 }
 
 /** Round-trips all numbers through float64. */
-function inFloat(value: Value): Value {
-  if (isMap(value)) return inFloats(value);
-  if (isList(value)) return value.map(inFloat);
+function toFloatValue(value: Value): Value {
+  if (isMap(value)) return toFloatMap(value);
+  if (isList(value)) return value.map(toFloatValue);
   const isLarge = typeof value === "bigint" || (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER);
   return isLarge ? parseJson(printJsonNumber(Number(value))).value : value;
 }

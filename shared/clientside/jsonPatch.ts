@@ -16,19 +16,19 @@ export interface PatchRefusal {
 
 /** The object after the patch, or the refusal. */
 export function applyJsonPatch(object: Value, patch: Value): { readonly value: Value } | { readonly refusal: PatchRefusal } {
-  const malformed = shapeProblem(patch);
+  const malformed = findShapeProblem(patch);
   if (malformed !== undefined) return { refusal: { code: 400, message: `error decoding patch: json: cannot unmarshal ${malformed}` } };
   const operations = isList(patch) ? patch : [];
   if (operations.length > maxOperations) {
     const message = `The allowed maximum operations in a JSON patch is ${maxOperations}, got ${operations.length}`;
     return { refusal: { code: 413, message: `Request entity too large: ${message}` } };
   }
-  const work: PatchState = { top: new Map([["", copyOf(object)]]), copiedBytes: 0 };
-  for (const [at, operation] of operations.entries()) {
-    const reason = perform(work, operation);
-    if (reason !== undefined) return { refusal: failure(`operation ${at + 1}: ${reason}`) };
+  const state: PatchState = { top: new Map([["", deepCopy(object)]]), copiedBytes: 0 };
+  for (const [index, operation] of operations.entries()) {
+    const reason = perform(state, operation);
+    if (reason !== undefined) return { refusal: failure(`operation ${index + 1}: ${reason}`) };
   }
-  const value = work.top.get("") ?? null;
+  const value = state.top.get("") ?? null;
   return isTooDeep(value) ? { refusal: failure(tooDeep) } : { value };
 }
 
@@ -60,53 +60,53 @@ interface PointerTarget {
 }
 
 /** Performs an operation, or says why it can't. */
-function perform(work: PatchState, operation: Value): string | undefined {
+function perform(state: PatchState, operation: Value): string | undefined {
   const kind = stringAt(operation, "op") ?? "";
   const path = stringAt(operation, "path");
   const from = stringAt(operation, "from") ?? "";
-  const value = copyOf(valueAt(operation, "value") ?? null);
+  const value = deepCopy(valueAt(operation, "value") ?? null);
   if (path === undefined) return "it has no path";
   switch (kind) {
     case "add":
-      return insert(placeOf(work, path), value) ? undefined : cannotBe(path);
+      return insert(resolvePointer(state, path), value) ? undefined : describeFailedAdd(path);
     case "remove":
-      return remove(placeOf(work, path)) ? undefined : isMissing(path);
+      return remove(resolvePointer(state, path)) ? undefined : describeMissing(path);
     case "replace":
       if (path === "" && !isParent(value)) return "only a map can replace the object";
-      return replace(placeOrWhole(work, path), value) ? undefined : isMissing(path);
+      return replace(resolvePointerOrRoot(state, path), value) ? undefined : describeMissing(path);
     case "test": {
-      const found = read(placeOrWhole(work, path));
+      const found = read(resolvePointerOrRoot(state, path));
       return found !== undefined && equalValues(found, value) ? undefined : `${path} has another value`;
     }
     case "move": {
-      const source = placeOf(work, from);
+      const source = resolvePointer(state, from);
       const moved = read(source);
-      if (moved === undefined || !remove(source)) return isMissing(from);
-      return insert(placeOf(work, path), moved) ? undefined : cannotBe(path);
+      if (moved === undefined || !remove(source)) return describeMissing(from);
+      return insert(resolvePointer(state, path), moved) ? undefined : describeFailedAdd(path);
     }
     case "copy": {
-      const original = read(placeOf(work, from));
-      if (original === undefined) return isMissing(from);
+      const original = read(resolvePointer(state, from));
+      if (original === undefined) return describeMissing(from);
       if (isTooDeep(original)) return tooDeep;
-      work.copiedBytes += utf8Length(printJson(original, { html: true }));
-      if (work.copiedBytes > maxCopiedBytes) return "copies may add 3 MiB";
-      return insert(placeOf(work, path), copyOf(original)) ? undefined : cannotBe(path);
+      state.copiedBytes += utf8Length(printJson(original, { html: true }));
+      if (state.copiedBytes > maxCopiedBytes) return "copies may add 3 MiB";
+      return insert(resolvePointer(state, path), deepCopy(original)) ? undefined : describeFailedAdd(path);
     }
     default:
       return `"${kind}" is no operation`;
   }
 }
 
-function isMissing(path: string): string {
+function describeMissing(path: string): string {
   return `there is no ${path === "" ? "path" : path}`;
 }
 
-function cannotBe(path: string): string {
+function describeFailedAdd(path: string): string {
   return `nothing can be added at ${path === "" ? "an empty path" : path}`;
 }
 
 /** Resolves a pointer. Undefined if the parent is missing, and for the root, which cannot be added, removed or copied. */
-function placeOf({ top }: PatchState, path: string): PointerTarget | undefined {
+function resolvePointer({ top }: PatchState, path: string): PointerTarget | undefined {
   const [, ...steps] = path.split("/").map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
   const last = steps.pop();
   let parent = top.get("");
@@ -114,46 +114,46 @@ function placeOf({ top }: PatchState, path: string): PointerTarget | undefined {
   return last !== undefined && isParent(parent) ? { parent, step: last } : undefined;
 }
 
-function placeOrWhole(work: PatchState, path: string): PointerTarget | undefined {
-  return path === "" ? { parent: work.top, step: "" } : placeOf(work, path);
+function resolvePointerOrRoot(state: PatchState, path: string): PointerTarget | undefined {
+  return path === "" ? { parent: state.top, step: "" } : resolvePointer(state, path);
 }
 
 /** Reads a pointer's target: null for a missing map key, undefined for a missing list item. */
-function read(place: PointerTarget | undefined): Draft | undefined {
-  if (place === undefined) return undefined;
-  const { parent, step } = place;
-  return isList(parent) ? parent[indexOf(step, parent.length)] : (parent.get(step) ?? null);
+function read(target: PointerTarget | undefined): Draft | undefined {
+  if (target === undefined) return undefined;
+  const { parent, step } = target;
+  return isList(parent) ? parent[parseIndex(step, parent.length)] : (parent.get(step) ?? null);
 }
 
 /** Returns whether it succeeded, as do `remove` and `replace`. */
-function insert(place: PointerTarget | undefined, value: Draft): boolean {
-  if (place === undefined) return false;
-  const { parent, step } = place;
+function insert(target: PointerTarget | undefined, value: Draft): boolean {
+  if (target === undefined) return false;
+  const { parent, step } = target;
   if (!isList(parent)) parent.set(step, value);
   else {
-    const at = step === "-" ? parent.length : indexOf(step, parent.length + 1);
-    if (Number.isNaN(at)) return false;
-    parent.splice(at, 0, value);
+    const index = step === "-" ? parent.length : parseIndex(step, parent.length + 1);
+    if (Number.isNaN(index)) return false;
+    parent.splice(index, 0, value);
   }
   return true;
 }
 
-function remove(place: PointerTarget | undefined): boolean {
-  if (place === undefined || read(place) === undefined) return false;
-  const { parent, step } = place;
-  return isList(parent) ? parent.splice(indexOf(step, parent.length), 1).length > 0 : parent.delete(step);
+function remove(target: PointerTarget | undefined): boolean {
+  if (target === undefined || read(target) === undefined) return false;
+  const { parent, step } = target;
+  return isList(parent) ? parent.splice(parseIndex(step, parent.length), 1).length > 0 : parent.delete(step);
 }
 
-function replace(place: PointerTarget | undefined, value: Draft): boolean {
-  if (place === undefined || read(place) === undefined) return false;
-  const { parent, step } = place;
-  if (isList(parent)) parent[indexOf(step, parent.length)] = value;
+function replace(target: PointerTarget | undefined, value: Draft): boolean {
+  if (target === undefined || read(target) === undefined) return false;
+  const { parent, step } = target;
+  if (isList(parent)) parent[parseIndex(step, parent.length)] = value;
   else parent.set(step, value);
   return true;
 }
 
 /** Parses a list index, counting from the end if negative; NaN if it is invalid or out of range. */
-function indexOf(step: string, count: number): number {
+function parseIndex(step: string, count: number): number {
   const number = /^[-+]?\d+$/.test(step) ? Number(step) : Number.NaN;
   const index = number < 0 ? number + count : number;
   return index >= 0 && index < count ? index : Number.NaN;
@@ -163,37 +163,37 @@ function isParent(value: Draft | undefined): value is Parent {
   return isMap(value) || isList(value);
 }
 
-function copyOf(value: Value): Draft {
-  if (isList(value)) return value.map(copyOf);
-  return isMap(value) ? new Map([...value].map(([key, part]) => [key, copyOf(part)])) : value;
+function deepCopy(value: Value): Draft {
+  if (isList(value)) return value.map(deepCopy);
+  return isMap(value) ? new Map([...value].map(([key, part]) => [key, deepCopy(part)])) : value;
 }
 
 /** Move operations can nest an object beyond the parser's depth limit. */
 function isTooDeep(value: Value): boolean {
   let level: readonly Value[] = [value];
   for (let depth = 0; depth <= maxDepth; depth++) {
-    level = level.flatMap((one) => (isMap(one) ? [...one.values()] : isList(one) ? one : []));
+    level = level.flatMap((node) => (isMap(node) ? [...node.values()] : isList(node) ? node : []));
     if (level.length === 0) return false;
   }
   return true;
 }
 
 /** Go's error message if the patch cannot be decoded as a list of operations. */
-function shapeProblem(patch: Value): string | undefined {
-  const wrong = (value: Value, type: string): string => `${goKind(value)} into Go ${type}`;
-  if (!isList(patch)) return patch === null ? undefined : wrong(patch, "value of type []handlers.jsonPatchOp");
+function findShapeProblem(patch: Value): string | undefined {
+  const describeMismatch = (value: Value, type: string): string => `${getJsonTypeName(value)} into Go ${type}`;
+  if (!isList(patch)) return patch === null ? undefined : describeMismatch(patch, "value of type []handlers.jsonPatchOp");
   for (const operation of patch) {
     if (operation === null) continue;
-    if (!isMap(operation)) return wrong(operation, "value of type handlers.jsonPatchOp");
+    if (!isMap(operation)) return describeMismatch(operation, "value of type handlers.jsonPatchOp");
     for (const [name, value] of operation) {
       if (value === null || typeof value === "string" || !["op", "path", "from"].includes(name)) continue;
-      return wrong(value, `struct field jsonPatchOp.${name} of type string`);
+      return describeMismatch(value, `struct field jsonPatchOp.${name} of type string`);
     }
   }
   return undefined;
 }
 
-function goKind(value: Value): string {
+function getJsonTypeName(value: Value): string {
   if (isMap(value)) return "object";
   if (isList(value)) return "array";
   return typeof value === "boolean" ? "bool" : typeof value === "string" ? "string" : "number";

@@ -5,7 +5,7 @@ import { typeAtPath } from "../typed/atPath.ts";
 
 /** Whether a strategic merge patch merges the items of the list at this path, rather than replacing the list. */
 export function mergesInPatch(type: SchemaType, path: FieldPath): boolean {
-  const [around, list] = [typeAtPath(type, path.slice(0, -1)), path.at(-1)];
-  const declared = around && list?.kind === "field" ? resolve(around)?.map?.fields.get(list.name) : undefined;
+  const [parentType, list] = [typeAtPath(type, path.slice(0, -1)), path.at(-1)];
+  const declared = parentType && list?.kind === "field" ? resolve(parentType)?.map?.fields.get(list.name) : undefined;
   return declared?.patch?.strategy?.includes("merge") === true;
 }

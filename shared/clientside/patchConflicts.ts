@@ -5,7 +5,7 @@
 import { compareNames, equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { StructField, TypeRef } from "../schema/model.ts";
-import { dropRepeated } from "./itemOrder.ts";
+import { dedupeInPlace } from "./itemOrder.ts";
 import {
   abortAsUnpredictable,
   directiveKey,
@@ -49,7 +49,7 @@ function compareField(walk: Walk, value: Value, other: Value, field: StructField
   if (value.length !== other.length) return conflict(walk);
   if (!maps) return compareScalars(walk, value, other);
   const type = itemType(walk, field);
-  return replaceItems(value, (item, at) => compareMaps(walk, item, other[at] as Value, type, ""));
+  return replaceItems(value, (item, index) => compareMaps(walk, item, other[index] as Value, type, ""));
 }
 
 function compareMaps(walk: Walk, value: Value, other: Value, type: TypeRef, strategy: string): Value {
@@ -58,16 +58,16 @@ function compareMaps(walk: Walk, value: Value, other: Value, type: TypeRef, stra
 }
 
 function compareMergedItems(walk: Walk, items: ValueList, others: ValueList, type: TypeRef, mergeKey: string): Value {
-  const textOf = (item: Value): string => {
+  const printKey = (item: Value): string => {
     const key = isMap(item) ? item.get(mergeKey) : undefined;
     if (key === undefined) return fail(walk, `cannot find merge key \`${mergeKey}\` in merging list element:${printGo(item)}`);
     return `${getGoTypeName(key)} ${printGo(key)}`;
   };
   // If items share a key, the last one wins.
-  const last = new Map(items.map((item) => [textOf(item), item]));
-  const other = new Map(others.map((item) => [textOf(item), item]));
+  const last = new Map(items.map((item) => [printKey(item), item]));
+  const other = new Map(others.map((item) => [printKey(item), item]));
   return replaceItems(items, (item) => {
-    const text = textOf(item);
+    const text = printKey(item);
     const counterpart = last.get(text) === item ? other.get(text) : undefined;
     return counterpart === undefined ? item : compareMaps(walk, item, counterpart, type, "");
   });
@@ -75,9 +75,9 @@ function compareMergedItems(walk: Walk, items: ValueList, others: ValueList, typ
 
 function compareScalars(walk: Walk, items: ValueList, others: ValueList): ValueList {
   const [sorted, other] = [sortScalars(items), sortScalars(others)];
-  for (let at = 0; at < sorted.length; at++) {
-    if (at >= other.length) abortAsUnpredictable(walk, "lists of which one repeats more than the other");
-    if (sorted.items[at] !== other.items[at]) conflict(walk);
+  for (let index = 0; index < sorted.length; index++) {
+    if (index >= other.length) abortAsUnpredictable(walk, "lists of which one repeats more than the other");
+    if (sorted.items[index] !== other.items[index]) conflict(walk);
   }
   return sorted.items;
 }
@@ -85,14 +85,14 @@ function compareScalars(walk: Walk, items: ValueList, others: ValueList): ValueL
 /** Deduplicates and sorts scalars by printed value. Items beyond `length` mirror the remains of Go's backing array. */
 function sortScalars(list: ValueList): { readonly items: ValueList; readonly length: number } {
   const items = [...list];
-  const length = dropRepeated(items);
+  const length = dedupeInPlace(items);
   const sorted = items.slice(0, length).sort((a, b) => compareNames(printGo(a), printGo(b)));
   return { items: [...sorted, ...items.slice(length)], length };
 }
 
-function replaceItems(items: ValueList, replace: (item: Value, at: number) => Value): ValueList {
+function replaceItems(items: ValueList, replace: (item: Value, index: number) => Value): ValueList {
   const replaced = items.map(replace);
-  return replaced.every((item, at) => item === items[at]) ? items : replaced;
+  return replaced.every((item, index) => item === items[index]) ? items : replaced;
 }
 
 function conflict(walk: Walk): never {

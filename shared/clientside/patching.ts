@@ -1,6 +1,6 @@
 /**
  * Helpers for creating and applying strategic merge patches: patch strategies, error messages and directive keys.
- * Invariant: nothing throws but `fail` and `giveUp`, which `answered` turns into a problem.
+ * Invariant: only `fail`, `abortAsUnpredictable` and `rethrowProblem` throw, and `catchFailure` turns that into a problem.
  * Counterpart in Go: strategicpatch meta.go, mergepatch errors.go.
  */
 import { compareNames } from "../fieldpath/compare.ts";
@@ -16,7 +16,7 @@ export type Patched = Answer<ValueMap>;
 export type Answer<T> = { readonly value: T } | { readonly problem: PatchProblem };
 
 export interface PatchProblem {
-  /** The field or item in which it was found. */
+  /** The field or item in which the problem was found. */
   readonly path: FieldPath;
   /** The error text of kubectl or the server. It may quote values, and with several problems they may report any one. */
   readonly message: string;
@@ -61,20 +61,20 @@ class Failure extends Error {
 
 /** Aborts with an error that kubectl or the server would report. */
 export function fail({ steps }: Walk, message: string): never {
-  throw new Failure({ path: pathOf(steps), message });
+  throw new Failure({ path: toFieldPath(steps), message });
 }
 
 /** Aborts because the result cannot be predicted. */
 export function abortAsUnpredictable({ steps }: Walk, message: string): never {
-  throw new Failure({ path: pathOf(steps), message, undecided: true });
+  throw new Failure({ path: toFieldPath(steps), message, undecided: true });
 }
 
 /** Rethrows the problem of a nested computation. */
-export function failAgain(problem: PatchProblem): never {
+export function rethrowProblem(problem: PatchProblem): never {
   throw new Failure(problem);
 }
 
-function pathOf(steps: Walk["steps"]): FieldPath {
+function toFieldPath(steps: Walk["steps"]): FieldPath {
   return steps.map((step) => (typeof step === "string" ? field(step) : keyElement([step])));
 }
 
@@ -110,8 +110,8 @@ export function itemType({ schema }: Walk, { type }: StructField): TypeRef {
 
 export function getPatchStrategy(walk: Walk, patch: PatchMeta | undefined): Strategy {
   const text = patch?.strategy ?? "";
-  const known = strategies.get(text);
-  if (known !== undefined) return known;
+  const predefined = strategies.get(text);
+  if (predefined !== undefined) return predefined;
   const names = text.split(",");
   if (names.length === 1) return { name: text, retainKeys: false };
   const other = names.findIndex((name) => name !== "retainKeys");
@@ -145,7 +145,7 @@ export function getGoTypeName(value: Value): string {
 export const mapType = "map[string]interface {}";
 export const listType = "[]interface {}";
 
-/** Go's `%v`, by which items are matched too. */
+/** Formats a value like Go's `%v`. List items are also matched by this text. */
 export function printGo(value: Value): string {
   if (typeof value === "string") return value;
   if (value === null) return "<nil>";
@@ -172,7 +172,7 @@ export function requireUniformItemType(walk: Walk, ...lists: readonly ValueList[
 }
 
 /** The list's merge key in an item. */
-export function mergeKeyOf(walk: Walk, item: Value, mergeKey: string): Value {
+export function requireMergeKey(walk: Walk, item: Value, mergeKey: string): Value {
   if (!isMap(item)) return fail(walk, `expected a ${mapType}, but received a ${getGoTypeName(item)}`);
   return (
     item.get(mergeKey) ?? (item.has(mergeKey) ? null : fail(walk, `map: ${printGo(item)} does not contain declared merge key: ${mergeKey}`))
@@ -186,9 +186,9 @@ export function isSameKey(walk: Walk, a: Value | undefined, b: Value | undefined
 }
 
 /** Looks up a key, emulating Go's linear search, which panics on incomparable keys. */
-export function findByKey<T>(walk: Walk, all: ReadonlyMap<Value, T>, key: Value): T | undefined {
-  if (isMap(key) || isList(key)) for (const other of all.keys()) isSameKey(walk, key, other);
-  return all.get(key);
+export function findByKey<T>(walk: Walk, entries: ReadonlyMap<Value, T>, key: Value): T | undefined {
+  if (isMap(key) || isList(key)) for (const other of entries.keys()) isSameKey(walk, key, other);
+  return entries.get(key);
 }
 
 /** Returns the key if Go can hash it, and aborts otherwise. */

@@ -7,7 +7,7 @@ import { compareNames, equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
 import { sortAsGo } from "./goSort.ts";
-import { dropRepeated, sortBy } from "./itemOrder.ts";
+import { dedupeInPlace, sortByOrder } from "./itemOrder.ts";
 import { requireNoConflicts } from "./patchConflicts.ts";
 import {
   catchFailure,
@@ -20,10 +20,10 @@ import {
   isSameKey,
   itemType,
   mapType,
-  mergeKeyOf,
   orderPrefix,
   type Patched,
   printGo,
+  requireMergeKey,
   requireUniformItemType,
   retainKeysKey,
   type Walk,
@@ -92,8 +92,8 @@ function diffMaps(walk: Diff, old: ValueMap, next: ValueMap, type: TypeRef, reta
 /** Adds the `$retainKeys` directive if anything changes. */
 function retainFields(patch: Map<string, Value>, old: ValueMap, next: ValueMap): void {
   const names = [...next].filter(([, value]) => value !== null).map(([key]) => key);
-  const goes = [...old].some(([key, value]) => value !== null && !next.has(key));
-  if (names.length > 0 && (patch.size > 0 || goes)) patch.set(retainKeysKey, names.sort(compareNames));
+  const removesField = [...old].some(([key, value]) => value !== null && !next.has(key));
+  if (names.length > 0 && (patch.size > 0 || removesField)) patch.set(retainKeysKey, names.sort(compareNames));
 }
 
 function diffField(
@@ -160,11 +160,11 @@ function diffScalars(walk: Diff, old: ValueList, next: ValueList): ListChanges {
     if (left === undefined && right !== undefined && walk.changes) added.push(right.item);
     if (right === undefined && left !== undefined && walk.deletions) deleted.push(left.item);
   });
-  deleted.length = dropRepeated(deleted);
+  deleted.length = dedupeInPlace(deleted);
   // Go compares the old list after sorting it, so an unsorted list counts as changed.
-  const differs = old.length !== next.length || before.some(({ item }, at) => item !== next[at]);
+  const differs = old.length !== next.length || before.some(({ item }, index) => item !== next[index]);
   const ordered = walk.order && ((walk.deletions && deleted.length > 0) || (walk.changes && differs));
-  return { changes: sortBy(walk, added, next, { maps: false, mergeKey: "" }), deleted, order: ordered ? next : [] };
+  return { changes: sortByOrder(walk, added, next, { maps: false, mergeKey: "" }), deleted, order: ordered ? next : [] };
 }
 
 function diffItems(
@@ -175,10 +175,10 @@ function diffItems(
   type: TypeRef,
   retainKeys: boolean,
 ): ListChanges {
-  const textOf = (item: ValueMap): string => printGo(mergeKeyOf(walk, item, mergeKey));
+  const printKey = (item: ValueMap): string => printGo(requireMergeKey(walk, item, mergeKey));
   const changed: Value[] = [];
   const deleted: Value[] = [];
-  matchByText(sortByText(old, textOf), sortByText(next, textOf), (left, right) => {
+  matchByText(sortByText(old, printKey), sortByText(next, printKey), (left, right) => {
     if (right === undefined) {
       if (left !== undefined && walk.deletions) deleted.push(deletion(mergeKey, left.item));
     } else if (left === undefined) {
@@ -191,8 +191,9 @@ function diffItems(
       if (patch.size > 0) changed.push(patch.set(mergeKey, key));
     }
   });
-  const changes = [...sortBy(walk, changed, next, { maps: true, mergeKey }), ...deleted];
-  const sameOrder = old.length === next.length && next.every((item, at) => isSameKey(walk, item.get(mergeKey), old[at]?.get(mergeKey)));
+  const changes = [...sortByOrder(walk, changed, next, { maps: true, mergeKey }), ...deleted];
+  const sameOrder =
+    old.length === next.length && next.every((item, index) => isSameKey(walk, item.get(mergeKey), old[index]?.get(mergeKey)));
   const ordered = walk.order && (changes.length > 0 || (walk.changes && !sameOrder));
   return { changes, deleted: [], order: ordered ? next.map((item) => new Map([[mergeKey, item.get(mergeKey) ?? null]])) : [] };
 }
@@ -228,16 +229,16 @@ function matchByText<T>(
 }
 
 /** Sorts items by their printed key. */
-function sortByText<T extends Value>(items: readonly T[], textOf: (item: T) => string): readonly Printed<T>[] {
-  const printed = items.map((item) => ({ item, text: textOf(item) }));
-  if (ascends(printed)) return printed;
+function sortByText<T extends Value>(items: readonly T[], printKey: (item: T) => string): readonly Printed<T>[] {
+  const printed = items.map((item) => ({ item, text: printKey(item) }));
+  if (isAscending(printed)) return printed;
   const sorted = [...printed].sort((a, b) => compareNames(a.text, b.text));
-  if (ascends(sorted)) return sorted;
+  if (isAscending(sorted)) return sorted;
   sortAsGo(printed, (a, b) => compareNames(a.text, b.text) <= 0);
   return printed;
 }
 
 /** Whether the printed keys are strictly ascending. */
-function ascends(items: readonly Printed<Value>[]): boolean {
-  return items.every(({ text }, at) => at === 0 || compareNames((items[at - 1] as Printed<Value>).text, text) < 0);
+function isAscending(items: readonly Printed<Value>[]): boolean {
+  return items.every(({ text }, index) => index === 0 || compareNames((items[index - 1] as Printed<Value>).text, text) < 0);
 }
