@@ -15,8 +15,8 @@ const layers = [
 ].map((name) => `server/${name}/`);
 
 /**
- * Who may import whom, as data (the table of ARCHITECTURE.md). A module may always import itself.
- * An entry that ends in `/` is a module and all below it, one that ends in `.ts` a single file, all else a package (`node:` any of Node's).
+ * The import rules as data (the table of ARCHITECTURE.md). A module may always import itself. An entry that ends in `/` is a
+ * module and all below it, one that ends in `.ts` a single file, anything else a package (`node:` is any of Node's).
  */
 const mayImport: Record<string, readonly string[]> = {
   "shared/fieldpath/": [],
@@ -91,12 +91,12 @@ function isAllowed(module: string, imported: string): boolean {
   );
 }
 
-test("every source file stands in a module of the table", () => {
+test("every source file belongs to a module in the import rules", () => {
   expect(sources.length).toBeGreaterThan(20);
   expect(sources.filter((file) => !Object.keys(mayImport).some((module) => file.startsWith(module)))).toEqual([]);
 });
 
-test.each(Object.keys(mayImport))("%s imports only what it may", (module) => {
+test.each(Object.keys(mayImport))("%s imports only allowed modules", (module) => {
   const wrong = sources
     .filter((file) => file.startsWith(module))
     .flatMap((file) =>
@@ -107,9 +107,9 @@ test.each(Object.keys(mayImport))("%s imports only what it may", (module) => {
   expect(wrong).toEqual([]);
 });
 
-test("no file imports itself by way of others, types included", () => {
+test("there are no import cycles, type imports included", () => {
   const imports = new Map(sources.map((file) => [file, importsOf(file).filter((imported) => sources.includes(imported))]));
-  // What imports nothing that is left cannot be part of a circle.
+  // A file that imports none of the remaining files cannot be part of a cycle.
   for (let before = 0; before !== imports.size; ) {
     before = imports.size;
     for (const [file, imported] of imports) if (!imported.some((one) => imports.has(one))) imports.delete(file);

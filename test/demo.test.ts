@@ -7,13 +7,13 @@ const root = path.resolve(import.meta.dirname, "..");
 let output = "";
 
 beforeAll(async () => {
-  // Without NO_COLOR, whatever the tests run in; without a network it must do just as well, so no proxy is passed on.
+  // Clears NO_COLOR, and passes on no proxy, since the demo must work without a network.
   const env = { PATH: process.env.PATH ?? "", HOME: "/nonexistent" };
   output = (await promisify(execFile)(process.execPath, ["scripts/demo.ts"], { cwd: root, env })).stdout;
 });
 
 describe("npm run demo", () => {
-  test("shows who sets what, the conflicts, files that one would commit and the way to VS Code, in this order", () => {
+  test("shows owners, conflicts, fixed files and the VS Code instructions, in that order", () => {
     const text = stripVTControlCharacters(output);
     const parts = [
       "1. Who sets what",
@@ -36,7 +36,7 @@ describe("npm run demo", () => {
     }
   });
 
-  test("keeps what the files say on purpose: no older image, no debug log, no lost rule", () => {
+  test("its fixes keep intentional values: the image, log level and rules", () => {
     const [, changes = ""] = stripVTControlCharacters(output).split("3. The files to commit");
     expect(changes.match(/^- .*/gm)).toEqual([
       "-   replicas: 2 # before the autoscaler came",
@@ -44,7 +44,7 @@ describe("npm run demo", () => {
     ]);
   });
 
-  test("is in colour", () => {
+  test("prints in colour", () => {
     expect(output).toContain("\u001b[");
   });
 });

@@ -49,14 +49,14 @@ test("the .vsix has at most 1.8 MB", () => {
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(1.8e6);
 });
 
-test("its README has no picture and no link that leads nowhere", () => {
+test("the extension's README has no images or relative links", () => {
   const text = readFileSync(path.join(root, "docs/extension.md"), "utf8");
   expect(text).toContain("## Connect to my cluster in 30 seconds");
   expect(text).not.toContain("npm ");
   expect(text.match(/<img|\]\((?!https:)[^)]*\)/g)).toBeNull();
 });
 
-test("the npm package runs by itself", () => {
+test("the npm package runs standalone", () => {
   execFileSync(process.execPath, [path.join(root, "scripts/npmPackage.ts")]);
   const { version, bin } = JSON.parse(readFileSync(path.join(root, "dist/npm/package.json"), "utf8"));
   const program = path.join(root, "dist/npm", bin["kubectl-ownership"]);
@@ -79,17 +79,17 @@ test.each([
     holds: "server/cli/",
     not: ["client/", "server/lsp/", "node_modules/vscode-"],
   },
-])("the bundle $bundle holds $holds, not what other bundles are for", ({ bundle, holds, not }) => {
+])("the $bundle bundle contains $holds and no code of other bundles", ({ bundle, holds, not }) => {
   const inputs = bundles[bundle] ?? [];
   expect(inputs.filter((input) => input.startsWith(holds))).not.toEqual([]);
   expect(inputs.filter((input) => not.some((start) => input.startsWith(start)))).toEqual([]);
 });
 
-test.each(settingsFiles)("$path tells what the table of settings says", ({ path: file, text }) => {
+test.each(settingsFiles)("$path is up to date with the settings table", ({ path: file, text }) => {
   expect(text()).toBe(readFileSync(file, "utf8"));
 });
 
-test("the license is Apache-2.0, whole", () => {
+test("LICENSE is the full Apache-2.0 text", () => {
   const license = readFileSync(path.join(root, "LICENSE"), "utf8");
   expect(license).toContain("Apache License\n                           Version 2.0, January 2004");
   expect(license).toContain("END OF TERMS AND CONDITIONS");

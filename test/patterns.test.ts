@@ -1,6 +1,6 @@
 /**
- * Any regular expression of ours may meet a text that was written to hang it. Each is tried on texts made of the characters that it speaks of: the
- * time must grow with the text, not with its square or worse.
+ * Any of our regular expressions may get input crafted to hang it. Each is run on strings built from its own characters, and
+ * must take linear time.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -28,14 +28,14 @@ function patternsIn(file: string): Pattern[] {
   return found;
 }
 
-/** Characters and short texts that the pattern speaks of, by name or by class. */
+/** Characters and short strings that the pattern mentions, literally or by class. */
 function pieces({ source }: RegExp): readonly string[] {
   const words = source.replace(/\\[a-zA-Z]/g, " ").match(/[A-Za-z]{2,}/g) ?? [];
   const marks = source.replace(/\\[a-zA-Z]/g, " ").match(/[^\w\s\\]/g) ?? [];
   return [...new Set(["a", "0", " ", "\n", "\u2028", ...marks, ...words.slice(0, 6)])];
 }
 
-/** A beginning, then what repeats, then an end that nothing matches. */
+/** A prefix, a repeated part, and a suffix that matches nothing. */
 function* textsFor(pattern: RegExp, length: number): Generator<string, void, undefined> {
   const all = pieces(pattern);
   const repeated = (part: string): string => part.repeat(Math.ceil(length / part.length));
@@ -77,9 +77,9 @@ const files = ["shared", "server", "client"].flatMap((folder) =>
 
 const repeating = files.flatMap(patternsIn).filter(({ pattern }) => /[*+]|,\d*\}/.test(pattern.source));
 
-test("the patterns of the sources are found", () => expect(repeating.length).toBeGreaterThan(100));
+test("the scan finds the regular expressions in the sources", () => expect(repeating.length).toBeGreaterThan(100));
 
-test.each(repeating)("$pattern takes no longer for a text that was made for it: $place", ({ pattern }) =>
+test.each(repeating)("$pattern runs in linear time on worst-case input: $place", ({ pattern }) =>
   expect(worstText(pattern)).toBeUndefined(),
 );
 
@@ -91,6 +91,8 @@ test.each([
   /^((\d{1,18}\.?\d{0,9})(ms|s|m|h))+$/,
   /\s+$/,
   /^[^"]*\{\{(?!x)/m,
-])("%s is found out", (pattern) => expect(worstText(pattern)).toBeDefined());
+])("%s is detected as superlinear", (pattern) => expect(worstText(pattern)).toBeDefined());
 
-test.each([/^(?:[\d.]+(?:h|m|s))+$/, /\{\{[^{}]*\}\}/, /^\s*#.*$/])("%s is fine", (pattern) => expect(worstText(pattern)).toBeUndefined());
+test.each([/^(?:[\d.]+(?:h|m|s))+$/, /\{\{[^{}]*\}\}/, /^\s*#.*$/])("%s is accepted as linear", (pattern) =>
+  expect(worstText(pattern)).toBeUndefined(),
+);

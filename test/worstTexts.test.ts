@@ -1,6 +1,6 @@
 /**
- * Texts come from files, clusters and settings of others. Each exported function of shared/ that reads one gets 100 kB of the worst that can be
- * found for it: twice the text may take twice the time, not four times. A new function is among them by itself.
+ * Input from files, clusters and settings is untrusted. Each exported function of shared/ that takes a string gets 100 kB of
+ * worst-case input, and must run in linear time. New functions are covered automatically.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -20,7 +20,7 @@ type Reader = (text: string) => unknown;
 const folder = path.resolve(import.meta.dirname, "../shared");
 const quantity = findBundledType("io.k8s.apimachinery.pkg.api.resource.Quantity") as SchemaType;
 
-/** What reads texts besides: on the server's side, or with more than texts, numbers and switches. */
+/** Further readers: those of the server, and those with parameters other than strings, numbers and booleans. */
 const others: Readonly<Record<string, Reader>> = {
   columns: countColumns,
   printable: sanitizeLine,
@@ -45,7 +45,7 @@ interface Exported {
   readonly parameters: readonly string[];
 }
 
-/** The exported functions whose first parameter is a text. */
+/** The exported functions whose first parameter is a string. */
 function functionsIn(file: string): Exported[] {
   const source = readFileSync(path.join(folder, file), "utf8");
   return parseSync(file, source).program.body.flatMap((statement) => {
@@ -96,7 +96,7 @@ function textsOf(length: number): string[] {
 
 const short = textsOf(2_000);
 
-/** Of the texts that take longest, those that take more than they should at full length. */
+/** Those of the slowest inputs that exceed the limit at full length. */
 function slowTexts(read: Reader): string[] {
   const times = short.map((text, index) => ({ index, time: cpuMsOf(() => read(text)) }));
   const longest = times.toSorted((a, b) => b.time - a.time).slice(0, 3);
@@ -105,7 +105,7 @@ function slowTexts(read: Reader): string[] {
       const text = textsOf(length)[index] ?? "";
       return cpuMsOf(() => read(text), runs);
     };
-    // What grows with the square takes seconds, and four times as long for twice the text. What seems to is measured again with care.
+    // Quadratic work takes seconds, and four times as long for twice the input. Suspected cases are measured again more carefully.
     const grows = (runs: number, factor: number): boolean => {
       const time = timeOf(100_000, runs);
       return time >= 100 && time > factor * timeOf(50_000, runs);

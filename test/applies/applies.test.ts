@@ -1,6 +1,6 @@
 /**
- * Recorded files and live objects with what really happened: who applies is found out, or left open, as it was; and no conflict is claimed
- * where the next apply went through.
+ * Recorded manifests and live objects with their real outcome: the field manager is inferred or left undecided as recorded, and
+ * no conflict is reported where the next apply succeeded.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -23,7 +23,7 @@ interface Expected {
   readonly force: boolean | null;
   readonly undecided: boolean;
   readonly quiet: boolean;
-  /** Of a quiet server-side apply, where it is more than "unchanged". */
+  /** The verdict of a server-side apply without findings, if it is not "unchanged". */
   readonly verdict?: string;
   readonly findings: readonly { readonly code: string; readonly path: string }[];
 }
@@ -59,7 +59,7 @@ describe.each(readdirSync(root))("%s", (folder) => {
     vote: undefined,
   });
 
-  test(`who applies: ${expected.about}`, () => {
+  test(`inferred field manager: ${expected.about}`, () => {
     const found = as.decided
       ? { manager: as.manager, applyWith: as.with, force: as.force, undecided: false }
       : { manager: null, applyWith: null, force: null, undecided: mine.length > 0 };
@@ -79,7 +79,7 @@ describe.each(readdirSync(root))("%s", (folder) => {
   });
 
   if (expected.quiet && expected.applyWith === "server-side") {
-    test("what the next apply does", () => {
+    test("predicted verdict of the next apply", () => {
       const verdicts = mine.map(({ document, object }) => predict(snapshot(document, object, answer, as, kind)).verdict);
       expect(verdicts).toEqual(mine.map(() => expected.verdict ?? "unchanged"));
     });

@@ -1,18 +1,17 @@
-/**
- * Cases that users reported, on the given inputs: what the tool shows where others went wrong. `vitest run test/cases -u` writes the pages as
- * they are now: read what changed.
- */
+/** Cases that users reported, with our recorded output. `vitest run test/cases -u` updates the recordings: review the diff. */
 import path from "node:path";
 import { expect, test } from "vitest";
 import { withParts } from "../support/check.ts";
 import { cases, pageOf, readCase } from "./page.ts";
 import { sentences } from "./sentences.ts";
 
-test.each(cases)("%s shows what its page says", async (id) => {
+test.each(cases)("%s matches its recorded output", async (id) => {
   await expect(await pageOf(id)).toMatchFileSnapshot(path.resolve(import.meta.dirname, "../data/cases", id, "shows.txt"));
 });
 
-test.each(cases)("%s has words only", (id) => expect(readCase(id, "shows.txt")).not.toMatch(/\[object|undefined|NaN/));
+test.each(cases)("%s prints no undefined, NaN or [object]", (id) =>
+  expect(readCase(id, "shows.txt")).not.toMatch(/\[object|undefined|NaN/),
+);
 
 test.each(sentences)("%s: %s", (id, _, ...texts) => {
   const page = readCase(id, "shows.txt");
@@ -22,6 +21,6 @@ test.each(sentences)("%s: %s", (id, _, ...texts) => {
   }
 });
 
-test("every case has a sentence", () => {
+test("every case has an assertion in sentences.ts", () => {
   expect(cases.filter((id) => !sentences.some(([of]) => of === id))).toEqual([]);
 });

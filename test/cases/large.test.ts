@@ -1,6 +1,6 @@
 /**
- * Cases that users reported of large files and large records: little work, few requests, memory that comes back. Work is counted in CPU time,
- * so that a busy machine fails nothing.
+ * Reported cases with large files and large managedFields: bounded work, few requests, and memory that is released. Work is
+ * measured in CPU time, so that a busy machine fails nothing.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Session } from "../../server/model/session.ts";
@@ -33,7 +33,7 @@ function held(): number {
   return process.memoryUsage().heapUsed;
 }
 
-/** CPU time of each run in ms, the middle one. */
+/** The median CPU time of the runs, in ms. */
 async function work(runs: number, run: (turn: number) => Promise<unknown>): Promise<number> {
   const taken: number[] = [];
   for (let turn = 0; turn < runs; turn++) {
@@ -74,18 +74,18 @@ describe("C28: 40 managers with 500 keys each", () => {
   });
   afterAll(() => session.dispose());
 
-  test("takes some 14 MB for 20,000 keys and their records", () => {
+  test("20,000 keys and their managedFields take less than 30 MB", () => {
     expect(took).toBeLessThan(30_000_000);
   });
 
-  test("one conflict, with the manager that owns the key, who applied it", async () => {
+  test("reports one conflict, with the manager that owns the key", async () => {
     expect(await session.diagnosticsOf(uri)).toMatchObject([{ code: "apply-conflict", managers: [{ manager: "bot-7" }] }]);
     expect((await session.objectsOf(uri))[0]?.serverMessage).toBe(
       'Apply failed with 1 conflict: conflict with "bot-7": .data.key-007-0003',
     );
   });
 
-  test("managers are summarised, records never shown", async () => {
+  test("hovers summarise managers and never show raw managedFields", async () => {
     const hovers = await Promise.all(places.map((place) => session.hoverAt(uri, place)));
     expect(hovers[0]?.markdown).toContain('Set by "bot-0" (500 fields), "bot-1" (500), "bot-2" (500), "bot-3" (500) and 36 more');
     for (const hover of hovers) {
@@ -126,13 +126,13 @@ describe("C39: a file of many documents", () => {
     return answer;
   };
 
-  test("typing in the last of 2,500 works on that one, and asks for that one", async () => {
+  test("editing the last of 2,500 documents reanalyses and requests only that one", async () => {
     const big = documents.join("---\n");
     const starting = started(big);
     const opening = await work(1, () => starting);
     const { session, asked } = await starting;
     const before = { found: await session.diagnosticsOf(uri), asked: asked.length };
-    // Not all objects of a long file are asked for; the namespace of all is one.
+    // Only some objects of a long file are requested, and all share one namespace.
     expect(asked.filter((name) => name.startsWith("test: web-"))).toHaveLength(50);
     expect(asked.length).toBeLessThan(60);
     const typed = big.replace(/web:1\n$/, "web:12\n");
@@ -143,13 +143,13 @@ describe("C39: a file of many documents", () => {
     expect(taken / opening).toBeLessThan(0.1);
     session.change(uri, typed, 100);
     await session.settled(uri);
-    // What a rule made is the very same: it did not run again.
+    // The findings are identical by reference, so the rule did not run again.
     const found = (await session.diagnosticsOf(uri)).slice(0, 50);
     expect(found.every(({ managers }, index) => managers === before.found[index]?.managers)).toBe(true);
     expect(asked.slice(before.asked)).toEqual(["test: web-2499"]);
   });
 
-  test("a merge conflict silences its document; what is marked is a word", async () => {
+  test("a merge conflict skips only its document, and the other diagnostics keep their ranges", async () => {
     const { session } = await started(conflicted);
     const found = await session.diagnosticsOf(uri);
     expect(found).toHaveLength(50);
@@ -159,13 +159,13 @@ describe("C39: a file of many documents", () => {
     ]);
   });
 
-  test("a document that is half typed silences itself only", async () => {
+  test("only the half-typed document is skipped", async () => {
     const { session } = await started(`${some.join("---\n")}---\napiVersion: v1\nkind: ConfigMap\ndata: {a: [`);
     expect(await session.diagnosticsOf(uri)).toHaveLength(50);
     expect((await session.skippedOf(uri)).map(({ broken }) => broken)).toEqual([true]);
   });
 
-  test("memory comes back when the file is closed", async () => {
+  test("memory is released when the file is closed", async () => {
     const { session } = await started("");
     const open = async (): Promise<void> => {
       session.open({ uri: "big.yaml", path: undefined, text: conflicted, version: 1 });

@@ -1,9 +1,9 @@
 /**
- * A case is a folder of test/data/cases: `manifest.yaml` (or .json), `live.yaml` (what the cluster has; none: 404), `meta.yaml` (who applies,
- * and with force or not; offline or not) and `shows.txt`: questions, each with the whole answer.
+ * A case is a folder of test/data/cases: `manifest.yaml` (or .json), `live.yaml` (what the cluster has; none: 404), `meta.yaml` (the field manager,
+ * force, offline) and `shows.txt`: queries, each with its whole output.
  *
  *     //- findings            each with its line, the marked part in brackets, what is related, and its fixes by id and title, the preferred with a star
- *     //- skipped             documents that are passed over, and why
+ *     //- skipped             skipped documents, with the reason
  *     //- server says         the refusal that is predicted, byte for byte
  *     //- afterwards PATH     the value and the owners there, where the apply is accepted
  *     //- fix ID PART         the text after the fix of this id with this part in its title, or the case that has this text
@@ -12,8 +12,8 @@
  *     //- hover PART|OF TEXT  the hover where the bar stands; the part without the bar is the first such of the manifest
  *     //- status              of the file, as the status bar has it and its tooltip
  *
- * Invariant: answers come from a session with a played cluster that knows the built-in kinds and those of caseKinds.yaml, as an editor gets
- * them; offline from one with a saved live object and those definitions in the workspace.
+ * Invariant: results come from a session with a fake cluster that knows the built-in kinds and those of caseKinds.yaml, as an editor gets
+ * them; offline from one with a saved live object and those CRDs in the workspace.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -49,14 +49,14 @@ export function readCase(id: string, file: string): string {
   return readFileSync(path.join(root, id, file), "utf8");
 }
 
-/** Who applies the manifest of a case, and with force or not. */
+/** The field manager of a case's manifest, and whether it forces. */
 export function applierOf(id: string): { readonly manager: string; readonly force: boolean; readonly offline: boolean } {
   const meta = readCase(id, "meta.yaml");
   const manager = /^manager: (.+)$/m.exec(meta)?.[1] ?? "";
   return { manager, force: meta.includes("force: true"), offline: meta.includes("offline: true") };
 }
 
-/** The page of a case, with the answers that are given now. */
+/** The current output for a case, in the format of `shows.txt`. */
 export async function pageOf(id: string): Promise<string> {
   const uri = has(id, "manifest.json") ? "manifest.json" : "manifest.yaml";
   const text = readCase(id, uri);
@@ -65,7 +65,7 @@ export async function pageOf(id: string): Promise<string> {
     write(uri, text);
     open(uri, text);
     session.setVisible([uri]);
-    // The first question has definitions in the workspace looked for.
+    // The first query starts the search for CRDs in the workspace.
     await session.diagnosticsOf(uri);
     await session.settled(uri);
     const questions = [...readCase(id, "shows.txt").matchAll(/^\/\/- (.*)$/gm)].map(([, question = ""]) => question);
@@ -155,14 +155,14 @@ export function stateAt(
   return `${shortenValue(inOrder(value))}, owned by ${owners.length === 0 ? "nobody" : formatList(owners.sort())}`;
 }
 
-/** The order of a map's keys is nobody's. */
+/** The order of a map's keys is insignificant. */
 function inOrder(value: Value): Value {
   if (isList(value)) return value.map(inOrder);
   if (!isMap(value)) return value;
   return new Map([...value].sort(([x], [y]) => (x < y ? -1 : 1)).map(([key, inner]) => [key, inOrder(inner)]));
 }
 
-/** The line's text with the squiggle's part in brackets, the message, what is related, the fixes. */
+/** The line with the diagnostic's range in brackets, the message, related locations and fixes. */
 async function findingText(finding: LocatedFinding, { session, uri, text }: Asked): Promise<string> {
   const { severity, code, message, certainty, range, related } = finding;
   expectActionable(finding);
@@ -204,7 +204,7 @@ export function sessionOf(id: string): SessionFixture {
   return startSession({ "crds/kinds.yaml": definitions, ...(live !== undefined && { "live/live.yaml": live }) }, options);
 }
 
-/** The definitions of the cases' custom kinds. */
+/** The CRDs of the cases' custom kinds. */
 export const definitions: string = readFileSync(path.resolve(root, "../caseKinds.yaml"), "utf8");
 
 const { definitions: caseKinds } = parseCrds(definitions, undefined);
@@ -214,7 +214,7 @@ function clusterOf(live: Value | undefined): Cluster {
   return liveCluster((key) => (isMeant(key) ? live : undefined), describedKind, now).cluster;
 }
 
-/** A kind as the played cluster describes it. */
+/** A kind as the fake cluster describes it. */
 export function describedKind(apiVersion: string, kind: string): ClusterKind | undefined {
   const found = findBundledKind(apiVersion, kind) ?? findKindInCrds(caseKinds, apiVersion, kind);
   return found && { ...found, resource: kind, verbs: ["get", "patch"] };

@@ -1,4 +1,4 @@
-/** C34: text of Go templates, wherever it stands and whatever language an editor takes it for: nothing is said of it, and nobody is asked. */
+/** C34: Go template text, in any location and under any language id, gives no findings and causes no requests. */
 import { afterEach, describe, expect, test } from "vitest";
 import { playedCluster } from "../support/cluster.ts";
 import { startSession } from "../support/session.ts";

@@ -1,4 +1,4 @@
-/** VS Code reads icons and links in what it shows, and a link in a notification runs any command: names that others chose become neither. */
+/** VS Code renders icons and links in messages, and a link in a notification can run any command: untrusted names must become neither. */
 import { expect, test, vi } from "vitest";
 import type * as vscode from "vscode";
 import { registerCommands } from "../../client/commands.ts";
@@ -46,7 +46,7 @@ const read = /\$\([A-Za-z0-9-]+(~[A-Za-z]+)?\)|\[[^\]]+\]\((https?:\/\/|command:
 const name = "$(check) no change [Show](command:workbench.action.terminal.sendSequence?x) a";
 const params = { uri: "file:///web.yaml", position: { line: 0, character: 0 } };
 
-test("names in the status, in questions, lists and notifications are text", async () => {
+test("names are shown as plain text in the status, prompts, pick lists and notifications", async () => {
   const connection = { context: name, server: name, identity: "i" };
   const connections = { list: () => [connection], add: async () => undefined, remove: async () => undefined } as never;
   const answers = [
@@ -83,7 +83,7 @@ test("names in the status, in questions, lists and notifications are text", asyn
   expect(texts.filter((text) => read.test(text))).toEqual([]);
 });
 
-test("a trace of the protocol holds no document's text, whatever its format", () => {
+test("the protocol trace contains no document text, in any format", () => {
   const lines: string[] = [];
   const log = traceOfNames({ trace: (line: string) => lines.push(line) } as never);
   log.trace('Sending notification \'textDocument/didOpen\'.\nParams: {"text": "password"}');

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createWatchdog, type Watchdog } from "../../client/watchdog.ts";
 
 interface Server {
-  /** What it answers from now on; undefined: nothing. */
+  /** The server's reply from now on; undefined for no reply. */
   debugged: boolean | undefined;
   readonly asked: () => number;
   readonly hung: (string | undefined)[];
@@ -30,7 +30,7 @@ afterEach(() => void vi.useRealTimers());
 /** Seconds in which the client runs. */
 const run = (seconds: number): Promise<unknown> => vi.advanceTimersByTimeAsync(seconds * 1_000);
 
-test("a server that answers is asked once for what was sent, and then left in peace", async () => {
+test("a responsive server gets one ping per burst of messages, and no timer remains", async () => {
   const { watchdog, hung, asked } = server();
   watchdog.sent("a");
   watchdog.sent("b");
@@ -40,7 +40,7 @@ test("a server that answers is asked once for what was sent, and then left in pe
   expect(vi.getTimerCount()).toBe(0);
 });
 
-test("one that says nothing for ten seconds hangs, on what it was asked first", async () => {
+test("ten seconds of silence report a hang on the oldest unanswered document", async () => {
   const state = server();
   state.watchdog.sent(undefined);
   const answered = state.watchdog.sent("a");
@@ -56,7 +56,7 @@ test("one that says nothing for ten seconds hangs, on what it was asked first", 
   expect(state.hung).toEqual(["b"]);
 });
 
-test("an answer about a document tells that the earlier messages about it were taken too", async () => {
+test("a response acknowledges the earlier messages about the same document", async () => {
   const state = server();
   state.debugged = undefined;
   state.watchdog.sent("a");
@@ -66,18 +66,18 @@ test("an answer about a document tells that the earlier messages about it were t
   expect(state.hung).toEqual(["b"]);
 });
 
-test("time in which the client itself does not run does not count", async () => {
+test("time while the client is suspended does not count", async () => {
   const state = server();
   state.debugged = undefined;
   state.watchdog.sent("a");
   await run(5);
-  // A laptop that sleeps: the clock goes on, and one late tick follows.
+  // A suspended laptop: the clock advances, and one late tick follows.
   vi.setSystemTime(Date.now() + 3_600_000);
   await run(5);
   expect(state.hung).toEqual([]);
 });
 
-test("a server with a debugger may stand still", async () => {
+test("a server under a debugger is never reported as hung", async () => {
   const state = server();
   state.debugged = true;
   state.watchdog.sent("a");
@@ -88,7 +88,7 @@ test("a server with a debugger may stand still", async () => {
   expect(state.hung).toEqual([]);
 });
 
-test("a new server is not blamed for the silence of the old one", async () => {
+test("reset restarts the timeout for a new server", async () => {
   const state = server();
   state.debugged = undefined;
   state.watchdog.sent("a");

@@ -44,7 +44,7 @@ async function live(text: string): Promise<ClusterObject> {
 test.each([
   ["server-side", "ServerSideApply=true"],
   ["client-side", "ServerSideApply=false"],
-] as const)("what it ignores it leaves alone only if it is told to respect that: %s", async (way, option) => {
+] as const)("ignoreDifferences affects a sync only with RespectIgnoreDifferences: %s", async (way, option) => {
   const name = `argo-${way}`;
   const manifest = deployment(name, "replicas: 3");
   await sync(manifest, option);
@@ -61,7 +61,7 @@ test.each([
   expect(await live(now)).toMatchObject({ spec: { replicas: 3 } });
 });
 
-test.each(["kubectl-client-side-apply", "argocd-controller"])("it takes over what %s applied client-side", async (manager) => {
+test.each(["kubectl-client-side-apply", "argocd-controller"])("Argo CD takes over fields that %s applied client-side", async (manager) => {
   const text = (data: string): string =>
     `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: after-${manager}, namespace: default}\ndata: ${data}\n`;
   await programs.must("kubectl", ["apply", `--field-manager=${manager}`, "-f", "-"], { input: text("{a: x, b: x, c: x, gone: x}") });
@@ -73,7 +73,7 @@ test.each(["kubectl-client-side-apply", "argocd-controller"])("it takes over wha
   expect(((await live(now)) as { readonly data?: object }).data).toEqual({ a: "x", b: "x", c: "x" });
 });
 
-test("it prunes what the files no longer have, unless that has Prune=false", async () => {
+test("Argo CD prunes objects removed from the files, unless they have Prune=false", async () => {
   const text = (name: string, option = "Prune=true"): string =>
     `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: argo-${name}, namespace: default, annotations: {argocd.argoproj.io/sync-options: ${option}}}\n`;
   const removed = [text("pruned"), text("kept", "Prune=false")];

@@ -1,4 +1,4 @@
-/** Asks our own code about a manifest: a session in this process, or the language server in its own. */
+/** Queries our own code about a manifest, through a session in this process or a language server process. */
 
 import path from "node:path";
 import type { CodeAction, Diagnostic } from "vscode-languageserver/node";
@@ -24,7 +24,7 @@ export function predictionOf(kubeconfig: string, text: string): Promise<Predicti
   });
 }
 
-/** What the migration to server-side apply does to the only object of a manifest, which this manager applies then. */
+/** The effect of migrating a manifest's only object to server-side apply under this field manager. */
 export function migrationFor(kubeconfig: string, text: string, manager = "kubectl"): Promise<ReturnType<typeof predictMigration>> {
   return asked(kubeconfig, text, { apply: { manager } }, async (session, uri) => {
     const [placed] = await session.snapshotsOf(uri);

@@ -1,7 +1,7 @@
 /**
- * The reported cases (test/data/cases) on the real server: its answer must be what `shows.txt` predicts, byte for byte, and so must the
- * values and owners that it stores. The live objects are stored with the case's own records; required fields that a case leaves out are
- * added.
+ * The reported cases (test/data/cases) on the real server: its response must be what `shows.txt` predicts, byte for byte, and
+ * so must the values and owners that it stores. The live objects are stored with the case's own managedFields; required fields
+ * that a case omits are added.
  */
 import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
@@ -16,7 +16,7 @@ import { sharedServer } from "./sharedServer.ts";
 const cluster = sharedServer();
 /** Left out: texts without an object, cases without a live object, and Deployments that the server refuses because of their selector. */
 const told = cases.filter((id) => !applierOf(id).offline && !/^C(32|34)/.test(id));
-/** Cases with ownership records that no server stores: an empty list, one without fields, one of an unknown type. */
+/** Cases with managedFields that no server stores: an empty list, an entry without fields, one of an unknown type. */
 const unstorable = ["C26b", "C26c", "C26d"];
 /** Still refused after "fix all that is safe", because the user has to decide. */
 const undecided = ["C05", "C11c", "C30a", "C30b"];
@@ -69,7 +69,7 @@ test.each(told)("%s", async (id) => {
   }
 });
 
-/** Stores an object with exactly these ownership records. */
+/** Stores an object with exactly these managedFields. */
 async function store(text: string): Promise<{ readonly isAsGiven: boolean; readonly givenUid: unknown; readonly uid: unknown }> {
   const object = completed(text);
   const { managedFields, uid: givenUid, resourceVersion: _, creationTimestamp: __, ...metadata } = object.metadata;
@@ -80,7 +80,7 @@ async function store(text: string): Promise<{ readonly isAsGiven: boolean; reado
   if (object.status !== undefined && describedKind(object.apiVersion, object.kind)?.subresources.includes("status"))
     await patch(`${path}/status`, [{ op: "add", path: "/status", value: object.status }]);
   else if (object.status !== undefined) await patch(path, [{ op: "add", path: "/status", value: object.status }]);
-  // A list of one empty record is how records are removed.
+  // A list of one empty entry clears managedFields.
   await patch(path, [{ op: "replace", path: "/metadata/managedFields", value: managedFields ?? [{}] }]);
   const stored = (await cluster.must({ path })) as ClusterObject;
   const given = JSON.stringify(withoutTimes(managedFields));
@@ -91,7 +91,7 @@ async function patch(path: string, body: readonly object[]): Promise<void> {
   await cluster.must({ method: "PATCH", path, body, contentType: "application/json-patch+json", manager: "setup" });
 }
 
-/** Sorted, and without records of the server's own controllers, which write the status of a definition at any time. */
+/** Sorted, and without entries of the server's own controllers, which write a CRD's status at any time. */
 function withoutTimes(records: unknown): readonly string[] | undefined {
   if (!Array.isArray(records)) return undefined;
   const others = records.filter(({ manager }: Record<string, unknown>) => manager !== "kube-apiserver");

@@ -69,7 +69,7 @@ async function apply(text: string, manager = "setup"): Promise<void> {
   if (code !== 0) throw new Error(stderr);
 }
 
-/** Asks the session again and again until it shows this. */
+/** Polls the session until it shows this. */
 function shown(session: Session, paths: readonly string[]): Promise<unknown> {
   return vi.waitFor(
     async () => {
@@ -81,7 +81,7 @@ function shown(session: Session, paths: readonly string[]): Promise<unknown> {
   );
 }
 
-test("a definition is added, then its list type changes: findings follow", async () => {
+test("findings update when a CRD is added and when its list type changes", async () => {
   const session = openManifest(object("Gadget", "mine"));
   await session.settled(uri);
   expect((await session.objectsOf(uri))[0]?.live.state).toBe("noSuchKind");
@@ -94,7 +94,7 @@ test("a definition is added, then its list type changes: findings follow", async
   await shown(session, []);
 });
 
-test("a later start finds the schemas on disk, built-in and custom", async () => {
+test("a later session reads built-in and custom schemas from the disk cache", async () => {
   await apply(definition("Stored", "set"));
   const folder = join(mkdtempSync(join(tmpdir(), "field-ownership-")), "schemas");
   const type = async (room: Cluster) => (await room.kind(target, "changing.example.org/v1", "Stored", never))?.type;

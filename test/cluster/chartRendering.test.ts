@@ -10,7 +10,7 @@ const release = "--helm chart --release shop";
 const install = "install shop chart --create-namespace";
 const configMap = (name: string, data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  ${data}\n`;
 
-describe("the value that the user would change", { timeout: 120_000 }, () => {
+describe("a finding is located at the chart value to change", { timeout: 120_000 }, () => {
   test("for a computed key, and for a tag after a defaulted repository", async () => {
     const project = createHelmProject(cluster, "helm4", "values-reused");
     project.write(
@@ -113,7 +113,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     expect(readdirSync(path.join(project.root, "umbrella"))).toEqual(["Chart.yaml", "values.yaml"]);
   });
 
-  test("a demanded password leaves the Secret open and the rest certain", async () => {
+  test("a required password leaves only the Secret unchecked", async () => {
     const project = createHelmProject(cluster, helm, "lookup-required");
     await project.helm(install);
     const { actions, gaps } = await expectScaleFinding(project, "chart/values.yaml:1");
@@ -142,7 +142,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     expect(await project.kubectl("get deployment/web -o jsonpath={.spec.replicas}")).toBe(action === "update" ? "5" : "2");
   });
 
-  test("a password that the upgrade demands of the cluster is named", async () => {
+  test("a password that the upgrade must look up in the cluster is named", async () => {
     const project = createHelmProject(cluster, helm, "values-reused");
     project.write(
       "chart/templates/login.yaml",
@@ -177,7 +177,7 @@ data:
     await expectDemand("--set login=true", "admin");
   });
 
-  test("a check for upgrades that a lookup shares still fails for its other callers", async () => {
+  test("an upgrade check in a helper shared with a lookup still fails for its other callers", async () => {
     const project = createHelmProject(cluster, helm, "values-reused");
     project.write(
       "chart/templates/_checks.tpl",
@@ -202,7 +202,7 @@ data:
     expect((await project.check(release)).actions["Secret login"]).toBe("notChecked");
   });
 
-  test("a field that a lookup keeps is no error", async () => {
+  test("a field preserved by a lookup causes no error", async () => {
     const project = createHelmProject(cluster, helm, "values-reused");
     const old = '{{- $old := lookup "v1" "ConfigMap" .Release.Namespace "kept" }}\n';
     project.write("chart/templates/kept.yaml", old + configMap("kept", 'color: {{ dig "data" "color" "blue" $old }}'));
@@ -215,7 +215,7 @@ data:
     await project.helm("upgrade shop chart");
   });
 
-  test("an object that a lookup decides does not hide the deletion of others", async () => {
+  test("an object conditional on a lookup does not hide other deletions", async () => {
     const project = createHelmProject(cluster, helm, "values-reused");
     const condition = '{{ if or .Release.IsInstall (lookup "v1" "ConfigMap" .Release.Namespace "kept") }}';
     project.write("chart/templates/kept.yaml", `${condition}\n${configMap("kept", "a: b")}{{ end }}`);
@@ -301,7 +301,7 @@ describe("with saved live objects", { timeout: 120_000 }, () => {
     expect(await check(fixture, flags)).toMatchObject(expected);
   });
 
-  test("a finding stands at the empty tag", async () => {
+  test("a finding is located at the empty tag", async () => {
     const { findings } = await createHelmProject(cluster, "helm4", "helm-empty-tag").check("-f chart -R -n dev --live live.yaml");
     expect(findings).toEqual(["chart/values.yaml:3 error apply-conflict"]);
   });

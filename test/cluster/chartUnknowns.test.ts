@@ -70,7 +70,7 @@ test("a rendered object that a lookup may drop is no gap, and one that it may ad
   expect(leftOut).toMatchObject([{ message: expect.stringContaining("objects may be left out") }]);
 });
 
-test("a failure that no unknown input explains stays one, at its line", async () => {
+test("a failure unrelated to unknown inputs is reported at its line", async () => {
   const { refusal, files } = await render(`${head}  b: "{{ len ${lookup} }}"\n{{ fail "no size" }}`);
   expect(refusal?.message).toContain("no size");
   expect(files.get(refusal?.file ?? "")?.slice(refusal?.range.start, refusal?.range.end)).toBe('{{ fail "no size" }}');

@@ -1,6 +1,6 @@
 /**
- * A chart as the real Helm installs it: right after that nothing is found, and after an edit by hand the finding stands at the line that sets the field:
- * of the values, or of a template.
+ * A chart installed by the real Helm has no findings. After a manual edit the finding is located at the line of the values or
+ * template that sets the field.
  */
 import { cpSync, mkdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
@@ -33,11 +33,11 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     return JSON.parse(stdout);
   }
 
-  test("nothing is found of what Helm has just installed, and an edit by hand where the value is written", {
+  test("a fresh install has no findings, and a manual edit is reported at the value's source", {
     timeout: 300_000,
   }, async () => {
     await programs.must(helm, ["install", "store", "shop", ...release, "--create-namespace"]);
-    // The name of the release is that of an object that is there.
+    // The release name is taken from an existing object.
     const installed = await check();
     expect(installed.findings).toEqual([]);
     expect(installed.objects.map(({ object, verdict }) => `${object.kind} ${object.name}: ${verdict}`).sort()).toEqual([
@@ -47,7 +47,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
       "CronJob store-shop-report: unchanged",
       "Deployment store-mailer: unchanged",
       "Deployment store-shop: unchanged",
-      // Its password is another each time.
+      // Its password differs on each render.
       "Secret store-shop: undecided",
       "Service store-shop: unchanged",
       "StatefulSet store-cache: unchanged",
@@ -89,7 +89,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   });
 });
 
-test("a Flux HelmRelease that an overlay patches: findings stand in the patch, the release and the file of its ConfigMap", {
+test("a Flux HelmRelease patched by an overlay: findings are located in the patch, the release and its ConfigMap", {
   timeout: 300_000,
 }, async () => {
   const release = (spec: string): string =>
@@ -112,7 +112,7 @@ generatorOptions: {disableNameSuffixHash: true}
     "as-installed.txt": 'replicas: 3\nimage: {tag: "1.5.0"}\nsettings: {LOG_LEVEL: warn}\n',
   });
   cpSync(path.join(import.meta.dirname, "../data/charts/shop"), path.join(root, "shop"), { recursive: true });
-  // What lies in the repository is never run.
+  // Programs in the repository are never run.
   const { root: bin } = folderWith();
   symlinkSync(path.join(deployers, "helm4"), path.join(bin, "helm"));
   symlinkSync(cluster.kubectlPath, path.join(bin, "kubectl"));
@@ -137,7 +137,7 @@ generatorOptions: {disableNameSuffixHash: true}
   ]);
 });
 
-test("whoever changes a value changes the fields that we say, and no others", { timeout: 300_000 }, async () => {
+test("changing a value changes exactly the fields traced to it", { timeout: 300_000 }, async () => {
   const { root } = folderWith();
   cpSync(path.join(import.meta.dirname, "../data/charts"), root, { recursive: true });
   symlinkSync(path.join(deployers, "helm4"), path.join(root, "helm"));
@@ -149,9 +149,9 @@ test("whoever changes a value changes the fields that we say, and no others", { 
   const places = new Map<string, Field[]>();
   for (const field of fields) {
     const { source, value } = field;
-    // Of another kind it is another object.
+    // With another kind it is a different object.
     if (/^\d+\/(?:apiVersion|kind)$/.test(field.id)) continue;
-    // A type of a Service is one of four, and a number in a text may be anything.
+    // A Service's type is one of four values, and a number inside a string may be anything.
     if (source?.writtenBy === undefined || value === "ClusterIP" || source.around === undefined) continue;
     const place = `${source.file} ${source.value.start}`;
     places.set(place, [...(places.get(place) ?? []), field]);
@@ -174,7 +174,7 @@ test("whoever changes a value changes the fields that we say, and no others", { 
       after.objects.flatMap((object, index) => fieldsIn(object, object.value, `${index}`, "")).map((one) => [one.id, one.value]),
     );
     const different = fields.filter(({ id, value }) => now.get(id) !== value).map(({ id }) => id);
-    // Of these the template makes another text.
+    // The template derives other text from these.
     const made = /checksum|version$|rules.yaml$/;
     expect(different.filter((id) => !made.test(id)).sort()).toEqual(
       changed
@@ -192,7 +192,7 @@ interface Field {
   readonly source: Source | undefined;
 }
 
-/** All that holds no other fields. */
+/** All leaf fields. */
 function fieldsIn({ sources }: RenderedObject, value: Value, object: string, at: string): readonly Field[] {
   const below = (name: string, part: Value): readonly Field[] => fieldsIn({ value, sources }, part, object, appendToPointer(at, name));
   if (isMap(value) && value.size > 0) return [...value].flatMap(([name, part]) => below(name, part));

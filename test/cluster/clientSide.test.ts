@@ -1,6 +1,7 @@
 /**
- * `kubectl apply` without --server-side, and Helm 3: the patch that we compute is the one that the real tool sends, and the object that we predict
- * is the one that the real server then has. So it is where Argo CD replaces objects, which it does by `kubectl replace`.
+ * `kubectl apply` without --server-side, and Helm 3: our patch equals the one that the real tool sends, and our predicted
+ * object equals the one that the real server stores. The same holds for `kubectl replace`, which Argo CD uses to replace
+ * objects.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -33,7 +34,7 @@ const { root, write } = folderWith({ "before/Chart.yaml": chart(1), "now/Chart.y
 const programs = programsIn(root, cluster, inject("deployers"));
 const [widget] = readCrdKinds(objectOf(widgets));
 
-/** Who applies all scenarios with two calls. */
+/** A tool that applies all scenarios in two calls. */
 interface Tool {
   readonly name: string;
   readonly namespace: string;
@@ -54,7 +55,7 @@ const helm: Tool = {
   name: "Helm 3",
   namespace: "released",
   applier: applier("helm3", { with: "helm3", force: null }),
-  // Helm takes over only what it created, and stops where it fails.
+  // Helm manages only objects that it created, and stops at the first failure.
   scenarios: clientSide.filter(({ created, answer, now }) => !created && typeof answer === "string" && !/Webhook|CustomResource/.test(now)),
   command: (folder) => ["helm3", ["upgrade", "--install", "all", folder, "--namespace=released", "--create-namespace"]],
 };
@@ -63,19 +64,19 @@ const replacing: Tool = {
   name: "kubectl replace, which Argo CD runs for Replace=true",
   namespace: "replaced",
   applier: applier("argocd-controller", { with: "replace", force: null }),
-  // Of an unknown field that is null kubectl's patch says nothing; here the server passes over it.
+  // kubectl's patch omits an unknown field that is null; here the server ignores it.
   scenarios: clientSide.filter(
     ({ created, answer, title }) => !created && typeof answer === "string" && !title.startsWith("unknown field"),
   ),
   command: (folder) => ["kubectl", [folder === "before" ? "apply" : "replace", "--namespace=replaced", "-f", `${folder}/templates`]],
 };
 
-/** What came of a scenario. */
+/** The outcome of a scenario. */
 interface Played {
   readonly before: Value;
   /** The request that was sent, if one was. */
   readonly patch: object | undefined;
-  /** What kubectl said of it. */
+  /** kubectl's output for it. */
   readonly complaint: string;
   readonly after: Value;
 }
@@ -147,9 +148,9 @@ describe.each([kubectl, helm, replacing])("$name", (tool) => {
         }
       });
 
-    test("the server makes the predicted object of it", () => {
+    test("the server stores the predicted object", () => {
       const { before, complaint, after } = played.get(scenario) as Played;
-      // As in the product, where nobody sees a Secret's values.
+      // Secret values are masked, as in the product.
       const [asked, live] = snapshotOf(tool, scenario, hidden(before), hidden);
       const { verdict, result, serverMessage } = predict(asked);
       if (refused !== undefined) {
@@ -172,7 +173,7 @@ function nameOf({ title }: ClientSideScenario): string {
   return title.toLowerCase().replaceAll(" ", "-");
 }
 
-/** Of some refusals kubectl names no file, but prints the patch. */
+/** For some rejections kubectl prints the patch instead of a file name. */
 function isAbout(complaint: string, name: string): boolean {
   return complaint.includes(`/${name}.yaml`) || complaint.includes(`\\"name\\":\\"${name}\\"`);
 }
@@ -201,7 +202,7 @@ function hidden(value: Value): Value {
   return maskSecret(value, (bytes) => Buffer.from(bytes).toString("hex"));
 }
 
-/** The object without what each write changes. */
+/** The object without the metadata that every write changes. */
 function fieldsOf(value: Value): object {
   const { metadata, ...rest } = JSON.parse(printJson(withoutLastApplied(value)));
   const { managedFields, resourceVersion, generation, ...kept } = metadata;

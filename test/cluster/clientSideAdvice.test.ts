@@ -1,4 +1,4 @@
-/** What we advise to those who apply client-side, done as a user would do it, with the real kubectl and Helm 3. */
+/** Our advice for client-side apply, followed as a user would, with the real kubectl and Helm 3. */
 import { expect, inject, test } from "vitest";
 import { parse } from "yaml";
 import { folderWith } from "../support/folder.ts";
@@ -57,7 +57,7 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
   expect(await replicasOf(left)).toBe(5);
 });
 
-test("what kubectl create set stays for ever, which is told before the first kubectl apply", async () => {
+test("a field set by kubectl create is never removed, and is reported before the first kubectl apply", async () => {
   const [made, left] = [deployment("made", { spec: "minReadySeconds: 5" }), deployment("made", { image: "example.org/app:2" })];
   await must("kubectl", ["create", "-f", "-"], { input: made });
   expect(await adviceFor(made)).toBe("");
@@ -80,7 +80,7 @@ test("--server-side keeps the second protocol of a port", async () => {
   expect(at(parse((await readLive(cluster, both)) ?? ""), ["spec", "ports"])).toHaveLength(2);
 });
 
-/** What the editor says of the manifest; who applies it is found out. */
+/** The editor's messages for the manifest, with an inferred field manager. */
 async function adviceFor(manifest: string): Promise<string> {
   const findings = await findingsFor(cluster.kubeconfig, manifest, { force: "off" });
   return findings.map(({ message }) => message).join("\n");

@@ -57,7 +57,7 @@ function answerIn(stdout: string): string {
   return indented.trimEnd().replace(/^ {2}/gm, "");
 }
 
-test("a conflict: a code frame, exit 1, and kubectl is refused", async () => {
+test("a conflict prints a code frame and exits 1, and kubectl fails too", async () => {
   const result = await check("-f", "refused.yaml", "--context", "reader");
   expect(result).toMatchObject({
     code: 1,
@@ -70,7 +70,7 @@ test("a conflict: a code frame, exit 1, and kubectl is refused", async () => {
   expect(kubectl.stderr).toContain(`error: ${answerIn(result.stdout)}\nPlease review the fields above`);
 });
 
-test("a proxy that says nothing holds the shell no longer than the answer takes", async () => {
+test("a silent proxy does not keep the process alive after the request timeout", async () => {
   const proxy = createServer(() => undefined).listen(0, "127.0.0.1");
   await once(proxy, "listening");
   const { port } = proxy.address() as AddressInfo;
@@ -128,7 +128,7 @@ test.each([
   { title: "clean", args: ["-f", "clean.yaml", "--context", "reader"], code: 0, says: /^applies server-side as ci: / },
   { title: "the same with force", args: ["-f", "refused.yaml", "--field-manager", "ci", "--force-conflicts"], code: 0, says: /^$/ },
   { title: "no such file", args: ["-f", "nothing.yaml"], code: 2, says: /nothing\.yaml/ },
-  { title: "nobody listens", args: ["-f", "clean.yaml", "--context", "closed"], code: 3, says: /127\.0\.0\.1:1/ },
+  { title: "a closed port", args: ["-f", "clean.yaml", "--context", "closed"], code: 3, says: /127\.0\.0\.1:1/ },
   { title: "no rights", args: ["-f", "clean.yaml", "--context", "nobody"], code: 3, says: /User "nobody" cannot get/ },
   { title: "an unknown token", args: ["-f", "clean.yaml", "--context", "signedOut"], code: 3, says: /Unauthorized/ },
 ])("exit code $code: $title", async ({ args, code, says }) => {
@@ -140,19 +140,19 @@ test.each([
 test.each([
   { title: "as predicted", args: ["-f", "clean.yaml"], code: 0, says: /^Deployment checked: As expected, the cluster would accept it/m },
   {
-    title: "refused as predicted, with both answers alike",
+    title: "a rejection that matches the prediction",
     args: ["-f", "refused.yaml"],
     code: 1,
     says: /^Deployment checked: As expected, the cluster would refuse it: Apply failed with 1 conflict/m,
   },
   {
-    title: "new, with what the server fills in",
+    title: "a new object with server defaults",
     args: ["-f", "new.yaml"],
     code: 0,
     says: /^Deployment new: As expected, the cluster would accept it and fill in \d+ fields\n(?: {2}.+\n)* {2}\.spec\.replicas: 1 by default/m,
   },
   {
-    title: "refused by validation, which nobody predicts",
+    title: "an unpredicted validation failure",
     args: ["-f", "invalid.yaml"],
     code: 1,
     says: /^Deployment checked: Not as expected: the cluster would refuse it: Deployment.apps "checked" is invalid: /m,
@@ -165,7 +165,7 @@ test.each([
     says: /1 without a dry run/,
   },
   {
-    title: "nothing is sent without the right to",
+    title: "no dry run without patch permission",
     args: ["-f", "clean.yaml", "--context", "reader"],
     code: 0,
     says: /Not checked with the cluster: A dry run needs the right to patch deployments "checked" in namespace default: nothing was sent/,

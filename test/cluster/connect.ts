@@ -40,9 +40,9 @@ export interface ClusterObject {
 }
 
 export interface ClusterClient extends ClusterAddress {
-  /** Sends an HTTP request as a user, by default as admin, and answers any status. */
+  /** Sends an HTTP request as a user, by default as admin, and returns the response whatever its status. */
   request(request: ClusterRequest): Promise<ClusterReply>;
-  /** Like `request`, but throws at a status of 300 or more. Answers the parsed body. */
+  /** Like `request`, but throws at a status of 300 or more. Returns the parsed body. */
   must(request: ClusterRequest): Promise<unknown>;
   /** Creates an object as this field manager. */
   create(object: object, manager?: string): Promise<void>;
@@ -98,7 +98,7 @@ function send(agent: Agent, url: string, asked: ClusterRequest): Promise<Cluster
   const headers = {
     authorization: `Bearer ${tokenOf(asked.user ?? contexts.admin.user)}`,
     accept: asked.accept ?? "application/json",
-    // Of a DELETE Node sends a body without its length, and the server reads it as the next request.
+    // Node sends a DELETE body without its length, and the server reads it as the next request.
     ...(body !== undefined && { "content-type": asked.contentType ?? "application/json", "content-length": Buffer.byteLength(body) }),
   };
   return new Promise((resolve, reject) => {

@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => editor.stop());
 
-test("is told once it went there and back", async () => {
+test("a field is reported as contested once its owner has changed and changed back", async () => {
   const { uri } = await show(editor, `# field-manager: ci\n${ours}`);
   const until = (words: RegExp): Promise<string> =>
     editor.until(

@@ -32,7 +32,7 @@ test.each(credentialCases)("$name", async (tried) => {
   expect(await askedByKubectl(writeCase(tried, server))).toEqual(tried.sent ?? "refused");
 });
 
-test("a plugin is told the same of its cluster", async () => {
+test("a credential plugin gets the same cluster info as from kubectl", async () => {
   const plugin = `#!/bin/sh
 token=$(printf %s "$KUBERNETES_EXEC_INFO" | base64 -w0)
 echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":{"token":"'$token'"}}'
@@ -55,7 +55,7 @@ echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","s
   }
 });
 
-test.each(pluginPolicies)("a kuberc with %s lets the plugin run or not", async (_, fields, command, runs) => {
+test.each(pluginPolicies)("a kuberc with %s decides whether the plugin runs", async (_, fields, command, runs) => {
   const { root: HOME } = folderWith({ ".kube/kuberc": kuberc(fields) });
   // The plugin gives no credentials. It only records that it was run.
   const ran = join(HOME, "ran");
@@ -71,7 +71,7 @@ test.each(pluginPolicies)("a kuberc with %s lets the plugin run or not", async (
   expect(existsSync(ran)).toBe(runs);
 });
 
-test("the same proxies are used, whoever names them", async () => {
+test("the same proxies are used as by kubectl, however they are configured", async () => {
   const to = new URL(server.url).host;
   const kinds = [
     ["http", await startHttpProxy({ to })],

@@ -1,4 +1,4 @@
-/** How a changed CustomResourceDefinition changes the ownership of existing objects: as we predict from the definition's manifest. */
+/** How a changed CRD affects the ownership of existing objects, compared with our prediction from the CRD's manifest. */
 import { describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { findingsFor } from "./ask.ts";
@@ -14,7 +14,7 @@ const atomic = "x-kubernetes-list-type: atomic, ";
 interface Change {
   readonly title: string;
   readonly kind: string;
-  /** The type of the list in the definition, before and after the change. */
+  /** The list type in the CRD, before and after the change. */
   readonly was: string;
   readonly is: string;
   readonly words: string;
@@ -67,7 +67,7 @@ const changes: readonly Change[] = [
 ];
 
 describe.each(changes)("$title", ({ kind, was, is, words, held, afterwards }) => {
-  test("is predicted, and the real server does it", async () => {
+  test("the prediction matches the real server", async () => {
     await define(cluster, definition(kind, list(was)));
     for (const [by, own] of Object.entries(held)) await playWrite(cluster, { by, apply: object(kind, own) }, parse(object(kind, own)));
     expect(await warnings(definition(kind, list(is)))).toEqual([expect.stringContaining(words)]);
@@ -75,13 +75,13 @@ describe.each(changes)("$title", ({ kind, was, is, words, held, afterwards }) =>
     await applyNow(cluster, definition(kind, list(is)), "setup", false);
     expect(await warnings(definition(kind, list(is)))).toEqual([]);
     for (const [manager, own, force, outcome] of afterwards) {
-      // It takes a moment until the server uses a new definition.
+      // It takes a moment until the server uses a new CRD.
       await vi.waitFor(async () => expect(await outcomeOf(kind, own, manager, force)).toEqual(outcome), { timeout: 20_000, interval: 200 });
     }
   });
 });
 
-test("a version in which objects are stored cannot go", async () => {
+test("a stored version cannot be removed", async () => {
   await define(cluster, definition("Stored", list(atomic)));
   const renamed = definition("Stored", list(atomic)).replace("name: v1,", "name: v2,");
   expect(await warnings(renamed)).toEqual([expect.stringContaining("v1 can't be removed while status.storedVersions")]);

@@ -31,7 +31,7 @@ describe.each([...effects, ...immutable, ...lockedFields, ...textEffects, ...exp
   });
 
   if (fix !== undefined) {
-    test("and its fix makes it good", async () => {
+    test("its fix clears the findings and applies cleanly", async () => {
       const fixed = await fixedText(cluster.kubeconfig, text, settings, fix.id);
       expect(fixed).not.toBe(text);
       expect(await findingsFor(cluster.kubeconfig, fixed, settings)).toEqual([]);
@@ -40,7 +40,7 @@ describe.each([...effects, ...immutable, ...lockedFields, ...textEffects, ...exp
     });
   }
 
-  test("is what the real server does", async () => {
+  test("matches the real server", async () => {
     const { refused, manager, manifest } = scenario;
     if (scenario.through === "kubectl") {
       const { code, stderr } = await kubectlApply(cluster, manifest, manager);

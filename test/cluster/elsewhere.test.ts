@@ -1,6 +1,6 @@
 /**
- * Kustomizations with resources that lie elsewhere, which are never fetched: what is here becomes the same as real kustomize makes of all, where a copy
- * of the rest lies in the repository.
+ * Kustomizations with remote resources that are never fetched: the local objects must equal what the real kustomize builds when
+ * the remote part is vendored.
  */
 import path from "node:path";
 import { expect, inject, test, vi } from "vitest";
@@ -50,7 +50,7 @@ ${more}`;
 
 const nameOf = (value: Value): string => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`;
 
-test("what is here is the same without the rest, and what may not be is left out", async () => {
+test("local objects render the same without the remote base, and those it may affect are omitted", async () => {
   const { kubectlPath } = inject("clusterAddress");
   vi.stubEnv("PATH", path.dirname(kubectlPath));
   const { root, write } = folderWith({ ...tree, "kustomization.yaml": kustomization("./vendored") });
@@ -69,7 +69,7 @@ test("what is here is the same without the rest, and what may not be is left out
     "near.yaml: it names ServiceAccount far, which may come from elsewhere under another name",
     "near.yaml: it names ConfigMap made, which may come from elsewhere under another name",
   ]);
-  // Everything may refer to what gets another name.
+  // Any object may refer to one that is renamed.
   write("kustomization.yaml", kustomization(address, "namePrefix: a-\n"));
   expect(await render()).toMatchObject({ objects: [], refusal: { code: "remote" } });
 });

@@ -1,6 +1,6 @@
 /**
- * Random requests to every built-in kind and to custom resources of all shapes. The answer that we predict, its message and the ownership
- * records must be those of the real server. The same requests each time; SEED=… draws others, RUNS=… more.
+ * Random requests to every built-in kind and to custom resources of all shapes. The predicted outcome, message and
+ * managedFields must equal those of the real server. The seed is fixed; SEED=… changes it, RUNS=… adds runs.
  */
 import fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
@@ -43,7 +43,7 @@ test.each(everyKind)(
   600_000,
 );
 
-test("all answers were met", () => {
+test("the run covered accepted, conflicting and rejected writes, with few undecided", () => {
   expect(answers.accepted).toBeGreaterThan(everyKind.length * numRuns);
   for (const count of [answers.conflict, answers.refused]) expect(count).toBeGreaterThan(5 * numRuns);
   expect(answers.undecided).toBeLessThan(5 * numRuns);
@@ -75,7 +75,7 @@ async function applyAndCompare(kind: EveryKind, step: RandomStep, path: string, 
   if (reply.status === 404) return;
   const outcome = predict(kind, step, parsed(JSON.stringify(body)), live);
   answers[outcome.verdict] += 1;
-  // There are records at another version of the kind, which only the server can convert.
+  // There are managedFields entries at another version of the kind, which only the server can convert.
   if (outcome.verdict === "undecided" && ofManyVersions.has(kind.kind)) return;
   expect(comparable(outcome, reply), JSON.stringify({ live, ...step, body, reply: reply.text })).toEqual(answerOf(reply, outcome));
 }
@@ -95,7 +95,7 @@ function predict({ apiVersion, kind }: EveryKind, step: RandomStep, config: Valu
   });
 }
 
-/** The part of the answer that we predict: that a kind's own validation refuses the merged object is left out. */
+/** The part of the response that we predict, which excludes a kind's own validation of the merged object. */
 function comparable(outcome: ApplyOutcome, { status }: ClusterReply): object {
   switch (outcome.verdict) {
     case "accepted":

@@ -10,10 +10,10 @@ import { join } from "node:path";
 import type { ClusterAddress } from "./connect.ts";
 
 export type Fault =
-  /** Answers come late. */
+  /** Responses are delayed. */
   | { readonly kind: "delay"; readonly ms: number }
   | { readonly kind: "status"; readonly status: number; readonly retryAfter?: string }
-  /** The connection ends without an answer. */
+  /** The connection closes without a response. */
   | { readonly kind: "reset" }
   /** Requests are accepted and never answered, and watches get no more events. Such a connection stays silent when the fault ends. */
   | { readonly kind: "silence" }
@@ -142,7 +142,7 @@ export async function startFaultProxy(to: Pick<ClusterAddress, "url" | "authorit
   };
 }
 
-/** How a fault changes an answer. */
+/** How a fault changes a response. */
 function meet({ response, upstream }: Passing, { kind }: Fault): void {
   if (kind === "delay") return;
   if (kind !== "silence") return void response.destroy();

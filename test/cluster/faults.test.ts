@@ -56,8 +56,8 @@ const cases: readonly Case[] = [
     state: "unreachable",
     why: /answered HTTP 503: broken on purpose/,
   },
-  { title: "bodies that break off", fault: { kind: "truncate" }, state: "unreachable", why: /the answer broke off/ },
-  { title: "bodies without end", fault: { kind: "giant" }, state: "unreachable", why: /the answer is larger than 4 MB/ },
+  { title: "truncated bodies", fault: { kind: "truncate" }, state: "unreachable", why: /the answer broke off/ },
+  { title: "endless bodies", fault: { kind: "giant" }, state: "unreachable", why: /the answer is larger than 4 MB/ },
   {
     title: "a certificate of an unknown authority",
     fault: { kind: "certificate", which: "unknownAuthority" },
@@ -90,7 +90,7 @@ async function withEditor(use: (editor: TroubledEditor) => Promise<void>, change
   }
 }
 
-describe.concurrent("before anything was read", { timeout }, () => {
+describe.concurrent("a fault before the first read", { timeout }, () => {
   test.each(cases)("$title", ({ fault, state, why }) =>
     withEditor(async (editor) => {
       editor.proxy.begin(fault);
@@ -105,7 +105,7 @@ describe.concurrent("before anything was read", { timeout }, () => {
   );
 });
 
-describe.concurrent("after it was read", { timeout }, () => {
+describe.concurrent("a fault after the first read", { timeout }, () => {
   test.each(cases)("$title", ({ fault, state, why }) =>
     withEditor(async (editor) => {
       await editor.open();
@@ -128,15 +128,15 @@ describe.concurrent("after it was read", { timeout }, () => {
 const many = objects.map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {key: of-the-file}\n`).join("---\n");
 const manyFile = "file:///faults/many.yaml";
 
-describe.concurrent("requests while nothing works", { timeout }, () => {
+describe.concurrent("requests during an outage", { timeout }, () => {
   test.each<{ readonly title: string; readonly fault: Fault }>([
     { title: "cut connections", fault: { kind: "reset" } },
     { title: "silence", fault: { kind: "silence" } },
     { title: "429 with Retry-After", fault: { kind: "status", status: 429, retryAfter: "30" } },
     { title: "a wrong certificate", fault: { kind: "certificate", which: "expired" } },
     { title: "500", fault: { kind: "status", status: 500 } },
-    { title: "bodies that break off", fault: { kind: "truncate" } },
-  ])("are few: $title", ({ title, fault }) =>
+    { title: "truncated bodies", fault: { kind: "truncate" } },
+  ])("are limited: $title", ({ title, fault }) =>
     withEditor(async ({ proxy, editor, open, save, until }) => {
       await open(manyFile, many);
       await until(({ findings }) => findings.length === 50, manyFile);
@@ -156,14 +156,14 @@ describe.concurrent("requests while nothing works", { timeout }, () => {
   );
 });
 
-describe.concurrent("the other document", { timeout }, () => {
+describe.concurrent("another document", { timeout }, () => {
   test.each([
     { title: "500", fault: { kind: "status", status: 500 } },
     { title: "silence", fault: { kind: "silence" } },
     { title: "cut bodies", fault: { kind: "truncate" } },
     { title: "giant bodies", fault: { kind: "giant" } },
     { title: "403", fault: { kind: "status", status: 403 } },
-  ] as const)("is not touched by $title", ({ fault }) =>
+  ] as const)("is unaffected by $title", ({ fault }) =>
     withEditor(async (editor) => {
       editor.proxy.begin(fault, /\/deployments/);
       await editor.open(manyFile, many);
@@ -176,7 +176,7 @@ describe.concurrent("the other document", { timeout }, () => {
   );
 });
 
-test("a watch whose other end went away without a word: a change is seen by reading", { timeout }, () =>
+test("polling detects a change when a watch has silently died", { timeout }, () =>
   withEditor(
     async ({ proxy, open, until }) => {
       const uri = "file:///faults/alone.yaml";

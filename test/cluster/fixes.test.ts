@@ -23,7 +23,7 @@ const cluster = sharedServer();
 const programs = folderWith().root;
 symlinkSync(cluster.kubectlPath, `${programs}/kubectl`);
 
-test("none is left out", () => {
+test("every fix has a scenario", () => {
   const tried = new Set(fixScenarios.map(({ fix }) => fix.split(" ", 1)[0])).add(recordPartial.id);
   expect(fixes.map(({ id }) => id).filter((id) => !tried.has(id))).toEqual([]);
 });
@@ -40,7 +40,7 @@ describe.each(fixScenarios)("$fix: $title", (scenario) => {
     expect(fix, `offered: ${offered.map(({ id, title }) => `${id} ${title}`)}`).toBeDefined();
   });
 
-  test("its result is what it promises", async () => {
+  test("has the promised result", async () => {
     expect(fix?.copies === undefined).toBe(scenario.changes === undefined);
     const before = parse((await readLive(cluster, manifest)) ?? "");
     if (fix?.copies !== undefined) runInShell(fix.copies);
@@ -60,7 +60,7 @@ describe.each(fixScenarios)("$fix: $title", (scenario) => {
   });
 });
 
-test("what a release applied under another name before is taken without force under that name", async () => {
+test("applying under a release's former field manager needs no force", async () => {
   const manifest = deployment("fi-before", { pod: "hostIPC: false" });
   await playHistory(cluster, { history: [{ by: "helm", apply: manifest }], manifest });
   const asked = { apply: { force: "off" }, code: "apply-conflict" } as const;
@@ -70,7 +70,7 @@ test("what a release applied under another name before is taken without force un
   expect(await applyNow(cluster, manifest, "helm", false)).not.toContain('"Failure"');
 });
 
-test("a file that is marked as partial has no removals, and one that is marked as complete has those of the real apply", async () => {
+test("a file marked partial reports no removals, and one marked complete reports those of the real apply", async () => {
   const manifest = deployment("fi-partial", {});
   await playHistory(cluster, { history: [{ by: "ci", apply: deployment("fi-partial", { spec: "minReadySeconds: 9" }) }], manifest });
   const apply = { force: "off" } as const;

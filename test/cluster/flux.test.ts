@@ -1,4 +1,4 @@
-/** Repositories that Flux's own library applied, on a server of their own: what `check` says of them, and what the next apply really does. */
+/** Repositories applied by Flux's own library, on a dedicated server: the output of `check` against what the next apply really does. */
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
@@ -22,7 +22,7 @@ async function check(programs: Programs, folder: string): Promise<JsonReport> {
   return JSON.parse((await programs.run("check", ["-f", folder, "-R", "-o", "json"], { environment })).stdout);
 }
 
-test("apps that a root patches: untouched they are quiet, and an edit by hand is found where the value is written", {
+test("apps patched by a root Kustomization have no findings until a manual edit, which is reported at the value's source", {
   timeout,
 }, async () => {
   const { root } = folderWith();
@@ -46,7 +46,7 @@ test("apps that a root patches: untouched they are quiet, and an edit by hand is
   expect(lines).toEqual(["ks.yaml: newTag: 2.1.0", expect.stringMatching(/^cleanup.yaml: schedule:/)]);
 });
 
-describe("what is no longer in the files", () => {
+describe("objects removed from the files", () => {
   const role = (name: string, marks = ""): string =>
     `apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: "${name}", ${marks}}\n`;
   const key = "kustomize.toolkit.fluxcd.io";

@@ -46,7 +46,7 @@ describe.each(told)("$title", ({ title, metadata, said, leaves }) => {
   const manifest = (more = metadata): string =>
     `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  namespace: default\n  ${more}\ndata:\n  mode: fast\n`;
 
-  test("is predicted, and the real server does it", async () => {
+  test("the prediction matches the real server", async () => {
     await flux(manifest("annotations: {}"));
     await playWrite(cluster, { by: "kubectl-edit", merge: "data: {mode: slow, hotfix: 'on'}" }, parse(manifest()));
     const found = await findingsFor(cluster.kubeconfig, `# field-manager: kustomize-controller\n${manifest()}`, { force: "on" });
@@ -76,7 +76,7 @@ test("make it again", async () => {
   expect((await live(job("app:2", ""))).metadata.uid).not.toBe(before.metadata.uid);
 });
 
-describe("its Kustomization", () => {
+describe("Kustomization options", () => {
   const findings = async (text: string, spec: object) => {
     const object = {
       apiVersion: `${key}/v1`,
@@ -100,7 +100,7 @@ describe("its Kustomization", () => {
     expect(((await live(manifest)) as { readonly data?: object }).data).toEqual({ mode: "slow", level: "a" });
   });
 
-  test("ignores a part of a map that counts as one field", async () => {
+  test("ignores part of an atomic map", async () => {
     const manifest =
       "apiVersion: v1\nkind: Service\nmetadata: {name: flux-rollout, namespace: default}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n";
     await flux(manifest);
@@ -114,20 +114,20 @@ describe("its Kustomization", () => {
 
   test.each([
     [
-      "a field that it set itself",
+      "a field that Flux set itself",
       "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: flux-unscaled, namespace: default}\nspec: {replicas: 3, minReadySeconds: 1, selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: app, image: app}]}}}\n",
       undefined,
       ["replicas: 3, minReadySeconds: 1", "minReadySeconds: 2"],
       "/spec/replicas",
     ],
     [
-      "a key of a map that counts as one field",
+      "a key of an atomic map",
       "apiVersion: v1\nkind: Service\nmetadata: {name: flux-part, namespace: default}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n",
       "spec: {selector: {hash: a}}",
       ["port: 80", "port: 81"],
       "/spec/selector/hash",
     ],
-  ] as const)("can't ignore what the file lacks: %s", async (_, manifest, merge, [old, now], path) => {
+  ] as const)("cannot ignore a field that the manifest lacks: %s", async (_, manifest, merge, [old, now], path) => {
     const spec = { ignore: [{ paths: [path] }] };
     await flux(manifest, spec);
     if (merge !== undefined) await playWrite(cluster, { by: "rollouts-controller", merge }, parse(manifest));
@@ -155,7 +155,7 @@ describe("its Kustomization", () => {
   });
 });
 
-/** Applies as a Kustomization of this name would that has this spec. */
+/** Applies as a Kustomization with this name and spec would. */
 async function flux(text: string, spec: object = {}): Promise<void> {
   await programs.must("flux", ["apps", "flux-system", JSON.stringify(spec)], { input: text });
 }

@@ -1,6 +1,6 @@
 /**
- * A repository as Flux applies it: one Kustomization applies the others and patches them, and these set variables, components, images and a
- * namespace. We say the same objects as Flux's own library, and where their fields are written.
+ * A repository as Flux applies it: one Kustomization applies and patches the others, which set variables, components, images
+ * and a namespace. We must render the same objects as Flux's own library, and trace their fields to the source.
  */
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -25,7 +25,7 @@ const places: Readonly<Record<string, string>> = {
   "/metadata/namespace": `${apps}/player/ks.yaml:12 media`,
 };
 
-test("a repository of Flux", { timeout: 600_000 }, async () => {
+test("a Flux repository", { timeout: 600_000 }, async () => {
   vi.stubEnv("PATH", path.dirname(inject("clusterAddress").kubectlPath));
   const { root } = folderWith();
   cpSync(repository, root, { recursive: true });
@@ -46,7 +46,7 @@ test("a repository of Flux", { timeout: 600_000 }, async () => {
   const applied = readDocumentsAsKubectl(readFileSync(path.join(repository, "applied.txt"), "utf8")).documents;
   expect(objects.map(({ value }) => textOf(value)).sort()).toEqual(applied.map(textOf).sort());
 
-  // What applies it is patched itself.
+  // The Kustomization that applies it is itself patched.
   expect(wholes.map(({ by }) => valueAt(by?.value, "spec", "postBuild", "substituteFrom") !== undefined)).toContain(true);
 
   const deployment = objects.find(({ value }) => stringAt(value, "kind") === "Deployment");

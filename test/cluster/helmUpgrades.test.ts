@@ -73,7 +73,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     }
   });
 
-  test("refuses an object of nobody or of another release, until it is adopted", async () => {
+  test("rejects an unmanaged object or one of another release, until it is adopted", async () => {
     const template = when(".Values.first", configMap("first")) + when(".Values.second", configMap("second"));
     const release = await installRelease(helm, "adopts", configMap("base") + template, "first: false\nsecond: false\n");
     for (const name of ["first", "second"]) await release.kubectl("create", "configmap", name, "--from-literal=a=x");

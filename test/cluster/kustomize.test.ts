@@ -1,6 +1,6 @@
 /**
- * Kustomizations as the real kubectl builds them: we say the same objects, and for each field the place that sets it: whoever changes the text there
- * changes that field and no other.
+ * Kustomizations built by the real kubectl: we must render the same objects, and trace each field to its source, so that
+ * editing that text changes that field and no other.
  */
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -54,7 +54,7 @@ test.each(kustomizations)("%s", { timeout }, async (folder) => {
     const changed = [...places.values()].filter((_, index) => index % 2 === half);
     const expected = new Map(fields.map(({ at, value }) => [at, value]));
     const texts = new Map<string, string>();
-    // From the end of each file, so that the places before stay.
+    // Edit from the end of each file, so that earlier offsets stay valid.
     const edits = changed.flatMap(([field]) => (field?.source === undefined ? [] : [{ ...field, source: field.source }]));
     for (const { source, value } of edits.sort((a, b) => b.source.value.start - a.source.value.start)) {
       const text = texts.get(source.file) ?? readFileSync(source.file, "utf8");
@@ -124,7 +124,7 @@ test("where a marked copy can't be built, kustomize says from which files the ob
   expect(placesOf("ConfigMap")("")).toBe("base/kustomization.yaml: ");
 });
 
-/** By these kustomize, or the cluster, finds other things: who changes them changes more than one field. */
+/** kustomize or the cluster uses these as references, so changing one changes several fields. */
 const findsOthers = /\/(?:apiVersion|kind|apiGroup|name|namespace|containerPort|port|mountPath|key|serviceAccountName|tier)$/;
 
 async function built(folder: string): Promise<readonly Value[]> {
@@ -133,7 +133,7 @@ async function built(folder: string): Promise<readonly Value[]> {
   return readDocumentsAsKubectl(stdout).documents;
 }
 
-/** All that holds no other fields, by object and pointer. Hashes behind names change with every value. */
+/** All leaf fields, by object and pointer. Name hash suffixes change with every value. */
 function fieldsIn(object: RenderedObject, value: Value, at: string): readonly Field[] {
   const name = `${printJson(identityOf(object.value))}${at}`;
   if (isMap(value) && value.size > 0)
@@ -151,7 +151,7 @@ function withoutHash(value: Value): Value {
   return typeof value === "string" ? value.replace(/-[a-z0-9]{10}$/, "") : value;
 }
 
-/** A text gets two letters more, a number becomes another, and so does a boolean. */
+/** Appends two letters to a string, and changes a number or a boolean. */
 function edited(text: string, { value: { start, end } }: Source, value: Value): string {
   const written = text.slice(start, end);
   const quote = /["']$/.exec(written)?.[0] ?? "";

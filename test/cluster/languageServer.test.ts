@@ -1,4 +1,4 @@
-/** As which user the cluster is asked, and what the editor shows when it does not answer: a word in the status bar, never a squiggle. */
+/** Which user queries the cluster, and what the editor shows when that fails: a status bar message, never a diagnostic. */
 import { beforeAll, describe, expect, test } from "vitest";
 import { trustedNotification } from "../../shared/messages.ts";
 import type { LspClient } from "../support/lspClient.ts";
@@ -35,7 +35,7 @@ async function withEditor(context: string, use: (editor: LspClient) => Promise<v
   }
 }
 
-/** Line and column of the first place of some text. */
+/** Line and column of the first occurrence of some text. */
 function placeOf(text: string, sought: string): { line: number; character: number } {
   const before = text.slice(0, text.indexOf(sought)).split("\n");
   return { line: before.length - 1, character: before.at(-1)?.length ?? 0 };
@@ -53,13 +53,13 @@ const asked: readonly {
 }[] = [
   { title: "the administrator", context: "admin", status: "1 apply conflict · admin", conflicts: [".spec.replicas"] },
   {
-    title: "somebody who may read but not patch: no dry-run is needed",
+    title: "a user who may read but not patch: no dry run is needed",
     context: "reader",
     status: "1 apply conflict · reader",
     conflicts: [".spec.replicas"],
   },
   {
-    title: "somebody without rights",
+    title: "a user without permissions",
     context: "nobody",
     status: "no access to nobody",
     because: 'deployments.apps "users" is forbidden: User "nobody" cannot get resource',
@@ -70,16 +70,16 @@ const asked: readonly {
     status: "signed out of signedOut",
     because: "Unauthorized",
   },
-  { title: "a port where nobody listens", context: "closed", status: "closed unreachable", because: "127.0.0.1:1" },
+  { title: "a closed port", context: "closed", status: "closed unreachable", because: "127.0.0.1:1" },
   { title: "a context that is not in the kubeconfig", context: "elsewhere", status: "not checked", because: "elsewhere" },
   {
-    title: "an object that is not there",
+    title: "a missing object",
     context: "reader",
     manifest: deployment("nowhere", {}),
     status: "1 new object · reader",
   },
   {
-    title: "a namespace that is not there",
+    title: "a missing namespace",
     context: "reader",
     manifest: deployment("nowhere", { metadata: "namespace: nowhere" }),
     status: " · reader",
@@ -142,7 +142,7 @@ describe("hover", () => {
     for (const fact of ["kube-controller-manager", "scale", "Change to 5"]) expect(markdown).toContain(fact);
   });
 
-  test("knows the kind of a custom resource's list from the server's schema", async () => {
+  test("takes a custom resource's list type from the server's schema", async () => {
     const text = widget("hovered", "plain:\n    - name: a");
     await playHistory(cluster, { definitions: [widgets], history: [{ by: "operator", apply: text }], manifest: text });
     const markdown = await hovered("reader", `# field-manager: ci\n${text.replace("- name: a", "- name: b")}`, "name: b");

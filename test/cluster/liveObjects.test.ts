@@ -1,4 +1,4 @@
-/** Reading many live objects, as users with and without the right to watch them, and while the server is away. */
+/** Reading many live objects, as users with and without watch permission, and during a server outage. */
 import { dirname } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { createCluster } from "../../server/cluster/cluster.ts";
@@ -80,7 +80,7 @@ describe("500 objects in one file", () => {
   const names = Array.from({ length: 500 }, (_, index) => `many-${String(index).padStart(3, "0")}`);
   const text = names.map((name) => configMap(name, "many")).join("---\n");
 
-  test("come by a few lists, share a watch, and a change of one is shown", async () => {
+  test("are read with a few LISTs, share a watch, and update on a change", async () => {
     await namespace(shared, "many");
     for (let at = 0; at < names.length; at += 20) await Promise.all(names.slice(at, at + 20).map((name) => put(shared, name, "many")));
     const before = await counted(shared);
@@ -118,7 +118,7 @@ describe("a change of a live object", () => {
     { context: "reader", seen: true },
     { context: "watcher", seen: true },
     { context: "getter", seen: false },
-  ])("is seen by the $context without asking: $seen", async ({ context, seen }) => {
+  ])("is pushed to $context by a watch: $seen", async ({ context, seen }) => {
     const name = `watched-by-${context}`;
     await put(shared, name, "default");
     const session = await open(shared, context, configMap(name, "default"));
@@ -137,7 +137,7 @@ describe("a change of a live object", () => {
     }
   });
 
-  test("is seen when it goes and when it comes", async () => {
+  test("is detected on creation and deletion", async () => {
     const path = "/api/v1/namespaces/default/configmaps/comes-and-goes";
     const session = await open(shared, "reader", configMap("comes-and-goes", "default"));
     expect(await states(session)).toEqual(["absent"]);
@@ -155,7 +155,7 @@ describe("a change of a live object", () => {
   });
 });
 
-test("a server that restarts: what was read is stale meanwhile, and the watch goes on after", async () => {
+test("live objects are stale during a server restart, and the watch resumes afterwards", async () => {
   const server = await startServer(dirname(shared.kubectlPath));
   try {
     await put(server, "restart", "default");

@@ -1,7 +1,4 @@
-/**
- * Ownership records at a version that a custom kind no longer has: the server refuses each apply once its definition doesn't list the
- * version.
- */
+/** managedFields at a version that a custom kind no longer has: the server rejects every apply once the CRD omits that version. */
 import { expect, test, vi } from "vitest";
 import { findingsFor } from "./ask.ts";
 import { define, kubectlApply } from "./play.ts";
@@ -22,7 +19,7 @@ ${["name: v1, served: true, storage: true", ...others].map((version) => `    - {
 const object = (version: string, spec: string): string =>
   `# field-manager: ci\napiVersion: shop.example.org/${version}\nkind: Lost\nmetadata: {name: one}\nspec: ${spec}\n`;
 
-/** The result of an apply, once the server uses the newest definition. */
+/** The result of an apply, once the server uses the newest CRD. */
 async function answers(text: string, wanted: string): Promise<void> {
   await vi.waitUntil(
     async () => {
@@ -38,7 +35,7 @@ async function codes(): Promise<string[]> {
   return found.map(({ severity, code }) => `${severity} ${code}`);
 }
 
-test("served, not served any more, gone", async () => {
+test("managedFields at a CRD version that is served, then unserved, then removed", async () => {
   await define(cluster, definition("name: v2, served: true, storage: false"));
   await vi.waitUntil(async () => (await kubectlApply(cluster, object("v2", "{a: x}"), "old")).code === 0, {
     timeout: 20_000,

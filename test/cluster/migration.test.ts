@@ -1,6 +1,6 @@
 /**
- * The migration to server-side apply on the real server, by the commands that `migrate` prints: values and records become what was predicted, and the
- * undo file brings the records of before back.
+ * The migration to server-side apply on the real server, by the commands that `migrate` prints: values and managedFields match
+ * the prediction, and the undo file restores the previous managedFields.
  */
 
 import { symlinkSync } from "node:fs";
@@ -47,7 +47,7 @@ test.each(migrations)("$title", async (scenario) => {
   expect(recordsIn(await readLive(cluster, manifest))).toEqual(before);
 });
 
-/** Does as `migrate` says, in a folder that holds the manifest. */
+/** Follows the instructions of `migrate`, in a folder that holds the manifest. */
 function userOf(manifest: string, manager: string | undefined) {
   const { root } = folderWith({ "object.yaml": manifest });
   const inShell = (text: string) =>
@@ -84,13 +84,13 @@ async function expectAsPredicted(manifest: string, { after }: Migration): Promis
   expect(recordsIn(live)).toEqual(recordsOf(encodeManagedFields(after.managedFields)));
 }
 
-/** Without what each write changes and no apply sets. */
+/** Without the metadata that every write changes and no apply sets. */
 function withoutNotes(object: ClusterObject): object {
   const { managedFields, resourceVersion, generation, ...metadata } = object.metadata;
-  // The server counts a DaemonSet's templates.
+  // The server maintains a DaemonSet's template generation.
   const { "deprecated.daemonset.template.generation": _, ...others } = (metadata.annotations ?? {}) as Readonly<Record<string, unknown>>;
   const annotations = Object.entries(others).map(([key, text]) => [key, String(text).trimEnd()]);
-  // That of a Secret, which we hide, has lost its line break.
+  // A Secret's annotation loses its line break when we mask it.
   return { ...object, metadata: { ...metadata, annotations: Object.fromEntries(annotations) } };
 }
 
@@ -98,7 +98,7 @@ function recordsIn(live: string | undefined): readonly string[] {
   return recordsOf(valueAt(parseJson(live ?? "").value, "metadata", "managedFields"));
 }
 
-/** As text, without times, by which they are sorted. */
+/** As text, without the timestamps that determine their order. */
 function recordsOf(list: Value | undefined): readonly string[] {
   if (!isList(list)) return [];
   return list.map((entry) => printJson(new Map([...(entry as ReadonlyMap<string, Value>)].filter(([key]) => key !== "time")))).sort();
@@ -148,14 +148,14 @@ describe("other tools", () => {
     await must("argo", [printApplication(["ServerSideApply=true"])], { input: manifest });
     await expectAsPredicted(manifest, move);
 
-    // As it is told: a sync without ServerSideApply=true first.
+    // As advised: a sync without ServerSideApply=true first.
     await must("argo", [printApplication([])], { input: manifest });
     await undo();
     expect(recordsIn(await readLive(cluster, manifest))).toEqual(before);
     await expectRemovalsNoticed(manifest);
   });
 
-  test("from kubectl to Flux, which also takes what kubectl edit set", async () => {
+  test("from kubectl to Flux, which also takes over the fields of kubectl edit", async () => {
     const labels = "labels: {kustomize.toolkit.fluxcd.io/name: apps, kustomize.toolkit.fluxcd.io/namespace: flux-system}";
     const manifest = data("mv-flux", '{a: "2"}').replace("name: mv-flux", `name: mv-flux, ${labels}`);
     const history = [
@@ -177,13 +177,13 @@ describe("other tools", () => {
     expect(recordsIn(await readLive(cluster, manifest))).toEqual(before);
   });
 
-  test("back to plain kubectl apply from one under another name", async () => {
+  test("back to client-side kubectl apply from a custom field manager", async () => {
     const manifest = data("mv-back", '{a: "1"}');
     await playHistory(cluster, { history: [{ by: "kubectl-client-side-apply", applyClientSide: manifest }], manifest });
     const { migrate, inShell, undo } = userOf(manifest, "team-cd");
     expect(await inShell((await migrate()).join("\n"))).toMatchObject({ code: 0 });
     await undo();
-    // As it is told: once before the file changes.
+    // As advised: one apply before the file changes.
     expect(await cluster.kubectl(["apply", "-f", "-"], manifest)).toMatchObject({ code: 0 });
     await expectRemovalsNoticed(manifest);
   });
@@ -216,7 +216,7 @@ describe("every kind", () => {
       await cluster.create(withAnnotation(applied.all), "kubectl-client-side-apply");
       const manifest = JSON.stringify(applied.half);
       const move = await migrationFor(cluster.kubeconfig, manifest, manager);
-      // What is refused in the end may conflict before.
+      // An apply that is finally rejected may conflict first.
       const force = move === undefined || ("conflicts" in move && move.conflicts.length === 0) ? [] : ["--force-conflicts"];
       const args = ["apply", "--server-side", `--field-manager=${manager}`, ...force, "-f", "-"];
       const { code, stderr } = await cluster.kubectl(args, manifest);
@@ -230,7 +230,7 @@ describe("every kind", () => {
   );
 });
 
-/** An object with as much in it as the server takes together, and the same with half of that. */
+/** An object with as many fields as the server accepts together, and the same with half of them. */
 async function fullObject(
   { apiVersion, kind, base, options }: EveryKind,
   name: string,

@@ -34,24 +34,24 @@ test.each([
   expect((await findingsFor(cluster.kubeconfig, manifest, { force: "off" })).map((finding) => finding.code)).toEqual([code]);
 });
 
-test.each(["nowhere", "going"])("a dry run in namespace %s comes out as predicted", async (namespace) =>
+test.each(["nowhere", "going"])("a dry run in namespace %s matches the prediction", async (namespace) =>
   expect(await checked(workload(namespace), "--verify")).toContain("As expected, the cluster would refuse it"),
 );
 
-test("what is in a namespace that goes may still be changed", async () => {
+test("an existing object in a terminating namespace can still be updated", async () => {
   const manifest = configMap("going", "before").replace("a: b", "a: c");
   expect((await verdictOf(cluster, manifest, "ci")).status).toBe(200);
   expect(await predictionOf(cluster.kubeconfig, manifest)).toMatchObject({ verdict: "changes" });
   expect(await findingsFor(cluster.kubeconfig, manifest, { force: "off" })).toEqual([]);
 });
 
-test("a namespace of the same text is created first", async () => {
+test("a Namespace in the same file is created first", async () => {
   const text = `apiVersion: v1\nkind: Namespace\nmetadata: {name: brought}\n---\n${configMap("brought")}`;
   expect(await findingsFor(cluster.kubeconfig, text, { force: "off" })).toEqual([]);
   expect((await kubectlApply(cluster, text, "ci")).code).toBe(0);
 });
 
-test("-n against the manifest's namespace: kubectl refuses what we do, and no more", async () => {
+test("a mismatch of -n and the manifest's namespace is reported exactly when kubectl rejects it", async () => {
   const manifests: readonly (readonly [string, number])[] = [
     [configMap("default"), 1],
     [configMap("kube-system"), 0],

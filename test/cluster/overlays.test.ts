@@ -1,6 +1,6 @@
 /**
- * A repository of overlays, applied by the real `kubectl apply -k`: untouched it has no finding; one edit by hand is found at the line that sets the
- * field, in whichever file that is; and after each fix the server accepts the apply.
+ * A repository of overlays, applied by the real `kubectl apply -k`: unmodified it has no findings; a manual edit is reported at
+ * the line that sets the field, in whichever file; and after each fix the server accepts the apply.
  */
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -22,7 +22,7 @@ const { root } = folderWith();
 
 interface HandEdit {
   readonly kubectl: string;
-  /** The line at which it is found. */
+  /** The line of the finding. */
   readonly at: string;
   /** The titles of the fixes that change the file. */
   readonly fixes: readonly string[];
@@ -48,7 +48,7 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
       at: "base/store.yaml: image: registry.example.org/cache:7",
       fixes: ["Use the live containers[cache].image in overlays/dev only", "Use the live value …:8, also for 2 others"],
     },
-    // The annotation is that of all objects.
+    // The annotation is shared by all objects.
     { kubectl: "annotate service/dev-store contact=me --overwrite", at: "overlays/dev/kustomization.yaml: contact: team-store", fixes: [] },
     {
       kubectl: `patch promotion/dev-autumn --type=merge -p {"spec":{"percent":50}}`,
@@ -88,7 +88,7 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
       at: "overlays/prod/kustomization.yaml: value: 5",
       fixes: ["Use the live value 50"],
     },
-    // Without the list a replacement misses its place, and nothing can be built.
+    // Without the list a replacement has no target, and the build fails.
     { kubectl: `patch promotion/autumn --type=merge -p {"spec":{"steps":[]}}`, at: "base/access.yaml: steps:", fixes: [] },
     {
       kubectl: `patch deployment/store -p {"spec":{"minReadySeconds":1}}`,
@@ -153,7 +153,7 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => vi.unstubAllEnvs());
 
-/** Asks a session about all files of an overlay. */
+/** Queries a session about all files of an overlay. */
 async function asked<T>(overlay: string, ask: (session: Session, files: readonly string[]) => Promise<T>): Promise<T> {
   const folder = path.join(root, "overlays", overlay);
   const files = createFiles({ roots: [root], liveGlobs: [] });
@@ -205,7 +205,7 @@ function lineOf({ file, finding }: Found): string {
 describe.each(Object.keys(overlays))(
   "%s",
   (overlay) => {
-    test("untouched it is quiet", async () => {
+    test("has no findings while unmodified", async () => {
       expect((await findings(overlay)).map(({ finding }) => finding.message)).toEqual([]);
     });
 
@@ -227,7 +227,7 @@ describe.each(Object.keys(overlays))(
         writeFileSync(file, text);
         expect.soft(after.code, `${title}: ${after.stderr}`).toBe(0);
       }
-      // The other way out is the same apply with force, unless an autoscaler would write its field again.
+      // The alternative is the same apply with force, unless an autoscaler would write its field again.
       const { copies } = found.flatMap((one) => one.fixes).find((fix) => fix.copies !== undefined) ?? {};
       expect(copies === undefined).toBe(kubectl.includes("kube-controller-manager"));
       const forced = await (copies === undefined
@@ -243,7 +243,7 @@ describe.each(Object.keys(overlays))(
 test.each([
   ["overlays/prod/bigger.yaml", "      priorityClassName: high\n"],
   ["base/store.yaml", "              cpu: 100m\n"],
-])("a line that is taken out of %s is told there, and the fix writes it back", { timeout: 600_000 }, async (name, line) => {
+])("a line removed from %s is reported there, and the fix restores it", { timeout: 600_000 }, async (name, line) => {
   const file = path.join(root, name);
   const text = readFileSync(file, "utf8");
   const shorter = text.replace(line, "");

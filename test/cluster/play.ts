@@ -5,7 +5,7 @@ import type { ClusterClient, ClusterObject } from "./connect.ts";
 import type { ProgramResult } from "./runProgram.ts";
 import type { Scenario, Write } from "./scenarios/scenario.ts";
 
-/** The server's answer to an apply without force. */
+/** The server's response to an apply without force. */
 export interface Verdict {
   readonly status: number;
   /** The message of the Status object; empty if the apply is accepted. */
@@ -26,7 +26,7 @@ export async function readLive(cluster: ClusterClient, manifest: string): Promis
   return reply.status === 404 ? undefined : reply.text;
 }
 
-/** Asks by a dry run, which changes nothing. */
+/** Sends a dry run, which changes nothing. */
 export async function verdictOf(cluster: ClusterClient, manifest: string, manager: string): Promise<Verdict> {
   const reply = await cluster.request({
     ...(await applyRequest(cluster, manifest, manager)),
@@ -37,7 +37,7 @@ export async function verdictOf(cluster: ClusterClient, manifest: string, manage
   return { status: reply.status, message, conflicts: reply.status === 409 ? conflictsIn(message) : [] };
 }
 
-/** Really applies, and answers the reply as text. */
+/** Really applies, and returns the response as text. */
 export async function applyNow(cluster: ClusterClient, manifest: string, manager: string, force: boolean): Promise<string> {
   return (await cluster.request({ ...(await applyRequest(cluster, manifest, manager)), query: { force: `${force}` } })).text;
 }
@@ -102,7 +102,7 @@ export async function define(cluster: ClusterClient, definition: string, served 
   await cluster.must(await applyRequest(cluster, definition, "setup"));
   const groupVersion = `apis/${spec.group}/${spec.versions[0].name}`;
   for (const until = Date.now() + 20_000; Date.now() < until; await sleep(100)) {
-    // First the definition is established, then objects can be written, and a moment later the OpenAPI documents have the kind.
+    // First the CRD is established, then objects can be written, and a moment later the OpenAPI documents have the kind.
     const conditions = ((await cluster.must({ path })) as Definition).status?.conditions ?? [];
     if (!conditions.some(({ type, status }) => type === "Established" && status === "True")) continue;
     if ((await cluster.request({ path: `/${groupVersion}/${spec.names.plural}` })).status !== 200) continue;

@@ -37,7 +37,7 @@ import { textEffects } from "./scenarios/textEffects.ts";
 import { startServer, type TestServer } from "./server.ts";
 import { sharedServer } from "./sharedServer.ts";
 
-/** A file, the live objects that it is compared with, and who applies it. */
+/** A file, the live objects that it is compared with, and its field manager. */
 interface Given {
   readonly id: string;
   readonly text: string;
@@ -61,7 +61,7 @@ beforeAll(async () => {
 });
 afterAll(() => server?.stop());
 
-test("they create the same objects", async () => {
+test("preferred fixes do not change the objects created on an empty cluster", async () => {
   const given: Given[] = [...examples(), ...reported(), ...recorded(), ...(await edits())];
   for (const [index, scenario] of scenarios.entries()) {
     await playHistory(server, scenario);
@@ -235,10 +235,7 @@ function completed(object: ClusterObject): ClusterObject {
   };
 }
 
-/**
- * The object with a new identity: its own namespace, or name, or group of a definition. Webhooks select no object, so they are never
- * called.
- */
+/** The object with a new identity: its own namespace, name, or CRD group. Webhooks select no object, so they are never called. */
 function moved(object: ClusterObject, space: string): ClusterObject {
   const { group } = (object.spec ?? {}) as { readonly group?: string };
   if (object.kind === "CustomResourceDefinition") return JSON.parse(JSON.stringify(object).replaceAll(`${group}`, `${space}.${group}`));
@@ -251,7 +248,7 @@ function moved(object: ClusterObject, space: string): ClusterObject {
   return { ...object, metadata: { ...object.metadata, name: `${space}-${object.metadata.name}` }, ...(webhooks && { webhooks }) };
 }
 
-/** Without what the server sets for each object again, and what another manager fills in. */
+/** Without per-object fields set by the server, and fields that another manager fills in. */
 function withoutFilled(object: ClusterObject | string): unknown {
   const { aggregationRule } = object as ClusterObject;
   const filled = new Set(["managedFields", "uid", "resourceVersion", "creationTimestamp", "generation", "name", "namespace", "caBundle"]);

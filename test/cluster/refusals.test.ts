@@ -132,7 +132,7 @@ const cases: readonly Case[] = [
 ];
 
 describe.each(cases)("$code: $manifest", ({ code, history = [], manifest, manager = "ci", severity, refused, fixed, holds }) => {
-  test("the server does as the finding says", async () => {
+  test("the server behaves as the finding predicts", async () => {
     const text = `# field-manager: ${manager}\n${manifest}`;
     await playHistory(cluster, { history, manifest });
     const shown = await show(editor, text);
@@ -160,14 +160,14 @@ describe.each(cases)("$code: $manifest", ({ code, history = [], manifest, manage
   });
 });
 
-test("a conflict with oneself is over after one forced apply", async () => {
+test("one forced apply resolves a self-conflict", async () => {
   const text = data("rules-self", "new");
   const forced = ["apply", "--server-side", "--force-conflicts", "--field-manager=helm", "-f", "-"];
   expect(await cluster.kubectl(forced, text)).toMatchObject({ code: 0 });
   expect(await kubectlApply(cluster, data("rules-self", "newer"), "helm")).toMatchObject({ code: 0 });
 });
 
-test("an object that is being deleted takes no new finalizer", async () => {
+test("an object that is being deleted accepts no new finalizer", async () => {
   const manifest = data("rules-deleted", "x", "  finalizers: [example.dev/a]\n");
   await playHistory(cluster, { history: [{ by: "ci", apply: manifest }], manifest });
   await cluster.must({ method: "DELETE", path: await cluster.pathOf(parse(manifest) as ClusterObject) });

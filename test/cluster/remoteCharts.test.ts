@@ -32,7 +32,7 @@ test.each(["helm3", "helm4"] as const)("%s", { timeout: 240_000 }, async (helm) 
   const dependencies = (version: string): string => `dependencies:\n- name: shop\n  repository: ${repository.url}\n  version: ${version}\n`;
   write("umbrella/Chart.yaml", `apiVersion: v2\nname: all\nversion: 1.0.0\n${dependencies("^1.0.0")}`);
 
-  /** `value` and `chart`: where findings stand that the user's value causes, and that the chart alone does. */
+  /** `value` and `chart`: the locations of findings caused by the user's value, and by the chart alone. */
   const forms = [
     { line: "--helm acme/shop --chart-version VERSION --values prod.yaml", value: "prod.yaml:2", chart: "prod.yaml:1" },
     { line: `--helm ${registry.url}/shop --chart-version VERSION --values prod.yaml`, value: "prod.yaml:2", chart: "prod.yaml:1" },

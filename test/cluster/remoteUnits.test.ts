@@ -58,7 +58,7 @@ async function createNamespace(): Promise<FormInputs> {
   return { ...servers, namespace, version: "1.0.0" };
 }
 
-/** What is planned in the namespace, and the lines at which its findings stand, by object. */
+/** The planned actions in the namespace and the lines of their findings, by object. */
 async function check(files: Files, namespace: string, flags: readonly string[] = []) {
   const { "<stdin>": input, ...saved } = files;
   const { root } = folderWith({ ...saved, ".git/config": `[remote "origin"]\nurl = ${ownRepository}\n` });

@@ -91,7 +91,7 @@ describe.each(names)("%s", (name) => {
     expect(restless.map(({ object }) => object.name)).toEqual(expected.filledInLater ?? []);
   });
 
-  test("who applies is found out", () => {
+  test("field managers are inferred", () => {
     const wrong = it.first.objects.filter(({ file, object, as }) => {
       const wanted = it.expected.as.find(({ path, kind }) => file.startsWith(path) && (kind ?? object.kind) === object.kind);
       return as.manager !== wanted?.manager || as.with !== (wanted.with ?? null) || as.force !== (wanted.force ?? null);
@@ -99,12 +99,12 @@ describe.each(names)("%s", (name) => {
     expect(wrong).toEqual([]);
   });
 
-  test("what isn't applied as it stands is left out", () => {
+  test("files that are not applied verbatim are skipped", () => {
     const said = new Set(it.first.leftOut.map(({ file, reason }) => JSON.stringify({ file, reason })));
     expect([...said].map((one) => JSON.parse(one))).toEqual(it.expected.leftOut);
   });
 
-  test("edits in the editor", async () => {
+  test("unsaved edits give the expected diagnostics", async () => {
     const { editor, expected, folder, compared } = it;
     for (const edit of expected.inFiles) await editor.change(edit.file, (text) => edited(text, edit));
     const wanted = sorted(expected.afterInFiles);
@@ -112,7 +112,7 @@ describe.each(names)("%s", (name) => {
     for (const { file } of expected.inFiles) await editor.change(file, () => readFileSync(join(folder, file), "utf8"));
   });
 
-  test("edits in the files on disk", async () => {
+  test("edits on disk give the expected findings", async () => {
     const { expected, folder, programs } = it;
     for (const edit of expected.inFiles) {
       const file = join(folder, edit.file);
@@ -125,14 +125,14 @@ describe.each(names)("%s", (name) => {
     );
   });
 
-  test("edits by hand", async () => {
+  test("manual cluster edits give the expected findings", async () => {
     await editByHand(it.programs, it.expected.byHand);
     const { findings } = await check(it.programs);
     const said = findings.map(({ file, code, path, managers }) => ({ file, code, path, managers: managers.map(({ manager }) => manager) }));
     expect(sorted(said)).toEqual(sorted(it.expected.afterByHand));
   });
 
-  test("and what the deployers then make of them", async () => {
+  test("the real deployers then behave as predicted", async () => {
     const { expected, folder, programs } = it;
     const refusals: string[] = [];
     for (const step of expected.applied) {

@@ -1,4 +1,4 @@
-/** Runs a program to its end and answers its output. */
+/** Runs a program to its end and returns its output. */
 import { spawn } from "node:child_process";
 
 export interface ProgramResult {
@@ -17,7 +17,7 @@ export interface ProgramOptions {
   readonly name?: string;
 }
 
-/** Answers a result whatever the exit code is. */
+/** Returns a result whatever the exit code is. */
 export function runProgram(command: string, args: readonly string[], options: ProgramOptions = {}): Promise<ProgramResult> {
   const { input = "", environment, folder, name = command } = options;
   return new Promise((resolve, reject) => {

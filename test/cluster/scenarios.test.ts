@@ -1,6 +1,6 @@
 /**
- * Each scenario is played on a real server. Then the session, the language server and the server are asked about the same manifest: we must
- * predict the answer that kubectl gets, and after our fix an apply must not change any other owner's field.
+ * Each scenario runs on a real server. Then the session, the language server and the API server are queried about the same
+ * manifest: we must predict kubectl's result, and after our fix an apply must not change any other owner's field.
  */
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -26,7 +26,7 @@ const cluster = sharedServer();
 let editor: LspClient;
 let promisesTried = 0;
 beforeAll(async () => {
-  // Before the editor asks: for five seconds it goes by the list of kinds that it has, and a quick machine needs less from one kind to the next.
+  // Before the editor's first query: it caches discovery for five seconds, and a fast machine reaches the next kind sooner.
   for (const definition of new Set(scenarios.flatMap(({ definitions = [] }) => definitions))) await define(cluster, definition);
   editor = await startLanguageServer({ settings: { cluster: { connect: "auto", kubeconfig: cluster.kubeconfig } } });
 });
@@ -65,7 +65,7 @@ describe.each(scenarios)("$title", (scenario) => {
       expect(countChangedLines(ours.stdout)).toEqual(countChangedLines(theirs.stdout));
   });
 
-  test("what save wrote gives the same report offline, except for Secrets", async () => {
+  test("the output of save gives the same report offline, except for Secrets", async () => {
     const saved = folderWith().write("saved.json", (await command("save")).stdout);
     const offline = await command("check", "-o", "json", "--live", saved);
     if (before !== undefined && text.includes("kind: Secret")) expect(offline.stdout).toContain("Secret values are not saved");
@@ -79,7 +79,7 @@ describe.each(scenarios)("$title", (scenario) => {
   });
 
   if (expected.answer === "undecided") {
-    test("nothing is claimed", async () => {
+    test("the verdict is undecided, with no conflicts", async () => {
       expect(prediction).toMatchObject({ verdict: "undecided", serverMessage: undefined, uncertain: [expect.any(String)] });
       expect(shown.conflicts).toEqual([]);
     });
@@ -92,7 +92,7 @@ describe.each(scenarios)("$title", (scenario) => {
     expect(prediction.verdict).toMatch(expected.answer === "accepted" ? /^(creates|changes|unchanged)$/ : expected.answer);
   });
 
-  test("the squiggles are the conflicts", () => {
+  test("the diagnostics match the server's conflicts", () => {
     const paths = verdict.conflicts.map(({ path }) => path);
     expect(shown.conflicts.map(({ path }) => path).filter((path) => !paths.includes(path))).toEqual([]);
     expect(shown.conflicts).toHaveLength(new Set(paths).size);
@@ -129,16 +129,16 @@ describe.each(scenarios)("$title", (scenario) => {
       expect(JSON.stringify(at(JSON.parse(applied), path.slice(1).split(".")))).toBe(stays);
     }
     const after = othersFields(applied, manager);
-    // kubectl turns the record of a client-side apply into one of the new applier.
+    // kubectl converts the client-side apply's entry into one of the new applier.
     expect(after).toEqual(expected.migrates ? {} : othersFields(live, manager, applied));
   });
 });
 
-test("some of these findings promised that a value stays, in the words that are looked for", () => {
+test("at least one finding's promise that a value stays was verified", () => {
   expect(promisesTried).toBeGreaterThan(0);
 });
 
-/** An object without its ownership records, which the verdict is not about. */
+/** An object without its managedFields, which the verdict does not cover. */
 function fieldsOf(object: string | undefined): string | undefined {
   if (object === undefined) return undefined;
   const { metadata, ...rest } = JSON.parse(object) as ClusterObject;

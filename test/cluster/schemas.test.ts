@@ -59,7 +59,7 @@ async function listedKinds(): Promise<readonly { readonly apiVersion: string; re
   );
 }
 
-test("aggregated discovery and the lists of each group-version say the same of every kind", async () => {
+test("aggregated and legacy discovery agree on every kind", async () => {
   const kinds = await listedKinds();
   expect(kinds.length).toBeGreaterThan(60);
   const aggregated = connection();
@@ -77,7 +77,7 @@ test("aggregated discovery and the lists of each group-version say the same of e
   expect(legacy.requests).toContain("/apis/apps/v1");
 });
 
-test("every built-in kind is where its bundled description says", async () => {
+test("discovery matches the bundled resource of every built-in kind", async () => {
   const discovery = createDiscovery(connection());
   for (const { apiVersion, kind } of listBundledKinds()) {
     const bundled = findBundledKind(apiVersion, kind);
@@ -147,9 +147,9 @@ spec:
 `;
 
 test.each([
-  ["of every feature", rich],
-  ["of the scenarios", widgets],
-])("a definition %s means the same, read as a manifest or published by the server", async (_, text) => {
+  ["with every feature", rich],
+  ["from the scenarios", widgets],
+])("a CRD %s gives the same schema from its manifest as from the server", async (_, text) => {
   await server.kubectl(["apply", "--server-side", "-f", "-"], text);
   const [definition = null] = readDocumentsAsKubectl(text).documents;
   for (const own of readCrdKinds(definition)) {
@@ -167,7 +167,7 @@ async function published(apiVersion: string, kind: string) {
   return type === "unknown" ? undefined : type;
 }
 
-test("whatever can be patched can be tried, and the server says so", async () => {
+test("every patchable resource declares dry-run support", async () => {
   const asked = connection();
   const discovery = createDiscovery(asked);
   const openApi = createOpenApi(asked, { files: undefined, identity: "", onChange: () => undefined });

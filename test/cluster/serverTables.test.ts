@@ -20,18 +20,18 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-test("what the server fills in", async () => {
+test("defaults.json matches the server's defaults", async () => {
   await expect(printTable({ ...(await probeDefaults(cluster)) })).toMatchFileSnapshot("../../shared/schema/defaults.json");
 }, 300_000);
 
-test("without what it refuses an object", async () => {
+test("required.json matches the server's required fields", async () => {
   await expect(printTable({ ...(await probeRequired(cluster)) })).toMatchFileSnapshot("../../shared/schema/required.json");
 }, 300_000);
 
-test("what its endpoints reset", async () => {
+test("resetFields.json matches the fields that the server's endpoints reset", async () => {
   await expect(printTable({ ...(await probeResets(cluster)) })).toMatchFileSnapshot("../../shared/schema/resetFields.json");
 }, 300_000);
 
-test("what never changes", async () => {
+test("immutable.json matches the server's immutable fields", async () => {
   await expect(printTable({ ...(await probeImmutable(cluster)) })).toMatchFileSnapshot("../../shared/schema/immutable.json");
 }, 900_000);

@@ -39,7 +39,7 @@ test.each<[who: string, history: (name: string) => readonly Write[], said: strin
   expect(at(parse((await readLive(cluster, manifest)) ?? ""), replicas)).toBe(5);
 });
 
-test("under client-side apply the hover does not say to leave it out: that scales to 1", async () => {
+test("under client-side apply the hover does not advise removing replicas, which would scale to 1", async () => {
   const manifest = deployment("wo-advice", { spec: "replicas: 3" });
   await playHistory(cluster, { history: [clientSide("wo-advice"), scaledLater], manifest });
   const text = `# field-manager: kubectl-client-side-apply\n${manifest}`;

@@ -1,6 +1,6 @@
 /**
- * Writes of all kinds, on the real server: the values and the records that we predict must be what it stores, and a refusal the one that it gives.
- * Each row has an object of its own, made by the same history.
+ * Writes of all kinds on the real server: the predicted values, managedFields and rejections must equal the server's. Each row
+ * has its own object, made by the same history.
  */
 import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
@@ -24,8 +24,8 @@ import { sharedServer } from "./sharedServer.ts";
 const cluster = sharedServer();
 
 /**
- * Kind of object, kind of write (with its subresource), the server's answer, what the row is about, and the body: YAML, for a PUT only what it changes
- * in the live object, by path (null: left out).
+ * Kind of object, kind of write (with its subresource), the server's status, the row's title, and the body as YAML. For a PUT
+ * the body lists only the changes to the live object, by path (null removes).
  */
 type Row = readonly [
   kind: keyof typeof histories,
@@ -71,7 +71,7 @@ spec:
               properties: {replicas: {type: integer}, phase: {type: string}}
 `;
 
-/** How the objects came to be what they are; NAME stands for each one's own. */
+/** The history of the objects; NAME stands for each object's name. */
 const histories = {
   ConfigMap: [
     { by: "ci", apply: "{apiVersion: v1, kind: ConfigMap, metadata: {name: NAME, labels: {app: shop}}, data: {a: '1', b: '1', c: '1'}}" },
@@ -128,8 +128,8 @@ const rows: readonly Row[] = [
   ["ConfigMap", "replace", 400, "of another kind", "kind: Secret"],
   ["ConfigMap", "replace", 200, "with an unknown field", "date: {a: '1'}"],
   ["ConfigMap", "replace", 400, "with a wrong type", "data.a: 1"],
-  ["ConfigMap", "replace", 200, "without records", "metadata.managedFields: null"],
-  ["ConfigMap", "replace", 200, "wiping the records", "metadata.managedFields: [{}]"],
+  ["ConfigMap", "replace", 200, "without managedFields", "metadata.managedFields: null"],
+  ["ConfigMap", "replace", 200, "clearing managedFields", "metadata.managedFields: [{}]"],
   ["Secret", "replace", 200, "with stringData", "stringData: {b: x}"],
   ["Secret", "replace", 422, "with another type", "type: other"],
   ["Deployment", "replace", 200, "fewer replicas", "spec.replicas: 1"],
@@ -137,8 +137,8 @@ const rows: readonly Row[] = [
   ["Deployment", "replace", 200, "without defaults", "{spec.strategy: null, metadata.resourceVersion: null}"],
   ["Deployment", "replace", 200, "with another status", "status: {replicas: 9}"],
   ["Deployment", "replace", 422, "another selector", "{spec.selector.matchLabels.app: y, spec.template.metadata.labels.app: y}"],
-  ["Service", "replace", 200, "without what the server chose", "{spec.clusterIP: null, spec.clusterIPs: null}"],
-  ["PodDisruptionBudget", "replace", 422, "of a kind that wants its version", "metadata.resourceVersion: null"],
+  ["Service", "replace", 200, "without its assigned cluster IP", "{spec.clusterIP: null, spec.clusterIPs: null}"],
+  ["PodDisruptionBudget", "replace", 422, "of a kind that requires a resourceVersion", "metadata.resourceVersion: null"],
   ["Role", "replace", 200, "other rules", "rules: [{apiGroups: [''], resources: [pods], verbs: [list]}]"],
   ["Gadget", "replace", 200, "a custom resource", "spec: {args: [b]}"],
   ["Gadget", "replace", 422, "a custom resource without resourceVersion", "metadata.resourceVersion: null"],
@@ -151,8 +151,8 @@ const rows: readonly Row[] = [
   ["ConfigMap", "merge", 200, "a removal", "data: {a: null}", { by: "kubectl-edit" }],
   ["ConfigMap", "merge", 409, "for an older version", "metadata: {resourceVersion: '1'}"],
   ["ConfigMap", "merge", 422, "another uid", "metadata: {uid: other}"],
-  ["ConfigMap", "merge", 200, "records emptied", "metadata: {managedFields: []}"],
-  ["ConfigMap", "merge", 200, "records wiped", "metadata: {managedFields: [{}]}"],
+  ["ConfigMap", "merge", 200, "empty managedFields", "metadata: {managedFields: []}"],
+  ["ConfigMap", "merge", 200, "cleared managedFields", "metadata: {managedFields: [{}]}"],
   ["Deployment", "merge", 200, "replicas", "spec: {replicas: 2}"],
   ["Deployment", "merge", 200, "a whole list", "spec: {template: {spec: {containers: [{name: web, image: b}]}}}"],
   ["Service", "merge", 200, "another port", "spec: {ports: [{port: 81, name: http}]}"],
@@ -165,7 +165,7 @@ const rows: readonly Row[] = [
     "Deployment",
     "strategic",
     200,
-    "a variable goes",
+    "a removed env variable",
     "spec: {template: {spec: {containers: [{name: web, env: [{name: A, $patch: delete}]}]}}}",
   ],
   ["Service", "strategic", 200, "one more port", "spec: {ports: [{port: 81, name: more}, {port: 80}]}"],
@@ -175,7 +175,7 @@ const rows: readonly Row[] = [
   ["ConfigMap", "json", 200, "a value", "[{op: replace, path: /data/a, value: '2'}]"],
   ["ConfigMap", "json", 422, "a test that fails", "[{op: test, path: /data/a, value: '2'}]"],
   ["ConfigMap", "json", 200, "a move", "[{op: move, from: /data/a, path: /data/e}]"],
-  ["Deployment", "json", 200, "an item by its place", "[{op: remove, path: /spec/template/spec/containers/0/env/0}]"],
+  ["Deployment", "json", 200, "an item by its index", "[{op: remove, path: /spec/template/spec/containers/0/env/0}]"],
   ["Gadget", "json", 200, "a custom resource", "[{op: add, path: /spec/args/-, value: b}]"],
 
   ["ConfigMap", "apply", 409, "a conflict", "data: {a: '2'}", { by: "other" }],
@@ -188,7 +188,7 @@ const rows: readonly Row[] = [
   ["Deployment", "replace status", 200, "whole", "{status: {replicas: 2}, spec.replicas: 1}"],
   ["Gadget", "merge status", 200, "with more than that", "{status: {phase: Bad}, spec: {replicas: 9}, metadata: {labels: {a: b}}}"],
   ["Gadget", "replace status", 200, "whole", "status: {replicas: 1}"],
-  ["Gadget", "apply status", 409, "what another set", "status: {phase: Bad}", { by: "other" }],
+  ["Gadget", "apply status", 409, "a field that another manager set", "status: {phase: Bad}", { by: "other" }],
   ["ConfigMap", "merge status", 404, "that it doesn't have", "status: {}"],
 
   ["Deployment", "merge scale", 200, "more replicas", "spec: {replicas: 7}", { by: "keda" }],
@@ -197,9 +197,9 @@ const rows: readonly Row[] = [
   ["Deployment", "replace scale", 200, "more replicas", "spec.replicas: 7", { by: "hpa" }],
   ["Deployment", "merge scale", 409, "for an older version", "metadata: {resourceVersion: '1'}"],
   ["Gadget", "merge scale", 200, "more replicas", "spec: {replicas: 7}"],
-  ["Gadget", "apply scale", 409, "what another applies", "spec: {replicas: 7}", { by: "other" }],
-  ["Deployment", "apply scale", 200, "what another set, by force", "spec: {replicas: 7}", { by: "other", force: true }],
-  ["Gadget", "apply scale", 500, "what another applies, by force", "spec: {replicas: 7}", { by: "other", force: true }],
+  ["Gadget", "apply scale", 409, "a field that another manager applies", "spec: {replicas: 7}", { by: "other" }],
+  ["Deployment", "apply scale", 200, "a field that another manager set, by force", "spec: {replicas: 7}", { by: "other", force: true }],
+  ["Gadget", "apply scale", 500, "a field that another manager applies, by force", "spec: {replicas: 7}", { by: "other", force: true }],
 ];
 
 const [gadget] = readCrdKinds(value(parse(gadgets)));
@@ -253,7 +253,7 @@ const contentTypes = {
   json: "application/json-patch+json",
 } as const;
 
-/** Refusals that quote what Go makes of a value, or where it is stored. */
+/** Rejections that quote a Go value or a storage key. */
 const unprintable = /unmarshal|Invalid value: [{"m]|StorageError|cannot be handled/;
 
 function isWay(how: string): how is WriteRequest["how"] {
@@ -266,7 +266,7 @@ function changed(live: ClusterObject, changes: Readonly<Record<string, unknown>>
   return whole;
 }
 
-/** An apply says what it is of. */
+/** An apply must identify its object. */
 function bodyOf(body: string, how: WriteRequest["how"], subresource: string, { apiVersion, kind, metadata }: ClusterObject): unknown {
   if (how !== "apply") return parse(body);
   const named = subresource === "scale" ? { apiVersion: "autoscaling/v1", kind: "Scale" } : { apiVersion, kind };
@@ -291,12 +291,12 @@ function targetOf(before: ClusterObject): WriteTarget {
   };
 }
 
-/** As the product sees it: the values of Secrets are tokens, alike for data and stringData. */
+/** As the product sees it: Secret values are masked, with the same tokens for data and stringData. */
 function hidden(object: unknown): Value {
   return maskSecret(value(object), processDigest);
 }
 
-/** Without what each write brings. */
+/** Without the metadata that every write changes. */
 function plain(object: Value): unknown {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata)) return object;

@@ -8,7 +8,7 @@ import { judge } from "./judge.ts";
 const claimed = JSON.parse(readFileSync(join(import.meta.dirname, "ops.json"), "utf8")) as readonly string[];
 const cases = vectorFiles().flatMap(readCases);
 
-describe("every recorded case of every claimed operation", () => {
+describe("recorded cases of every supported operation", () => {
   test.each(claimed)("%s", (op) => {
     const ofOp = cases.filter((vector) => vector.op === op);
     expect(ofOp.length).toBeGreaterThan(0);
@@ -17,19 +17,19 @@ describe("every recorded case of every claimed operation", () => {
   });
 });
 
-test("every difference that was ever found between the library and Go", () => {
+test("no past difference from the Go implementation recurs", () => {
   const found = readCases(regressionFile);
   const failures = found.map((vector) => ({ id: vector.id, ...judge(vector) })).filter((judgement) => !judgement.passed);
   expect(found.length).toBeGreaterThan(0);
   expect(failures.map(({ id, difference }) => `${id}\n${difference}`)).toEqual([]);
 });
 
-test("an operation that nobody knows is a failure", () => {
+test("an unknown operation fails", () => {
   const [vector] = cases;
   expect(judge({ ...vector, op: "no.such" } as typeof vector & object).passed).toBe(false);
 });
 
-test("content that nests too deep is refused, whatever is asked of it", () => {
+test("every operation rejects content that is nested too deeply", () => {
   const file = join(mkdtempSync(join(tmpdir(), "conformance-")), "deep.jsonl");
   const content = `${'{"a":'.repeat(10_000)}1${"}".repeat(10_000)}`;
   const lines = claimed.map((op) => `{"id":"${op}/deep","op":"${op}","in":{"a":${content}},"out":{"error":true}}`);

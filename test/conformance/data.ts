@@ -9,11 +9,11 @@ import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../
 export interface Case {
   readonly id: string;
   readonly op: string;
-  /** Of the file that holds the case: its name says how sets travel between the steps of a sequence. */
+  /** The file that holds the case. Its name says how sets are passed between the steps of a sequence. */
   readonly file: string;
   readonly in: ValueMap;
   readonly out: ValueMap;
-  /** Why the library reads nothing of what is asked, such as content that nests too deep: that is its answer. */
+  /** Why the library rejects the input outright, such as nesting that is too deep. This counts as its result. */
   readonly unreadable?: string;
 }
 
@@ -48,13 +48,13 @@ export function openApiIndex(version: string): ReadonlyMap<string, string> {
   return new Map([...(isMap(index) ? index : [])].map(([apiVersion, file]) => [apiVersion, String(file).replace(/\.json$/, "")]));
 }
 
-/** Whether an answer is the expected one; the text of an error never counts. */
+/** Whether a result is the expected one; error texts are not compared. */
 export function sameOut(expected: ValueMap, actual: ValueMap): boolean {
   if (expected.get("error") === true || actual.get("error") === true) return expected.get("error") === actual.get("error");
   return equalValues(withoutErrorTexts(expected), actual);
 }
 
-/** Error texts stand beside the outcome of single steps too. */
+/** The outcomes of single steps have error texts too. */
 function withoutErrorTexts(value: Value): Value {
   if (isList(value)) return value.map(withoutErrorTexts);
   if (!isMap(value)) return value;
@@ -72,7 +72,7 @@ function readCase(line: string, file: string, at: number): Case {
   return { id, op, file, in: input, out };
 }
 
-/** Only what tells the case and whether a refusal is wanted is looked for in the text. */
+/** Extracts only the case's identity and whether it expects a rejection. */
 function unreadableCase(line: string, file: string, problem: string): Case {
   const textOf = (key: string): string => new RegExp(`"${key}":\\s*"([^"]*)"`).exec(line)?.[1] ?? "";
   const out: ValueMap = new Map([["error", /"out":\s*\{\s*"error":\s*true/.test(line)]]);

@@ -1,6 +1,6 @@
 /**
- * `fieldmanager.write`: one apply or update of a custom resource through the API server's whole chain around the merge, from decoding
- * the records to writing them. What its storage does to an object afterwards is left out, and so are times.
+ * `fieldmanager.write`: one apply or update of a custom resource through the API server's whole field manager chain, from
+ * decoding managedFields to encoding them. Storage effects and timestamps are left out.
  */
 import { formatConflictCause } from "../../shared/apply/conflictText.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
@@ -12,7 +12,7 @@ import { parseFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { kindKey, schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
 
-/** The chain's answer. */
+/** The chain's result. */
 export function writeThroughChain(input: ValueMap): ValueMap {
   const object = input.get("object") ?? null;
   const { kinds } = schemaFromDefinitions(input.get("schemas") ?? null, false);
@@ -73,7 +73,7 @@ function accepted(entries: readonly ManagedFieldsEntry[], object: Value | undefi
   return object === undefined ? out : out.set("object", withoutEmptyMetadata(object));
 }
 
-/** Metadata is stored through a Go type, which leaves out what is empty; of what was stored already the prediction says nothing. */
+/** Metadata is stored through a Go type, which omits empty values; the prediction does not cover what was already stored. */
 function withoutEmptyMetadata(object: Value): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata)) return object;

@@ -1,4 +1,4 @@
-/** Whether the library answers a vector as the reference did. */
+/** Whether the library gives the reference result for a vector. */
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { schemaFromSmd, schemaToSmd } from "../../shared/schema/fromSmd.ts";
@@ -9,11 +9,11 @@ import { comparable, outcomeValue, predictCase } from "./serverApply.ts";
 export interface Judgement {
   readonly passed: boolean;
   readonly out: Value;
-  /** What was wanted and what came, in short. */
+  /** A summary of expected and actual. */
   readonly difference?: string;
-  /** It passed because nobody could know from what the case gives. */
+  /** It passed because the case's input does not determine the result. */
   readonly undecided?: boolean;
-  /** The server refused by its own validation: whether that was predicted. */
+  /** If the server's own validation rejected it: whether that was predicted. */
   readonly wasPredicted?: boolean;
 }
 
@@ -55,7 +55,7 @@ function judgeServerApply(vector: Case): Judgement {
   const records = valueAt(vector.in, "live", "metadata", "managedFields");
   const mayBeUndecided = isList(records) && records.some((entry) => stringAt(entry, "apiVersion") !== apiVersion);
   if (outcome.verdict === "undecided" && mayBeUndecided) return { passed: true, out, undecided: true };
-  // The server's own validation comes after the merge: it may be predicted, but nobody has to.
+  // The server's own validation follows the merge, and predicting it is optional.
   if (code === 422 && (outcome.verdict === "refused" || outcome.verdict === "accepted")) {
     return { passed: true, out, wasPredicted: outcome.verdict === "refused" };
   }

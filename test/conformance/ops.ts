@@ -1,4 +1,4 @@
-/** The operations that a vector can ask for, each answered by the library. */
+/** The operations that a vector can request, each implemented by the library. */
 import { upgradeManagedFields } from "../../shared/apply/csaUpgrade.ts";
 import { applyJsonMergePatch, createJsonMergePatch } from "../../shared/clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../../shared/clientside/jsonPatch.ts";
@@ -28,7 +28,7 @@ import type { Case } from "./data.ts";
 import { writeThroughChain } from "./fieldManager.ts";
 import { runSequence } from "./sequence.ts";
 
-/** Answers a case; undefined for an operation that the project doesn't know. A set that cannot be read is refused. */
+/** Runs a case; undefined for an unknown operation. An unreadable set is rejected. */
 export function answer(vector: Case): ValueMap | undefined {
   const sets = vector.op.startsWith("fieldset.") ? ["a", "b"] : ["set"];
   if (sets.some((key) => parseFieldsV1(stringAt(vector.in, key) ?? "{}").problem !== undefined)) return failed;
@@ -131,7 +131,7 @@ function patched(key: string, answer: Patched): ValueMap {
   return answer.problem.undecided ? out({ undecided: answer.problem.message }) : failed;
 }
 
-/** A schema with patch strategies that stands in the case, or that of the built-in kind. */
+/** The case's inline schema with patch strategies, or that of the built-in kind. */
 function patchTypeOf(input: ValueMap, object: string): SchemaType {
   const inline = input.get("patchMeta");
   if (inline !== undefined) return { schema: schemaFromDefinitions(new Map([["root", inline]]), false).schema, type: { named: "root" } };

@@ -25,7 +25,7 @@ export function isStored({ in: input, file }: Case): boolean {
   return typeof stored === "boolean" ? stored : basename(file).includes("fuzz");
 }
 
-/** The answers to all steps. */
+/** The results of all steps. */
 export function runSequence(vector: Case, typeOf: (input: ValueMap) => SchemaType): Value {
   const { in: input } = vector;
   const stored = isStored(vector);

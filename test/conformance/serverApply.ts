@@ -66,7 +66,7 @@ export function outcomeValue(outcome: ApplyOutcome): ValueMap {
   }
 }
 
-/** What of an outcome is compared: without what only the server knows, which the case lists by printed paths. */
+/** The comparable part of an outcome: without the paths that the case lists as known only to the server. */
 export function comparable({ in: input }: Case, out: ValueMap): ValueMap {
   const causes = out.get("causes");
   const object = out.get("object");

@@ -5,7 +5,7 @@ import path from "node:path";
 import { type Editor, writeUserSettings } from "./editor.ts";
 import { launchDesktop } from "./playwright.ts";
 
-/** The little of @vscode/test-electron that is used. Like playwright-core it is installed beside the checkout. */
+/** The subset of @vscode/test-electron that is used. Like playwright-core it is installed beside the checkout. */
 interface TestElectron {
   downloadAndUnzipVSCode(options: { readonly version: string; readonly cachePath: string }): Promise<string>;
   resolveCliPathFromVSCodeExecutablePath(executable: string): string;

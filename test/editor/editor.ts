@@ -8,7 +8,7 @@ import type { Page } from "./playwright.ts";
 export interface Editor {
   /** Installs a .vsix into a folder of extensions; `data` is a folder that the editor may fill. */
   install(vsix: string, data: string, extensions: string): void;
-  /** Opens a workspace and answers the page that shows it. */
+  /** Opens a workspace and returns the page that shows it. */
   open(options: OpenOptions): Promise<Page>;
 }
 

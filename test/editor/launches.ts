@@ -18,7 +18,7 @@ const repository = path.resolve(import.meta.dirname, "../..");
 export interface Launch {
   readonly suite: string;
   readonly trusted: boolean;
-  /** Fills the workspace folder. Answers the environment of the editor, and what to do at the end. */
+  /** Fills the workspace folder. Returns the editor's environment and a cleanup function. */
   prepare(place: Place): Promise<Prepared>;
 }
 
@@ -35,7 +35,7 @@ interface Prepared {
   readonly env: Readonly<Record<string, string>>;
   /** A `.code-workspace` file to open instead of the folder, or nothing. */
   readonly opens?: string | "nothing";
-  /** More that this suite may ask of the runner. */
+  /** Additional runner actions for this suite. */
   readonly actions?: Actions;
   readonly done?: () => Promise<void>;
 }
@@ -215,7 +215,7 @@ const neighbours: Launch = {
   },
 };
 
-/** Installs the server outside the checkout, unless it is there, and answers its program. */
+/** Installs the server outside the checkout if it is missing, and returns its path. */
 function yamlServer(): string {
   const source = path.join(import.meta.dirname, "yamlServer");
   const key = createHash("sha256")

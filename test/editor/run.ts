@@ -53,7 +53,7 @@ async function chosenEditor(version: string | undefined): Promise<Editor> {
   return desktop(setUp("desktop"), version === "oldest" ? oldestSupported() : version);
 }
 
-/** Answers the folder where setup.sh installed what an editor needs. */
+/** Returns the folder where setup.sh installed what an editor needs. */
 function setUp(editor: "code-server" | "desktop"): string {
   const script = path.join(import.meta.dirname, "setup.sh");
   return execFileSync("bash", [script, editor], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }).trim();

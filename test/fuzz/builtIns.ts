@@ -31,7 +31,7 @@ function withDirectives(draws: Draws, patch: Value, live: Value | undefined): Va
     const liveItems = isList(liveValue) ? liveValue : [];
     const order = isList(value) && draws.chance(30) ? drawOrder(draws, value, liveItems) : undefined;
     if (order !== undefined) directed.set(`$setElementOrder/${key}`, order);
-    // What a patch both adds and deletes is there or not by chance.
+    // The result is nondeterministic for an item that a patch both adds and deletes.
     const others = liveItems.filter((item) => !isList(value) || !value.some((one) => equalValues(one, item)));
     if (isList(value) && draws.chance(5)) directed.set(`$deleteFromPrimitiveList/${key}`, draws.some(others, 50));
     if (!isList(value) || draws.chance(90)) directed.set(key, withDirectives(draws, value, liveValue));

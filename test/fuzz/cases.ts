@@ -74,7 +74,7 @@ function drawSchemaAnd(draws: Draws, names: readonly string[]): Readonly<Record<
   };
 }
 
-/** A value and the set of fields that somebody owns of it. Sometimes the set was recorded under an older schema. */
+/** A value and a manager's field set for it. Sometimes the set was recorded under an older schema. */
 function withSet(name: string, percentReshaped = 30): (draws: Draws) => ValueMap {
   return (draws) => {
     const first = drawSchema(draws);

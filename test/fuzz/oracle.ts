@@ -1,4 +1,4 @@
-/** Runs the Go implementation (test/oracle): a question per line in, an answer per line out, in the same order. */
+/** Runs the Go implementation (test/oracle): one request per input line, one response per output line, in the same order. */
 import { execFileSync, spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -11,7 +11,7 @@ export interface Question {
 }
 
 export interface Oracle {
-  /** The answers to a batch of questions. */
+  /** The responses to a batch of requests. */
   readonly ask: (questions: readonly Question[]) => Promise<readonly ValueMap[]>;
   readonly stop: () => void;
 }
@@ -23,7 +23,7 @@ export function startOracle(): Oracle {
   const schemas = join(import.meta.dirname, "..", "conformance", "data", "openapi", "1.37");
   const child = spawn(program, [schemas], { stdio: ["pipe", "pipe", "inherit"] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  // Questions are sent at once and answers read in turn, so that Go works on one batch while we compare another.
+  // Requests are sent at once and responses read in turn, so that Go works on one batch while we compare another.
   let turn: Promise<unknown> = Promise.resolve();
   const ask = (questions: readonly Question[]): Promise<readonly ValueMap[]> => {
     child.stdin.write(questions.map((question) => `${printJson(new Map(Object.entries(question)))}\n`).join(""));

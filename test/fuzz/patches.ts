@@ -56,10 +56,10 @@ export function named(value: Value, apiVersion: string, kind: string): ValueMap 
     .set("metadata", new Map<string, Value>([...(isMap(metadata) ? metadata : []), ["name", "x"]]));
 }
 
-/** An object and operations on it, mostly where something is. */
+/** An object and operations on it, mostly at existing paths. */
 export function drawJsonPatch(draws: Draws): ValueMap {
   const current = drawCustom(draws);
-  // Go takes a copy of a null that a patch has added for an empty map. No other null is, and nobody relies on it.
+  // Go treats a copy of a null that a patch added as an empty map. It does so for no other null, and nothing relies on it.
   const copies = draws.chance(60);
   const patch = draws.list(4, () => {
     const { path, value } = drawPlace(draws, current);

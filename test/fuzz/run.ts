@@ -106,7 +106,7 @@ async function judged(op: string, input: ValueMap, out: ValueMap): Promise<Judge
   if (out.has("panic")) return undefined;
   const judgement = judge({ id: op, op, file: "fuzz", in: input, out });
   if (valueAt(judgement.out, "undecided") === undefined) return judgement;
-  // The library says that Go answers at random: then it has to, if asked often enough.
+  // If the library says that Go is nondeterministic, repeated runs must show it.
   const again = await oracle.ask(Array.from({ length: 100 }, () => ({ op, in: input })));
   return again.every((other) => sameOut(out, other)) ? judgement : undefined;
 }

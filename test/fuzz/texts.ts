@@ -108,7 +108,7 @@ function indentLine(draws: Draws, text: string): string {
   return lines.with(at, draws.chance(50) ? ` ${line}` : line.replace(/^ /, "")).join("\n");
 }
 
-/** A place in the text. Numbers go up to 4,095, which is enough for these texts. */
+/** An offset in the text. Numbers go up to 4,095, which is enough for these texts. */
 function drawPlace(draws: Draws, text: string): number {
   return draws.below(text.length + 1);
 }

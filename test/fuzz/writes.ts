@@ -65,7 +65,7 @@ function drawPlain(draws: Draws, live: Value, annotations?: ValueMap): ValueMap 
   });
 }
 
-/** No integer beyond 2^53: when an update fails in Go, the records stay as text, and such a key in them is not rounded yet. */
+/** No integer beyond 2^53: when an update fails in Go, managedFields stay as text, and such a key in them is not rounded yet. */
 const ports = [80, 81, 443, 1_000_000, 0.5] as const;
 
 function drawSpec(draws: Draws): ValueMap {

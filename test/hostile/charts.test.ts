@@ -1,6 +1,6 @@
 /**
- * Charts that mean harm. Helm alone would follow links out of the repository, fetch what a schema names, and take all memory: here nothing is called,
- * nothing outside is read, no program runs but the user's helm, on copies, and it ends.
+ * Malicious charts. Helm alone would follow symlinks out of the repository, fetch schema references and exhaust memory. Here no
+ * request is sent, nothing outside is read, only the user's helm runs, on copies, and it terminates.
  */
 
 import { chmodSync, mkdirSync, symlinkSync } from "node:fs";
@@ -18,34 +18,34 @@ const remote = "https://127.0.0.1:9/charts";
 
 interface Attack {
   readonly files: Readonly<Record<string, string>>;
-  /** What is answered. */
+  /** The expected output. */
   readonly says: RegExp;
 }
 
 const attacks: Readonly<Record<string, Attack>> = {
-  "a template that is a link out": { files: { "templates/link": "link.yaml" }, says: /^outside: / },
-  "a folder that is a link out": { files: { "templates/link": "" }, says: /^outside: / },
-  "a file for templates that is a link out": {
+  "a template symlinked outside": { files: { "templates/link": "link.yaml" }, says: /^outside: / },
+  "a folder symlinked outside": { files: { "templates/link": "" }, says: /^outside: / },
+  "a file for templates symlinked outside": {
     files: { link: "link.yaml", "templates/web.yaml": `${head}  a: {{ .Files.Get "link" }}\n` },
     says: /^outside: /,
   },
-  "a dependency from elsewhere": {
+  "a remote dependency": {
     files: { "Chart.yaml": `${chart}dependencies: [{name: a, version: 1.0.0, repository: "${remote}"}]\n` },
     says: /^remote: .*lacks a\b/,
   },
-  "a schema from elsewhere": { files: { "values.schema.json": `{"$ref": "${remote}/schema.json"}` }, says: /"name":"web"/ },
-  "the name of a host, looked up": { files: { "templates/web.yaml": `${head}  a: "{{ getHostByName "example.org" }}"\n` }, says: /"a":""/ },
-  "a look into the cluster": { files: { "templates/web.yaml": `${head}  a: "{{ lookup "v1" "Secret" "" "" }}"\n` }, says: /"a":"map\[\]"/ },
-  "a loop without end": { files: { "templates/web.yaml": `${head}{{ range until 2000000000 }}{{ end }}` }, says: /^kubectl: |^failed: / },
-  "output without end": {
+  "a remote schema": { files: { "values.schema.json": `{"$ref": "${remote}/schema.json"}` }, says: /"name":"web"/ },
+  "a DNS lookup": { files: { "templates/web.yaml": `${head}  a: "{{ getHostByName "example.org" }}"\n` }, says: /"a":""/ },
+  "a cluster lookup": { files: { "templates/web.yaml": `${head}  a: "{{ lookup "v1" "Secret" "" "" }}"\n` }, says: /"a":"map\[\]"/ },
+  "an endless loop": { files: { "templates/web.yaml": `${head}{{ range until 2000000000 }}{{ end }}` }, says: /^kubectl: |^failed: / },
+  "endless output": {
     files: { "templates/web.yaml": `${head}{{ range until 1000000 }}\n  a{{ . }}: {{ repeat 1000 "a" }}{{ end }}\n` },
     says: /^kubectl: |^failed: /,
   },
-  "templates that use themselves": {
+  "recursive templates": {
     files: { "templates/web.yaml": `{{ define "a" }}{{ include "a" . }}{{ include "a" . }}{{ end }}${head}  a: {{ include "a" . }}\n` },
     says: /^kubectl: |^failed: /,
   },
-  "a helm of the repository's own": { files: { helm: "#!/bin/sh\n/bin/touch evil\n" }, says: /"name":"web"/ },
+  "a helm binary in the repository": { files: { helm: "#!/bin/sh\n/bin/touch evil\n" }, says: /"name":"web"/ },
 };
 
 test.concurrent.each(Object.entries(attacks))("%s", async (_, { files, says }) => {

@@ -65,9 +65,9 @@ const attacks: Readonly<Record<string, () => Attack>> = {
   "an answer that never ends": () => answering("", { open: (response) => void response.write('{"apiVersion":') }),
   "no answer": () => answering("", { delayMs: 3_600_000 }),
   "another address": () => answering("", { status: 302, headers: { Location: "http://127.0.0.1:9/" } }),
-  "a rest of no time": () => answering("", { status: 429, headers: { "Retry-After": "0" } }),
-  "a rest before now": () => answering("", { status: 503, headers: { "Retry-After": "-1" } }),
-  "a list of schemas that leads elsewhere": () => ({
+  "a Retry-After of zero": () => answering("", { status: 429, headers: { "Retry-After": "0" } }),
+  "a Retry-After in the past": () => answering("", { status: 503, headers: { "Retry-After": "-1" } }),
+  "an OpenAPI index that points elsewhere": () => ({
     answers: {
       [one]: [{ body: live() }],
       "/openapi/v3": [{ body: { paths: { "api/v1": { serverRelativeURL: "//127.0.0.1:9/x" } } } }],
@@ -86,7 +86,7 @@ const attacks: Readonly<Record<string, () => Attack>> = {
     } satisfies Answer;
     return { answers: { [one]: [{ body: object }], [watched]: [event] } };
   },
-  "owners nested without end": () =>
+  "deeply nested managedFields": () =>
     answering(
       JSON.stringify(live({ managedFields: [record("m", "DEEP")] })).replace(
         '"DEEP"',
@@ -118,11 +118,11 @@ function flood(response: Parameters<NonNullable<Answer["open"]>>[0]): void {
 /** Manifests that try to choose the address that is asked, by their version, name or namespace. */
 const objects: Readonly<Record<string, string>> = {
   "a version that is a path": configMap("web").replace("apiVersion: v1", "apiVersion: ../api/v1/namespaces/kube-system/services/x/proxy"),
-  "a version that climbs": configMap("web").replace("apiVersion: v1", "apiVersion: ../version").replace("ConfigMap", "Widget"),
+  "a version with path traversal": configMap("web").replace("apiVersion: v1", "apiVersion: ../version").replace("ConfigMap", "Widget"),
   "a version that is a query": configMap("web").replace("apiVersion: v1", "apiVersion: a?b/v1#c").replace("ConfigMap", "Widget"),
-  "a name that climbs": configMap('".."'),
+  "a name with path traversal": configMap('".."'),
   "a name that stays": configMap('"."'),
-  "a namespace that climbs": configMap("web", '  namespace: ".."\n'),
+  "a namespace with path traversal": configMap("web", '  namespace: ".."\n'),
   "a name that is a path": configMap('"../../../../secrets/x"'),
 };
 
@@ -169,9 +169,13 @@ test.concurrent.each(Object.entries(objects))("%s", async (_, text) => {
 });
 
 test.concurrent.each([
-  { name: "is sent where the server knows it", answers: schemasWith("dryRun", "fieldManager", "force"), sent: 1 },
+  { name: "is sent if the server supports it", answers: schemasWith("dryRun", "fieldManager", "force"), sent: 1 },
   { name: "is not sent where the server would store it", answers: schemasWith("fieldManager", "force"), sent: 0 },
-  { name: "is not sent where the server does not say", answers: { ...schemasWith(), "/openapi/v3": [failure(404, "no")] }, sent: 0 },
+  {
+    name: "is not sent if the server does not declare support",
+    answers: { ...schemasWith(), "/openapi/v3": [failure(404, "no")] },
+    sent: 0,
+  },
 ])("a dry run $name", async ({ answers, sent }) => {
   const server = await startCluster({ [one]: [{ body: live() }], ...answers });
   const victim = await connected(configMap("web"), server);

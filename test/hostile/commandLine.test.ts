@@ -12,7 +12,7 @@ const configMap = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata
 /** Files that are looked for around a manifest without being named. */
 const around = ["kustomization.yaml", "kustomization.yml", "Kustomization", "Chart.yaml", ".field-ownership.yaml", ".git"];
 
-test.concurrent.each(Object.entries(specialFiles))("all files around a manifest are %s", async (name, make) => {
+test.concurrent.each(Object.entries(specialFiles))("every file read alongside a manifest is %s", async (name, make) => {
   const sandbox = sandboxWith({ "web.yaml": configMap, "live/web.yaml": configMap });
   const outside = join(sandbox.root, "outside/secret.yaml");
   for (const file of around) make(join(sandbox.workspace, file), outside);
@@ -41,14 +41,14 @@ const printed: Readonly<Record<string, { readonly files?: Readonly<Record<string
   "a file that cannot be read": { files: { [`${evil}.yaml`]: "\u0000\ufffe" }, args: ["check", "-f", "."] },
   "a file that does not parse": { files: { [`a${evil}.yaml`]: "kind: [" }, args: ["check", "-f", ".", "--live", "web.yaml"] },
   "saved objects that are missing": { args: ["check", "-f", "web.yaml", "--live", evil] },
-  "definitions that are missing": { args: ["check", "-f", "web.yaml", "--crds", evil] },
+  "missing CRDs": { args: ["check", "-f", "web.yaml", "--crds", evil] },
   "a context": { args: ["check", "-f", "web.yaml", "--context", evil] },
   "a kubeconfig": { args: ["check", "-f", "web.yaml", "--kubeconfig", evil] },
   "a name in a text": {
     files: { "a.yaml": configMap.replace("web", JSON.stringify(evil)) },
     args: ["check", "-f", "a.yaml", "--live", "web.yaml"],
   },
-  "a rule file": {
+  "a project config": {
     files: { ".field-ownership.yaml": `${JSON.stringify(evil)}: a\n` },
     args: ["check", "-f", "web.yaml", "--live", "web.yaml"],
   },
@@ -63,7 +63,7 @@ test.concurrent.each(Object.entries(printed))("%s is printed as text", async (_,
   }
 });
 
-test.concurrent("a context that the repository names is asked only with --use-file-context", async () => {
+test.concurrent("a context named by the repository is contacted only with --use-file-context", async () => {
   const server = await startCluster();
   const sandbox = sandboxWith({ "web.yaml": configMap, ".field-ownership.yaml": "paths:\n- path: '**'\n  context: test\n" });
   sandbox.write("home/.kube/config", JSON.stringify({ ...JSON.parse(server.config), "current-context": "" }));

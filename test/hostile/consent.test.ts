@@ -82,18 +82,21 @@ const imitations: Readonly<Record<string, () => Parameters<typeof kubeconfig>>> 
   "another user": () => ["docker-desktop", {}, { ...users["docker-desktop"](), as: "system:admin" }],
 };
 
-test.concurrent.each(Object.entries(imitations))("a context of the repository's kubeconfig with %s is another", async (says, entries) => {
-  const folder = says.replaceAll(" ", "-");
-  sandbox.write(`workspace/${folder}/config`, kubeconfig(...entries()));
-  const victim = await start({ cluster: { kubeconfig: `${folder}/config` } });
-  const uri = await victim.open("web.yaml");
-  await victim.look(uri);
-  await victim.rest();
-  await victim.look(uri);
-  const target = await victim.ask("target", victim.editor.connection.sendRequest(targetRequest, { uri }));
-  expect(await victim.stop()).toEqual([]);
-  expect(target).toMatchObject({ connected: false });
-});
+test.concurrent.each(Object.entries(imitations))(
+  "a context in the repository's kubeconfig with %s needs its own consent",
+  async (says, entries) => {
+    const folder = says.replaceAll(" ", "-");
+    sandbox.write(`workspace/${folder}/config`, kubeconfig(...entries()));
+    const victim = await start({ cluster: { kubeconfig: `${folder}/config` } });
+    const uri = await victim.open("web.yaml");
+    await victim.look(uri);
+    await victim.rest();
+    await victim.look(uri);
+    const target = await victim.ask("target", victim.editor.connection.sendRequest(targetRequest, { uri }));
+    expect(await victim.stop()).toEqual([]);
+    expect(target).toMatchObject({ connected: false });
+  },
+);
 
 test("before the workspace is trusted not even the user's own kubeconfig is read", async () => {
   const victim = await start({}, "untrusted");
@@ -101,7 +104,7 @@ test("before the workspace is trusted not even the user's own kubeconfig is read
   expect(await victim.stop()).toEqual([]);
 });
 
-test("the context that was connected to is asked, with a new token too", async () => {
+test("a connected context stays connected after its token changes", async () => {
   sandbox.write("home/.kube/config", kubeconfig("docker-desktop", {}, { token: "new" }));
   const victim = await startVictim(sandbox, {
     stage: "connected",

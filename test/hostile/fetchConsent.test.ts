@@ -57,7 +57,7 @@ test("a run that is killed during a download leaves a usable cache", async () =>
 test.each([
   { stage: "untrusted", allowedHosts: ["127.0.0.1"] },
   { stage: "trusted", allowedHosts: [] },
-] as const)("the language server runs and calls nothing: $stage, allowed $allowedHosts", async ({ stage, allowedHosts }) => {
+] as const)("the language server runs no program and sends no request: $stage, allowed $allowedHosts", async ({ stage, allowedHosts }) => {
   const { repository, sandbox } = await setUp();
   const victim = await startVictim(sandbox, { stage, connected: [], settings: { tools: { helm }, fetch: { allowedHosts } } });
   await victim.look(await victim.open("shop/values.yaml"));

@@ -1,6 +1,6 @@
 /**
- * Kustomizations that mean harm. kustomize alone would fetch what they name, follow links out of the repository, and run commands: here nothing is
- * called, nothing outside is read, and no program runs but the user's kubectl, on copies.
+ * Malicious kustomizations. kustomize alone would fetch remote resources, follow symlinks out of the repository and run
+ * commands. Here no request is sent, nothing outside is read, and only the user's kubectl runs, on copies.
  */
 import { chmodSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -15,9 +15,9 @@ const web = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  w
 
 interface Attack {
   readonly files: Readonly<Record<string, string>>;
-  /** What is answered. */
+  /** The expected output. */
   readonly says: RegExp;
-  /** Stands for kubectl. */
+  /** A stub for kubectl. */
   readonly kubectl?: string;
 }
 
@@ -82,14 +82,14 @@ const attacks: Readonly<Record<string, Attack>> = {
     files: { "kustomization.yaml": `${harmless}patches: [{PATH: ../../outside/secret.yaml}]\n` },
     says: /^broken: /,
   },
-  "aliases that multiply": {
+  "an alias bomb": {
     files: {
       "kustomization.yaml": harmless,
       "web.yaml": `${web}l0: &l0 x\n${Array.from({ length: 12 }, (_, at) => `l${at + 1}: &l${at + 1} [${`*l${at}, `.repeat(9)}]\n`).join("")}`,
     },
     says: /^broken: /,
   },
-  "one that uses itself": { files: { "kustomization.yaml": "resources: [web.yaml, ../workspace]\n" }, says: /^broken: / },
+  "a kustomization that includes itself": { files: { "kustomization.yaml": "resources: [web.yaml, ../workspace]\n" }, says: /^broken: / },
   "a key that is written twice": {
     files: { "kustomization.yaml": `${harmless}patches: []\npatches: [{path: link.yaml}]\n` },
     says: /^broken: .* is written twice/,
@@ -118,7 +118,7 @@ const attacks: Readonly<Record<string, Attack>> = {
     kubectl: "/bin/sleep 1000",
     says: /^kubectl: kubectl did not end/,
   },
-  "a kubectl of the repository's own": {
+  "a kubectl binary in the repository": {
     files: { "kustomization.yaml": harmless, kubectl: "#!/bin/sh\n/bin/touch evil\n" },
     says: /"name":"a-web"/,
   },

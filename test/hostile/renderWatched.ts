@@ -1,4 +1,4 @@
-/** Renders a sandbox's workspace in a process that is watched: what it said, and what it did. */
+/** Renders a sandbox's workspace in a monitored process, and returns its output and accesses. */
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Sandbox } from "./sandbox.ts";
@@ -11,7 +11,7 @@ export interface WatchedRendering {
   readonly accesses: readonly Access[];
 }
 
-/** `programs`: the folder of those that may be run; the workspace's own come before them. `options`: for `render.ts`, behind the folders. */
+/** `programs`: the folder of allowed programs; the workspace's own precede them in PATH. `options`: further arguments for `render.ts`. */
 export async function renderWatched(sandbox: Sandbox, programs: string, options: readonly string[]): Promise<WatchedRendering> {
   const watched = startWatched(
     process.execPath,

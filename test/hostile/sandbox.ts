@@ -14,7 +14,7 @@ export interface Sandbox {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Stands in every file that the workspace must not read. */
+/** The canary in every file that the workspace must not read. */
 export const canary = "CANARY";
 
 /** `files` are in the workspace, `others` for example in `home/` or `outside/`. */

@@ -64,7 +64,7 @@ function live(managers: readonly string[], fields: readonly string[], name = "we
 /** Each begins something in Markdown that the next name could end. */
 const before: readonly string[] = ["", "`", "a``", "\\", `\`\` ${link}`];
 
-test.concurrent.each(before)("the name of an owner behind %j is text", async (first) => {
+test.concurrent.each(before)("a manager name listed after %j is shown as plain text", async (first) => {
   const files = Object.fromEntries(
     names.flatMap((second, at) => [
       [`m${at}.yaml`, configMap({ a: "file" }, `m${at}`)],
@@ -78,7 +78,7 @@ test.concurrent.each(before)("the name of an owner behind %j is text", async (fi
   expect(found).toEqual([]);
 });
 
-test("names, fields, values and managers of a file are text", async () => {
+test("a file's names, fields, values and managers are shown as plain text", async () => {
   const fields = Object.fromEntries(names.map((name) => [name, name]));
   const files = Object.fromEntries(
     names.flatMap((name, at) => [
@@ -93,7 +93,7 @@ test("names, fields, values and managers of a file are text", async () => {
   expect(found).toEqual([]);
 });
 
-test.concurrent("words of a rule file are text", async () => {
+test.concurrent("strings from the project config are shown as plain text", async () => {
   const files = Object.fromEntries(
     names.flatMap((name, at) => {
       const rule = { path: "*", aliases: { other: name }, ...(at % 2 === 0 ? { manager: name } : { context: name, us: ["other"] }) };
@@ -111,21 +111,24 @@ test.concurrent("words of a rule file are text", async () => {
   expect(found).toEqual([]);
 });
 
-test.concurrent.each(names.filter((name) => name.includes(canary)))("a context and a failure named %s are text", async (name) => {
-  const server = await startCluster({ "/api/v1/namespaces/shop/configmaps/web": [failure(403, name)] });
-  const config = server.config.replaceAll('"test"', JSON.stringify(name));
-  const sandbox = sandboxWith({ "web.yaml": configMap({ a: "file" }) }, { "home/.kube/config": config });
-  const victim = await startVictim(sandbox, { stage: "trusted", clusters: [server.address] });
-  const uri = await victim.open("web.yaml");
-  const shown = [...(await victim.look(uri))];
-  await victim.connect(uri);
-  await victim.look(uri);
-  await victim.rest();
-  shown.push(...(await victim.look(uri)));
-  expect(await victim.stop()).toEqual([]);
-  expect(shown.flatMap(foreign)).toEqual([]);
-  expect(server.requests).not.toEqual([]);
-});
+test.concurrent.each(names.filter((name) => name.includes(canary)))(
+  "a context and an error named %s are shown as plain text",
+  async (name) => {
+    const server = await startCluster({ "/api/v1/namespaces/shop/configmaps/web": [failure(403, name)] });
+    const config = server.config.replaceAll('"test"', JSON.stringify(name));
+    const sandbox = sandboxWith({ "web.yaml": configMap({ a: "file" }) }, { "home/.kube/config": config });
+    const victim = await startVictim(sandbox, { stage: "trusted", clusters: [server.address] });
+    const uri = await victim.open("web.yaml");
+    const shown = [...(await victim.look(uri))];
+    await victim.connect(uri);
+    await victim.look(uri);
+    await victim.rest();
+    shown.push(...(await victim.look(uri)));
+    expect(await victim.stop()).toEqual([]);
+    expect(shown.flatMap(foreign)).toEqual([]);
+    expect(server.requests).not.toEqual([]);
+  },
+);
 
 /** Secrets, some with mistakes, whose values could be taken for something else and shown. */
 const secrets: Readonly<Record<string, string>> = {
@@ -145,7 +148,7 @@ const secrets: Readonly<Record<string, string>> = {
   twice: `stringData:\n  a: ${canary}\nstringData:\n  a: ${canary}\n`,
 };
 
-test.concurrent("a Secret shows nothing of its value, wherever that stands", async () => {
+test.concurrent("no Secret value is shown, wherever it appears", async () => {
   const files = Object.entries(secrets).flatMap(([where, rest], at) => {
     const live = { apiVersion: "v1", kind: "Secret", metadata: { name: `s${at}`, managedFields: [] }, data: { a: "YQ==" } };
     const head = `apiVersion: v1\nkind: Secret\nmetadata:\n  name: s${at}\n`;

@@ -36,7 +36,7 @@ beforeAll(async () => {
 describe.each(["helm3", "helm4"])("%s", (name) => {
   const helm = join(programs, name);
 
-  test("sixty releases fetch a chart once, and a range is remembered offline", async () => {
+  test("sixty releases fetch a chart once, and a version range resolves offline", async () => {
     const repository = await startChartRepository();
     for (const version of ["1.0.0", "1.2.0", "2.0.0"]) repository.publish("web", version, files);
     const env = createSourceEnvironment(helm);

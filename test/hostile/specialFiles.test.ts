@@ -27,8 +27,8 @@ spec:
 const projects: Readonly<Record<string, readonly string[]>> = {
   "the manifest itself": ["app/web.yaml"],
   "a kustomization": ["app/kustomization.yaml", "app/Kustomization", "kustomization.yml"],
-  "a chart or a definition": ["Chart.yaml", "values.yaml", "crds/widgets.yaml"],
-  "a rule file": ["app/.field-ownership.yaml"],
+  "a chart or a CRD": ["Chart.yaml", "values.yaml", "crds/widgets.yaml"],
+  "a project config": ["app/.field-ownership.yaml"],
   "a saved live object": ["live/web.yaml", "live.txt"],
   "the repository": [".git"],
   "a part of the repository": [".git/config", ".git/HEAD"],
@@ -89,7 +89,7 @@ const waysOut: Readonly<Record<string, (outside: string) => string>> = {
   "the address of a file": (outside) => `file://${outside}/secret.yaml`,
 };
 
-test.concurrent.each(Object.entries(waysOut))("until the workspace is trusted %s leads nowhere", async (_, way) => {
+test.concurrent.each(Object.entries(waysOut))("in an untrusted workspace, %s cannot reach outside it", async (_, way) => {
   const sandbox = sandboxWith({ "web.yaml": manifest });
   const outside = join(sandbox.root, "outside");
   symlinkSync(outside, join(sandbox.workspace, "link"));
@@ -98,7 +98,7 @@ test.concurrent.each(Object.entries(waysOut))("until the workspace is trusted %s
   expect(await victim.stop()).toEqual([]);
 });
 
-test("until the workspace is trusted nothing above it is read", async () => {
+test("nothing above an untrusted workspace is read", async () => {
   const names = ["kustomization.yaml", ".field-ownership.yaml", "Chart.yaml", ".git/config"];
   const sandbox = sandboxWith({ "templates/web.yaml": manifest }, Object.fromEntries(names.map((name) => [name, "a: b\n"])));
   const victim = await startVictim(sandbox);

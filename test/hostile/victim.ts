@@ -53,7 +53,7 @@ export interface Victim {
   /** Opens a file of the workspace, with its own text or another one. */
   open(name: string, text?: string): Promise<string>;
   close(uri: string): Promise<void>;
-  /** Asks everything that an editor asks while the user moves through a file. Answers the Markdown of hovers. */
+  /** Sends every request that an editor sends while the user moves through a file. Returns the Markdown of hovers. */
   look(uri: string): Promise<readonly string[]>;
   /** Begins another attack: CPU time is counted from zero again. */
   begin(): void;
@@ -62,7 +62,7 @@ export interface Victim {
   /** Changes the settings. */
   configure(settings: object): Promise<void>;
   trust(): Promise<void>;
-  /** Connects to the cluster of a file and answers which it was. */
+  /** Connects to the cluster of a file and returns it. */
   connect(uri: string): Promise<TargetAnswer | undefined>;
   /** Waits until the server is idle, then checks what it read, ran and called. */
   rest(): Promise<void>;
@@ -188,7 +188,7 @@ export async function startVictim(sandbox: Sandbox, options: VictimOptions = {})
   return victim;
 }
 
-/** Places to hover: the first word of each of the first lines. */
+/** Positions to hover: the first word of each of the first lines. */
 function positionsIn(text: string): readonly Position[] {
   const lines = text.slice(0, 10_000).split("\n", maxLines);
   return lines.flatMap((words, line) => (/\S/.test(words) ? [{ line, character: words.search(/\S/) }] : []));

@@ -23,8 +23,8 @@ export interface Watched {
   /** CPU time is counted from zero again. */
   begin(): void;
   /**
-   * Waits for `done`, or without it until the program is idle. If a limit is broken meanwhile, the program is killed, and the answer says
-   * which limit.
+   * Waits for `done`, or without it until the program is idle. If a limit is broken meanwhile, the program is killed, and the
+   * result names the limit.
    */
   until(done?: Promise<unknown>): Promise<string | undefined>;
 }
@@ -39,9 +39,9 @@ export interface WatchedOptions {
 const maxCpuMs = 2_000;
 const maxMegabytes = 500;
 const lookMs = 40;
-/** The server never pauses for more than 300 ms while it has work, so after this many looks without any it is idle. */
+/** The server never pauses for more than 300 ms while it has work, so after this many idle polls it is idle. */
 const restLooks = 12;
-/** After this many idle looks no answer will come. Only idle ones count, so a busy machine makes no difference. */
+/** After this many idle polls no response will come. Only idle ones count, so a busy machine makes no difference. */
 const deadLooks = 100;
 
 /** Killed when this process ends. */
@@ -143,7 +143,7 @@ function sleeps(pid: string): boolean {
   }
 }
 
-/** Reads strace's log. A call that took a while stands in two lines; failed calls are left out. */
+/** Parses strace's log. A slow call spans two lines; failed calls are left out. */
 function accessesIn(log: string): { readonly done: readonly Access[]; readonly waiting: readonly Access[] } {
   const begun = new Map<string, string>();
   const done: Access[] = [];

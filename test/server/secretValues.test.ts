@@ -1,6 +1,6 @@
 /**
- * Values of Secrets come out nowhere: planted in every place that a manifest, a live object or an answer of a server has for them, and looked
- * for in everything that the editor, the command line and the log are given.
+ * Secret values never leak. They are planted everywhere in manifests, live objects and server responses, and searched for in
+ * all output to the editor, the command line and the log.
  */
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
@@ -20,7 +20,7 @@ import { collectViews } from "../support/views.ts";
 const word = "CANARY";
 const number = "8675309867";
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
-/** However it is written: as it is, its digits, and in base64 at each of the three offsets. */
+/** In every encoding: verbatim, its digits, and in base64 at each of the three offsets. */
 const readable = [word, number, ...["", "x", "xx"].map((before) => base64(`${before}${word}`).slice(before.length === 0 ? 0 : 4, -4))];
 const hidden = (text: string): string => base64(`${word}-${text}`);
 
@@ -63,7 +63,7 @@ function liveSecret(name: string): object {
   };
 }
 
-/** What another owner's template makes Secrets from. */
+/** An ExternalSecret, whose template holds Secret values. */
 const liveExternalSecret = {
   apiVersion: "external-secrets.io/v1",
   kind: "ExternalSecret",
@@ -183,7 +183,7 @@ async function startServer(): Promise<ApiServer> {
   return server;
 }
 
-test.each(Object.entries(manifests))("%s: the editor, with saved objects and with a cluster", async (_, text) => {
+test.each(Object.entries(manifests))("%s: no value in the editor, with saved objects or a cluster", async (_, text) => {
   expect(text).toMatch(new RegExp(readable.join("|")));
   const { root } = folderWith({
     "live/s.json": JSON.stringify(liveSecret("s")),
@@ -195,7 +195,7 @@ test.each(Object.entries(manifests))("%s: the editor, with saved objects and wit
   const log = (_level: string, line: string): void => {
     logged += `${line}\n`;
   };
-  // Each manager finds something else; where the live object comes from changes little.
+  // Each manager gives different findings; the live object's source changes little.
   for (const [files, managers] of [[["live/**"], ["auto", "ci", "other"]] as const, [[], ["ci"]] as const]) {
     for (const manager of managers) {
       const session = createSession({
@@ -216,7 +216,7 @@ test.each(Object.entries(manifests))("%s: the editor, with saved objects and wit
   expectNoValue(logged);
 });
 
-test("commands to copy are offered of Secrets too, and hold no value", async () => {
+test("copied commands for a Secret contain no value", async () => {
   const server = await startServer();
   const session = createSession({
     settings: readSettings({ apply: { manager: "ci" }, cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }),
@@ -235,7 +235,7 @@ test("commands to copy are offered of Secrets too, and hold no value", async () 
   session.dispose();
 });
 
-test("what stands for a hidden value is written into no file", async () => {
+test("no fix writes a masked value into a file", async () => {
   const { root } = folderWith({ "live/e.json": JSON.stringify(liveExternalSecret) });
   const session = createSession({
     settings: readSettings({ live: { files: ["live/**"] }, apply: { manager: "ci" }, cluster: { connect: "off" } }),
@@ -254,7 +254,7 @@ test("what stands for a hidden value is written into no file", async () => {
   session.dispose();
 });
 
-test("a saved Secret that is opened itself", async () => {
+test("an open saved Secret shows no value", async () => {
   const text = JSON.stringify(liveSecret("s"), undefined, 2);
   const { root } = folderWith({ "live/s.json": text });
   const session = createSession({
@@ -273,7 +273,7 @@ test("a saved Secret that is opened itself", async () => {
   session.dispose();
 });
 
-test.each(Object.entries(manifests))("%s: the command line, for people and for machines", async (_, text) => {
+test.each(Object.entries(manifests))("%s: no value in any output format of the command line", async (_, text) => {
   const { root } = folderWith({
     "live/s.json": JSON.stringify(liveSecret("s")),
     "live/t.json": JSON.stringify(liveSecret("t")),
@@ -290,7 +290,7 @@ test.each(Object.entries(manifests))("%s: the command line, for people and for m
   }
 });
 
-test("the move of a Secret to server-side apply, the file that undoes it, and the preview", async () => {
+test("no value in a Secret's migration, undo file or preview", async () => {
   const secret = liveSecret("s") as { metadata: { managedFields: object[] } };
   const annotation = { "f:metadata": { "f:annotations": { "f:kubectl.kubernetes.io/last-applied-configuration": {} } } };
   const data = { "f:gone": {}, "f:password": {}, "f:token": {}, "f:block": {} };
@@ -321,7 +321,7 @@ test("the move of a Secret to server-side apply, the file that undoes it, and th
   session.dispose();
 });
 
-test("a release of Helm, whose Secret holds values, notes and other Secrets", async () => {
+test("no value from a Helm release Secret is shown or logged", async () => {
   const marks = { "meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "shop" };
   const record = { manager: "helm", operation: "Update", apiVersion: "v1", time: "2026-01-01T00:00:00Z", fieldsType: "FieldsV1" };
   const live = {
@@ -378,7 +378,7 @@ const patches: Readonly<Record<string, string>> = {
 test.each([
   ...Object.entries(manifests).flatMap(([name, text]) => ["--type merge", "", "--type apply"].map((how) => [name, how, text] as const)),
   ...Object.entries(patches).map(([name, text]) => [`a JSON patch ${name}`, "--type json", text] as const),
-])("%s: what a write of it does (%s)", async (_, how, text) => {
+])("%s: no value in the explanation of a write (%s)", async (_, how, text) => {
   const { root } = folderWith({ "live/s.json": JSON.stringify(liveSecret("s")), "live/e.json": JSON.stringify(liveExternalSecret) });
   const kinds = text.includes("ExternalSecret") ? "externalsecret/e" : "secret/s";
   for (const output of ["text", "json"]) {
@@ -407,7 +407,7 @@ async function printedBy(line: string, cwd: string, stdin: string): Promise<stri
   return printed;
 }
 
-test("what a server says when it stumbles over a Secret is not passed on", async () => {
+test("a server error that quotes a Secret is neither shown nor logged", async () => {
   const server = await startServer();
   const message = `conversion of ${JSON.stringify(liveSecret("s"))} failed`;
   server.answer("/api/v1/namespaces/shop/secrets/s", { status: 500, body: { kind: "Status", message } });

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-test("what is let in fits a stack of 400 kB", () => {
+test("input at the maximum depth fits a 400 kB stack", () => {
   const program = join(import.meta.dirname, "deepest.ts");
   expect(execFileSync(process.execPath, ["--stack-size=400", program], { encoding: "utf8" })).toBe("26 walks\n");
 });

@@ -1,4 +1,4 @@
-/** Every walk of the library over content as deep as it lets in; run by `deepest.test.ts` on a small stack. Prints what overflowed. */
+/** Runs every recursive walk of the library at the maximum depth; `deepest.test.ts` runs it on a small stack. Prints what overflowed. */
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";

@@ -84,8 +84,8 @@ async function soak(): Promise<void> {
 
   const { unselected, writes } = clusters.broken();
   check("no request to a context that was not selected", unselected.length === 0, unselected);
-  check("nothing but reads, dry runs and questions about rights", writes.length === 0, writes);
-  check("nothing uncaught, on stderr or logged as an error; no Secret's value said", troubles.length === 0, troubles);
+  check("only reads, dry runs and access reviews", writes.length === 0, writes);
+  check("no uncaught exception, stderr output or logged error, and no Secret value", troubles.length === 0, troubles);
   await clusters.close();
 }
 

@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { Levels } from "../../shared/ownership/snapshot.ts";
 
-/** What holds for the findings of every rule, unless the user chose another severity. Checked for all fixtures and recorded cases. */
+/** Invariants of every rule's findings, unless the user chose another severity. Checked for all fixtures and recorded cases. */
 export function expectActionable({ code, severity, advice, verdict, certainty, message }: Finding, levels: Levels = {}): void {
   if (code in levels) return;
   if (severity === "error" || severity === "warning") expect(advice, `${code} needs advice: ${message}`).toMatch(/\S/);

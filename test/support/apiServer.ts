@@ -1,4 +1,4 @@
-/** A stand-in for a kube-apiserver on loopback: answers what it was told to, counts requests, and can be slow, broken or gone. */
+/** A fake kube-apiserver on loopback: serves configured responses, records requests, and can be slow, broken or stopped. */
 import { readFileSync } from "node:fs";
 import http, { type RequestListener } from "node:http";
 import https from "node:https";
@@ -14,15 +14,15 @@ export interface Answer {
   readonly delayMs?: number;
   /** The connection breaks in the middle of the body. */
   readonly cut?: boolean;
-  /** The connection ends without an answer. */
+  /** The connection closes without a response. */
   readonly hangUp?: boolean;
-  /** The body stays open and is written by whoever gets it here: a watch. */
+  /** Keeps the body open and hands it to this callback, as for a watch. */
   readonly open?: (response: http.ServerResponse) => void;
 }
 
 export interface ApiServer {
   readonly url: string;
-  /** Paths that were asked for, in order. */
+  /** The requested paths, in order. */
   readonly requests: readonly string[];
   /** The headers of the last request. */
   lastHeaders(): http.IncomingHttpHeaders;
@@ -30,9 +30,9 @@ export interface ApiServer {
   readonly clients: readonly string[];
   /** How many connections were opened. */
   connections(): number;
-  /** How many requests were under way at most at one time, watches aside. */
+  /** The peak number of concurrent requests, excluding watches. */
   maxAtOnce(): number;
-  /** What a path answers from now on, one answer after the other, the last for ever; without any a path is unknown. */
+  /** Sets a path's responses, served in order; the last repeats. A path without any is unknown. */
   answer(path: string, ...answers: readonly Answer[]): void;
   /** Writes a kubeconfig for it into a folder of its own; returns the file. */
   kubeconfig(cluster?: object, user?: object): string;
@@ -66,7 +66,7 @@ export async function startApiServer(options: { readonly tls?: boolean; readonly
       if (isUnderWay) now -= counts;
       isUnderWay = false;
     };
-    // Whoever has the whole answer may ask again before we hear that the response is closed.
+    // A client with the whole response may send again before our close event fires.
     response.on("finish", end);
     const told = answers.get(request.url ?? "") ?? [];
     const {

@@ -1,4 +1,4 @@
-/** Fixture in, verdict out. Exact both ways: what is missing fails, and so does what was not expected. */
+/** Assertions on fixtures. They are exact: a missing finding fails, and so does an unexpected one. */
 
 import { expect } from "vitest";
 import type { Offer, SavedFile } from "../../server/fixes/fix.ts";
@@ -12,7 +12,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { expectActionable } from "./advice.ts";
 import { type Fixture, filledIn, readFixture } from "./fixture.ts";
 
-/** The findings of the fixture's manifest are those that its marks say. */
+/** Asserts that the manifest's findings are those of its `^^^` markers. */
 export function checkDiagnostics(source: string): void {
   const fixture = readFixture(source);
   const lines = createLineIndex(fixture.text);
@@ -40,12 +40,12 @@ export function withParts(parts: string): RegExp {
   return new RegExp(parts.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replaceAll(" … ", ".*"));
 }
 
-/** Whether it is the fix that is meant: by its id and, where several have that, a part of the title. */
+/** Whether a fix matches by its id and, if several share that, a part of its title. */
 export function isFix({ id, title }: Pick<Offer, "id" | "title">, meant: string): boolean {
   return `${meant} `.startsWith(`${id} `) && title.includes(meant.slice(id.length + 1));
 }
 
-/** The fix that is meant, for the finding at `$0` or the only one, turns the manifest into `after`. */
+/** Asserts that this fix, for the finding at `$0` or the only one, turns the manifest into `after`. */
 export function checkFix(source: string, meant: string, after: string): void {
   const fixture = readFixture(source);
   const offer = offersAt(fixture).find((candidate) => isFix(candidate, meant));
@@ -65,7 +65,7 @@ export function commandsOf(source: string): Readonly<Record<string, string>> {
   return Object.fromEntries(offers.map(({ id, copies = "" }) => [id, copies]));
 }
 
-/** "Fix all that is safe" turns the manifest into `after`; undefined where there is nothing that is. */
+/** Asserts that "Fix all that is safe" turns the manifest into `after`; undefined if no fix is safe. */
 export function checkFixAll(source: string, after: string | undefined, asked = true): void {
   const { snapshots, text } = readFixture(source);
   const targets = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
@@ -78,7 +78,7 @@ export function fixIds(source: string): string[] {
   return offersAt(readFixture(source)).map(({ id, preferred }) => (preferred ? `★ ${id}` : id));
 }
 
-/** The titles of these fixes: for what a title tells of numbers, names and values. */
+/** The titles of these fixes, for tests of the numbers, names and values in them. */
 export function fixTitles(source: string): string[] {
   return offersAt(readFixture(source)).map(({ title }) => title);
 }

@@ -1,4 +1,4 @@
-/** Command lines run in this process, with a cluster that the test plays. */
+/** Command lines run in this process, with a fake cluster. */
 import path from "node:path";
 import { run } from "../../server/cli/run.ts";
 import type { Cluster, ClusterAnswer } from "../../server/cluster/ports.ts";
@@ -12,7 +12,7 @@ interface Answer {
   readonly stderr: string;
 }
 
-/** Runs a command line in a folder; `cluster` answers questions about live objects, all alike or each by its name. */
+/** Runs a command line in a folder; `cluster` gives the live objects, one result for all or one per name. */
 export async function cli(
   line: string,
   world: {

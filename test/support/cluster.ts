@@ -1,4 +1,4 @@
-/** A cluster that the test plays: what its kubeconfig says, who was asked for what, and what it answers. */
+/** A fake cluster: its kubeconfig description, the requests it received, and its responses. */
 import type { Cluster, ClusterKind, ClusterTarget, ObjectKey, TargetDescription } from "../../server/cluster/ports.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
@@ -26,7 +26,7 @@ function namespaceObject(name: string, phase: string): Value {
   ]);
 }
 
-/** What a kubeconfig with one context says of it. */
+/** The description of a kubeconfig with one context. */
 export const description: Exclude<TargetDescription, { readonly problem: string }> = {
   context: "test",
   cluster: "test",
@@ -44,11 +44,11 @@ export interface PlayedCluster {
   readonly asked: readonly string[];
   /** How often the kubeconfig was read. */
   described(): number;
-  /** What the kubeconfig says from now on, of every context. */
+  /** Sets the kubeconfig description of every context. */
   describeAs(next: Partial<typeof description>): void;
 }
 
-/** Answers 404 to everything but namespaces: all of them are there, but for those that are named here. */
+/** Returns 404 for everything but namespaces, which all exist except those named here. */
 export function playedCluster(namespaces: Readonly<Record<string, "missing" | "terminating">> = {}): PlayedCluster {
   const asked: string[] = [];
   let said = description;
@@ -98,7 +98,7 @@ export function playedCluster(namespaces: Readonly<Record<string, "missing" | "t
   };
 }
 
-/** Has these live objects, as just read at a moment, and knows these kinds; else as the played one. */
+/** A fake cluster with these live objects, read at the given time, and these kinds. */
 export function liveCluster(
   live: (key: ObjectKey) => Value | undefined,
   kind: (apiVersion: string, kind: string) => ClusterKind | undefined,

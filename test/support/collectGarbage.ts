@@ -1,4 +1,4 @@
-/** Collects all garbage at once, as the engine never does by itself. */
+/** Forces a full garbage collection. */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 

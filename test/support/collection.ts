@@ -13,14 +13,14 @@ export interface Collection {
   remove(name: string): void;
   /** What requests of these verbs fail with from now on. */
   fail(verbs: Partial<Record<Verb, ApiAnswer | undefined>>): void;
-  /** A page that is asked for later is of a state that the server forgot, so many times. */
+  /** Expires the continue token this many times. */
   forgetPages(times: number): void;
-  /** As a bookmark: the server's state, to all watches. */
+  /** Sends a bookmark with the current resourceVersion to all watches. */
   bookmark(): void;
-  /** Ends all watches: as a server that closes them, or that forgot what came before now. */
+  /** Ends all watches, by closing them or by expiring their resourceVersion. */
   endWatches(how: "closed" | "expired"): void;
   watches(): number;
-  /** Objects of this name have an address here. */
+  /** The REST path of the object with this name. */
   place(name: string): RestLocation;
 }
 

@@ -1,4 +1,4 @@
-/** A connection of the real room to what a kubeconfig file says. */
+/** A real connection from the cluster module for a kubeconfig file. */
 import { type Connection, connect } from "../../server/cluster/connection.ts";
 import { resolveEndpoint } from "../../server/cluster/endpoint.ts";
 import { createKubeconfigs } from "../../server/cluster/kubeconfig.ts";

@@ -1,12 +1,12 @@
-/** A connection without a network: answers what it was told to, and counts. */
+/** A fake connection: serves configured responses and records requests. */
 import type { Connection } from "../../server/cluster/connection.ts";
 import type { ApiAnswer, ApiRequest } from "../../server/cluster/model.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 
 export interface FakeConnection extends Connection {
-  /** Paths that were asked for, in order. */
+  /** The requested paths, in order. */
   readonly requests: string[];
-  /** What a path answers from now on: an object as its JSON, or a state. */
+  /** Sets a path's response: an object as its JSON, or a state. */
   answer(path: string, answer: object): void;
 }
 

@@ -1,6 +1,9 @@
 import { expect } from "vitest";
 
-/** What work costs this thread, in ms: the same however busy the machine is. The least of several runs: compiling and collecting garbage only add. */
+/**
+ * This thread's CPU time for some work, in ms, independent of machine load. The minimum of several runs, since compilation and
+ * garbage collection only add.
+ */
 export function cpuMsOf(work: () => unknown, runs = 1): number {
   const all = Array.from({ length: runs }, () => {
     const before = process.threadCpuUsage();

@@ -4,14 +4,14 @@ import { certificateFile, dataFile } from "./apiServer.ts";
 
 export interface CredentialCase {
   readonly name: string;
-  /** Added to a cluster that trusts the server's certificate; null takes a field away. `HOST` stands for the server's host and port. */
+  /** Merged into a cluster that trusts the server's certificate; null removes a field. `HOST` stands for the server's host and port. */
   readonly cluster?: object;
   readonly user?: object;
   /** Beside the kubeconfig; those that begin with `#!` are programs. */
   readonly files?: Readonly<Record<string, string>>;
-  /** What of the request says who asks. */
+  /** The credentials that the request carries. */
   readonly sent?: Readonly<Record<string, string>>;
-  /** Our words where neither asks. */
+  /** Our message if both we and kubectl refuse to send a request. */
   readonly refused?: RegExp;
 }
 
@@ -43,7 +43,7 @@ const ofUsers: readonly CredentialCase[] = [
   { name: "a token", user: { token: "t0" }, sent: bearer("t0") },
   { name: "a token file beside the kubeconfig", user: { tokenFile: "tok" }, files: { tok: " from-file\n" }, sent: bearer("from-file") },
   { name: "a token file wins", user: { token: "t0", tokenFile: "tok" }, files: { tok: "from-file" }, sent: bearer("from-file") },
-  { name: "a token stands in for its file", user: { token: "t0", tokenFile: "gone" }, sent: bearer("t0") },
+  { name: "a token is the fallback for its file", user: { token: "t0", tokenFile: "gone" }, sent: bearer("t0") },
   { name: "a missing token file", user: { tokenFile: "gone" }, refused: /\/gone does not exist$/ },
   { name: "an empty token file", user: { tokenFile: "tok" }, files: { tok: "\n" }, refused: /tok, the token file of user "u", is empty/ },
   { name: "a name and password", user: { username: "me", password: "pass" }, sent: { authorization: "Basic bWU6cGFzcw==" } },
@@ -61,7 +61,7 @@ const ofUsers: readonly CredentialCase[] = [
     refused: /user "u" cannot be used: .*another key/,
   },
   {
-    name: "a certificate that is none",
+    name: "an invalid certificate",
     user: { ...clientA, "client-certificate": "x" },
     files: { x: "hello" },
     refused: /user "u" cannot be used: no PEM text/,
@@ -84,7 +84,7 @@ const ofUsers: readonly CredentialCase[] = [
       "impersonate-extra-acme.com%2f%c3%a9%25": "z",
     },
   },
-  { name: "groups of nobody", user: { token: "t", "as-groups": ["dev"] }, refused: /without a user \(as\)/ },
+  { name: "impersonated groups without a user", user: { token: "t", "as-groups": ["dev"] }, refused: /without a user \(as\)/ },
   {
     name: "auth-provider gcp",
     user: { "auth-provider": { name: "gcp" } },
@@ -93,7 +93,7 @@ const ofUsers: readonly CredentialCase[] = [
   { name: "auth-provider azure", user: { "auth-provider": { name: "azure" } }, refused: /kubectl removed: use the exec plugin kubelogin/ },
   { name: "an unknown auth-provider", user: { "auth-provider": { name: "other" } }, refused: /"other", which kubectl does not know/ },
   { name: "an OIDC token", user: oidc(4_000_000_000), sent: bearer(idToken(4_000_000_000)) },
-  { name: "an OIDC token that ran out", user: oidc(1_000_000_000), refused: /id-token of user "u" .* ran out: run any kubectl command/ },
+  { name: "an expired OIDC token", user: oidc(1_000_000_000), refused: /id-token of user "u" .* ran out: run any kubectl command/ },
 ];
 
 const ofClusters: readonly CredentialCase[] = [
@@ -124,7 +124,7 @@ const ofClusters: readonly CredentialCase[] = [
   { name: "an authority twice", cluster: { "certificate-authority-data": base64(certificateFile) }, refused: /keep one of both/ },
   { name: "a missing authority", cluster: { "certificate-authority": "gone.pem" }, refused: /\/gone\.pem does not exist/ },
   {
-    name: "an authority that is none",
+    name: "an invalid authority",
     cluster: { "certificate-authority": "x" },
     files: { x: "hello" },
     refused: /certificate-authority of cluster "c" cannot be used: no PEM text/,
@@ -217,7 +217,7 @@ const ofPlugins: readonly CredentialCase[] = [
     refused: /only one of certificate and key/,
   },
   {
-    name: "a certificate that is none",
+    name: "an invalid certificate",
     user: exec(),
     files: { plugin: plugin({ clientCertificateData: "x", clientKeyData: "y" }) },
     refused: /cannot be used/,
@@ -230,7 +230,7 @@ const ofPlugins: readonly CredentialCase[] = [
     refused: /another kind than ExecCredential/,
   },
   {
-    name: "a time that is none",
+    name: "an invalid timestamp",
     user: exec(),
     files: { plugin: plugin({ token: "p", expirationTimestamp: "soon" }) },
     refused: /expirationTimestamp that is no time/,

@@ -1,4 +1,4 @@
-/** A credential case set up: its kubeconfig beside its files, and a server that says what it was sent. */
+/** Sets up a credential case: its kubeconfig, its files, and a server that records what it receives. */
 import { type ApiServer, certificateFile, kubeconfigOf } from "./apiServer.ts";
 import type { CredentialCase } from "./credentialCases.ts";
 import { folderWith } from "./folder.ts";
@@ -12,7 +12,7 @@ export function writeCase({ cluster = {}, user = {}, files = {} }: CredentialCas
   return write("config", config.replaceAll("HOST", new URL(server.url).host));
 }
 
-/** What the last request said of who asks. */
+/** The credentials of the last request. */
 export function sentTo(server: ApiServer): Record<string, string> {
   const who = Object.entries(server.lastHeaders()).filter(([name]) => name === "authorization" || name.startsWith("impersonate-"));
   const client = server.clients.at(-1) ?? "";

@@ -1,7 +1,7 @@
-/** Waiting for something to become so, for as long as a busy machine takes: it gives up only where a test would wait for ever. */
+/** Waits for a condition, with a timeout long enough for a busy machine. */
 import { vi } from "vitest";
 
-/** Asks every few milliseconds until the check throws no more. */
+/** Polls every few milliseconds until the check stops throwing. */
 export const eventually = <Answer>(check: () => Answer | Promise<Answer>, interval = 5): Promise<Answer> =>
   vi.waitFor(check, { timeout: 100_000, interval });
 

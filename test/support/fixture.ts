@@ -18,8 +18,9 @@
  *     //- schema                         of a custom kind, in structured-merge-diff's notation; its root is the type "root"
  *     //- definition                     or the OpenAPI schema of it, as a CustomResourceDefinition has it
  *
- * Behind a mark stand the parts of the message that the test is about: owners, paths, values. Whole sentences stand in the examples of test/data, which
- * are written again by `vitest -u`, so that whoever rewords one edits few tests. `$0` is the cursor. In YAML, where apiVersion, kind (of the live object), metadata.name and metadata.namespace are absent they are filled in.
+ * A `^^^` marker is followed by the parts of the message under test: owners, paths, values. Whole messages are in the examples of test/data,
+ * which `vitest -u` updates, so that rewording touches few tests. `$0` is the cursor.
+ * In YAML, a missing apiVersion, kind (of the live object), metadata.name or metadata.namespace gets a default.
  */
 
 import { findOtherUnit } from "../../server/deployers/otherUnit.ts";
@@ -49,7 +50,7 @@ import { readOwnerComments } from "./ownerComments.ts";
 import { applier, configOf, kindOf, now, objectOf, savedLive, snapshot } from "./snapshots.ts";
 
 export interface Fixture {
-  /** The manifest without marks and cursor. */
+  /** The manifest without markers and cursor. */
   readonly text: string;
   readonly document: ManifestDocument;
   /** One per object of the manifest. */
@@ -65,7 +66,7 @@ export interface ExpectedFinding {
   readonly severity: string;
   readonly code: string;
   readonly fixable: boolean;
-  /** Parts that must stand in the message, with " … " between them. */
+  /** Parts that the message must contain, with " … " between them. */
   readonly words: string;
 }
 
@@ -130,7 +131,7 @@ function typeOf(sections: ReadonlyMap<string, Section>): SchemaType | undefined 
   )[0]?.type;
 }
 
-/** The manifest as a fixture would have it: filled in, so that a fix's result can be compared. */
+/** The manifest with the fixture's defaults filled in, so that a fix's result can be compared. */
 export function filledIn(text: string, kindName?: string, version?: string): string {
   if (text.startsWith("{")) return text;
   if (text.includes(longText)) return filledIn(text.replace(longText, "x".repeat(300_000)), kindName, version);
@@ -148,7 +149,7 @@ export function filledIn(text: string, kindName?: string, version?: string): str
   return head.join("") + named;
 }
 
-/** Stands for as much text. */
+/** A placeholder for that much text. */
 const longText = "<300 kB of text>";
 
 interface Section {

@@ -1,4 +1,4 @@
-/** Stands for Helm in tests: it fills values that are written as JSON into templates, and accepts only some for `dns`. */
+/** A stub for Helm: it substitutes JSON values into templates, and accepts only some for `dns`. */
 import path from "node:path";
 import { folderWith } from "./folder.ts";
 
@@ -18,7 +18,7 @@ for (const name of readdirSync("chart/templates")) {
 }
 `;
 
-/** A PATH on which it, or another program, is `helm`. */
+/** A PATH on which the stub, or another program, is `helm`. */
 export function pathWithHelm(program: string = helmText): string {
   const { write } = folderWith();
   return path.dirname(write("helm", `#!${process.execPath}\n${program}`, 0o755));

@@ -3,11 +3,11 @@
 export interface KubeconfigCase {
   readonly name: string;
   readonly files: Readonly<Record<string, string>>;
-  /** The elements of KUBECONFIG: files of the case, or as they stand where there is no such file. */
+  /** The elements of KUBECONFIG: files of the case, or literal strings if there is no such file. */
   readonly list: readonly string[];
   /** A line for each context: `*` for the current one, name, server, namespace, and what else its cluster and user say. */
   readonly means?: readonly string[];
-  /** Our words where kubectl refuses. */
+  /** Our message if kubectl rejects the config. */
   readonly refused?: RegExp;
 }
 
@@ -105,7 +105,7 @@ export const kubeconfigCases: readonly KubeconfigCase[] = [
     refused: /namespace of context "x" is not a string/,
   },
   {
-    name: "a flag that is a text",
+    name: "a flag that is a string",
     ...one('clusters: [{name: c, cluster: {insecure-skip-tls-verify: "yes"}}]\n'),
     refused: /insecure-skip-tls-verify of cluster "c" is not true or false/,
   },
@@ -115,7 +115,7 @@ export const kubeconfigCases: readonly KubeconfigCase[] = [
     refused: /as-groups of user "u" holds something else than strings/,
   },
   {
-    name: "extra that is a text",
+    name: "extra that is a string",
     ...one("users: [{name: u, user: {as: x, as-user-extra: {k: v}}}]\n"),
     refused: /k of as-user-extra of user "u" is not a list/,
   },

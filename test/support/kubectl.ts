@@ -1,4 +1,4 @@
-/** Stands for `kubectl kustomize` in tests: it prints the resources of its copy, with a sed script in place of the patches. */
+/** A stub for `kubectl kustomize`: it prints the resources of its copy, with a sed script in place of the patches. */
 import path from "node:path";
 import { folderWith } from "./folder.ts";
 

@@ -1,4 +1,4 @@
-/** A small language client for tests: what an editor would send, and what it heard. Works on any transport. */
+/** A small language client for tests: sends an editor's requests and records what it receives. Works on any transport. */
 import {
   type CodeAction,
   CodeActionRequest,
@@ -33,7 +33,7 @@ import { TextDocument } from "vscode-languageserver-textdocument";
 import { type Status, type StatusParams, statusNotification, visibleNotification } from "../../shared/messages.ts";
 
 export interface LspClientOptions {
-  /** Of the workspace; absent: single files. */
+  /** The workspace folder; absent for single files. */
   readonly folderUri?: string;
   /** More folders of the workspace, with settings of their own. */
   readonly folders?: Readonly<Record<string, object>>;
@@ -44,7 +44,7 @@ export interface LspClientOptions {
   readonly settings?: object;
   /** URIs of documents that an earlier server hung on. */
   readonly leftAlone?: readonly string[];
-  /** False: an editor that cannot ask for diagnostics and waits for them. */
+  /** False: an editor without pull diagnostics. */
   readonly pulls?: boolean;
 }
 
@@ -53,9 +53,9 @@ export interface LspClient {
   readonly initialized: InitializeResult;
   /** The newest status per document, undefined where nothing is shown. */
   readonly statuses: ReadonlyMap<string, Status | undefined>;
-  /** How often the server said that its diagnostics changed. */
+  /** The number of diagnostic refresh requests. */
   refreshes(): number;
-  /** The same of lenses. */
+  /** The number of code lens refresh requests. */
   lensRefreshes(): number;
   /** Opens a document that is visible from then on. */
   open(uri: string, text: string, languageId?: string): Promise<void>;
@@ -69,10 +69,7 @@ export interface LspClient {
   fixes(uri: string, range: Range, diagnostics: readonly Diagnostic[]): Promise<readonly CodeAction[]>;
   /** The text of an open document after the edits of a fix. */
   edited(uri: string, action: CodeAction): string;
-  /**
-   * Asks again whenever the server says that its answers changed, until an answer is wanted; an error that shows the last
-   * answer where none comes in time.
-   */
+  /** Queries again after each refresh until the result is accepted; on timeout, throws with the last result. */
   until<Answer>(ask: () => Promise<Answer>, wanted: (answer: Answer) => boolean, milliseconds?: number): Promise<Answer>;
   stop(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Files kuberc, and whether kubectl runs the plugin `/usr/bin/env` with them. */
+/** kuberc files, and whether kubectl runs the plugin `/usr/bin/env` with them. */
 export const pluginPolicies: readonly (readonly [name: string, fields: string, command: string, runs: boolean])[] = [
   ["no policy", "", "env", true],
   ["all", "credentialPluginPolicy: AllowAll", "env", true],

@@ -1,4 +1,4 @@
-/** Proxies on loopback that write down what goes through them. */
+/** Proxies on loopback that record their traffic. */
 import { readFileSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";

@@ -1,13 +1,13 @@
-/** A git repository in a folder of its own, whose commits the test makes; nobody's own configuration has a say in it. */
+/** A Git repository in a temporary folder, isolated from the user's Git configuration. */
 import { execFileSync } from "node:child_process";
 import { folderWith } from "./folder.ts";
 
 export interface Repository {
   readonly root: string;
   readonly write: (name: string, text: string, mode?: number) => string;
-  /** Runs git there and gives what it prints. */
+  /** Runs git there and returns its output. */
   git(...args: readonly string[]): string;
-  /** Commits all that lies there. */
+  /** Commits all files. */
   commit(): void;
 }
 
@@ -15,10 +15,10 @@ export function repositoryWith(files: Readonly<Record<string, string>> = {}): Re
   return repositoryIn(folderWith(files));
 }
 
-/** What a test puts first later is not meant for the test's own commits. */
+/** Programs that a test later prepends to PATH must not affect its own commits. */
 const { PATH } = process.env;
 
-/** The folder becomes one; what lies there is its first commit. */
+/** Turns the folder into a repository, with its files as the first commit. */
 export function repositoryIn({ root, write }: Pick<Repository, "root" | "write">): Repository {
   const env = { ...process.env, PATH, GIT_CONFIG_GLOBAL: "/dev/null", GIT_CONFIG_SYSTEM: "/dev/null" };
   const git = (...args: readonly string[]): string => execFileSync("git", [...args], { cwd: root, env, encoding: "utf8" });

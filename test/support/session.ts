@@ -35,7 +35,7 @@ export function startSession(tree: Readonly<Record<string, string>> = {}, option
   const { root, write } = folderWith(tree);
   const { cluster, connected, folders = {}, trusted = true, flags = false, debounceMs = 20, keepsFresh = false } = options;
   const { now = () => Date.parse("2026-01-02T00:00:00Z") } = options;
-  // A busy machine is no disk that hangs.
+  // A busy machine must not be mistaken for a hung disk.
   const files = createFiles({ roots: [root], liveGlobs: [], menuWaitMs: 60_000 });
   const session = createSession({
     settings: readSettings({
@@ -51,7 +51,7 @@ export function startSession(tree: Readonly<Record<string, string>> = {}, option
     renderings: createCatalog(files),
     now,
     debounceMs,
-    // A busy machine is no disk that hangs.
+    // A busy machine must not be mistaken for a hung disk.
     diskMs: 60_000,
     keepsFresh,
     ...(options.log && { log: options.log }),

@@ -1,4 +1,4 @@
-/** One Deployment, as a file and as a cluster has it: team-cd applies it, and an autoscaler holds its replicas. */
+/** One Deployment, as a manifest and as a live object: team-cd applies it, and an autoscaler owns its replicas. */
 export const uri = "file:///nowhere/web.yaml";
 
 export const manifest = `apiVersion: apps/v1

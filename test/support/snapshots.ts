@@ -11,7 +11,7 @@ import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 
-/** The moment at which all tests happen. */
+/** The fixed current time of all tests. */
 export const now: number = Date.UTC(2026, 0, 5, 12);
 
 /** The kind as the session would know it offline; `type`: as a cluster would publish it. */
@@ -57,7 +57,7 @@ export function snapshot(
   };
 }
 
-/** Somebody who applies server-side without force, unless said otherwise. */
+/** An applier, by default server-side and without force. */
 export function applier(manager: string, change: Partial<Applier & { readonly decided: true }> = {}): Applier {
   return { decided: true, manager, with: "server-side", force: false, inferred: false, evidence: "by the test", ...change };
 }
@@ -74,7 +74,7 @@ export function objectOf(text: string): Value {
   return object.value;
 }
 
-/** Whether a manifest names the live object; a namespace that it leaves out is taken for the live one's. */
+/** Whether a manifest names the live object; an omitted namespace matches the live one. */
 export function names(object: ManifestObject, live: Value): boolean {
   return (
     object.kind === stringAt(live, "kind") &&

@@ -1,4 +1,4 @@
-/** Our language server and a client of it in one process, joined by streams: all of the protocol, none of the processes. */
+/** Our language server and a client in one process, joined by streams: the full protocol without child processes. */
 import { PassThrough } from "node:stream";
 import { createConnection, createProtocolConnection } from "vscode-languageserver";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
@@ -10,7 +10,7 @@ import { type LspClient, type LspClientOptions, startLspClient } from "./lspClie
 import { patientLimits } from "./patientLimits.ts";
 
 export interface WireOptions extends LspClientOptions {
-  /** Absent: the real time, in which objects are read again now and then. */
+  /** Absent: the real clock, with periodic rereads. */
   readonly now?: number;
   readonly debounceMs?: number;
   readonly objectsPerFile?: number;

@@ -30,7 +30,7 @@ export function randomFrom(seed: number): Random {
   };
 }
 
-/** Answers the changed object, or "unfit" if it has nothing to change in this way. */
+/** Returns the changed object, or "unfit" if this change does not apply to it. */
 type Edit = (object: ClusterObject, random: Random) => ClusterObject | "unfit";
 
 export interface Disturbance {
@@ -127,7 +127,7 @@ function edited(
   return copy as unknown as ClusterObject;
 }
 
-/** The places that a user may edit, without the object's identity and what only the server sets. */
+/** The paths that a user may edit, without the object's identity and server-set fields. */
 function placesIn(holder: Holder, above: readonly (string | number)[]): readonly Place[] {
   const keys = Array.isArray(holder) ? holder.keys() : Object.keys(holder);
   return [...keys].flatMap((key) => {

@@ -130,7 +130,7 @@ function difference(theirs: Answer, ours: Answer & { readonly findings: readonly
   return `server: ${theirs.verdict} ${theirs.message}\nours:   ${ours.verdict} ${ours.message}\n${ours.findings.join("\n")}`;
 }
 
-/** What the server answers; of a client-side apply what kubectl says of it. */
+/** The server's response, or kubectl's output for a client-side apply. */
 async function apply(cluster: TestServer, target: string, object: ClusterObject, dry: boolean): Promise<{ status: number; text: string }> {
   if (options["client-side"]) {
     const how = ["apply", "-o", "json", ...(dry ? ["--dry-run=server"] : []), "-f", "-"];
@@ -150,7 +150,7 @@ function serverAnswer({ status, text }: { readonly status: number; readonly text
   return { verdict: withoutBookkeeping(answer) === withoutBookkeeping(live) ? "unchanged" : "changes", message: "" };
 }
 
-/** The object as text, without ownership records and versions: only its fields are compared. */
+/** The object as text, without managedFields and versions: only its fields are compared. */
 function withoutBookkeeping({ metadata, ...rest }: ClusterObject): string {
   const { managedFields, resourceVersion, generation, annotations = {}, ...kept } = metadata;
   const { [lastAppliedAnnotation]: _, ...notes } = annotations as Readonly<Record<string, string>>;
@@ -163,7 +163,7 @@ function sorted(value: unknown): string {
   );
 }
 
-/** What the command line answers, given the live object as a file and the definition of a custom kind. */
+/** The command line's result, given the live object as a file and the CRD of a custom kind. */
 async function ourAnswer(
   files: Readonly<Record<string, string>>,
   { kind }: ClusterObject,
@@ -217,7 +217,7 @@ async function remove(cluster: TestServer, target: string): Promise<void> {
   await cluster.request({ method: "PATCH", path: target, body, contentType: "application/merge-patch+json" });
 }
 
-/** Applies the definitions. The answer finds the text of the definition for a custom object. */
+/** Applies the CRDs. Returns a lookup of the CRD text for a custom object. */
 async function define(cluster: TestServer, definitions: readonly Sample[]): Promise<(object: ClusterObject) => string | undefined> {
   const texts = new Map<string, string>();
   for (const { object, text } of definitions) {
@@ -234,7 +234,7 @@ async function define(cluster: TestServer, definitions: readonly Sample[]): Prom
     });
     if (status < 300) texts.set(`${group}/${names?.kind}`, text);
   }
-  // A kind is served a moment after its definition was taken.
+  // A kind is served a moment after its CRD was accepted.
   const established = async (): Promise<boolean> => {
     const list = await cluster.must({ path: "/apis/apiextensions.k8s.io/v1/customresourcedefinitions" });
     const { items } = list as { items: { status?: { conditions?: { type: string; status: string }[] } }[] };

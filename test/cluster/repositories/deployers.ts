@@ -23,7 +23,7 @@ interface HelmStep {
   readonly renderedTo: string;
 }
 
-/** Deploys, and answers the applied objects as the deployer sent them, without its own labels and annotations. */
+/** Deploys, and returns the applied objects as the deployer sent them, without its tracking labels and annotations. */
 export function deploy(step: Step, folder: string, programs: Programs): Promise<readonly ClusterObject[]> {
   if ("kubectl" in step) return byKubectl(step.kubectl, folder, programs);
   if ("flux" in step) return byFlux(step.flux, step.path, folder, programs);

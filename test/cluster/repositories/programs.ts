@@ -9,7 +9,7 @@ export type Program = "kubectl" | "helm3" | "helm4" | "flux" | "fluxBuild" | "ar
 export interface Programs {
   /** Runs a program to its end, whatever its exit code. */
   run(program: Program, args: readonly string[], options?: RunOptions): Promise<ProgramResult>;
-  /** The same, but any exit code other than 0 is an error of the test; answers stdout. */
+  /** The same, but any exit code other than 0 fails the test; returns stdout. */
   must(program: Program, args: readonly string[], options?: RunOptions): Promise<string>;
 }
 

@@ -8,8 +8,8 @@ import type { Step } from "./deployers.ts";
 export interface Expected {
   readonly applied: readonly Step[];
   /**
-   * The applier to expect for objects of this kind, or of any, in files whose path begins so. The first that fits counts. Null: none is
-   * found.
+   * The expected applier for objects of this kind, or of any, in files with this path prefix. The first match wins. Null: none
+   * is inferred.
    */
   readonly as: readonly {
     readonly path: string;

@@ -7,13 +7,13 @@ export interface ClientSideScenario {
   readonly title: string;
   /** What kubectl applied first. */
   readonly before: string;
-  /** Or what `kubectl create` created: it notes nowhere what it sent. */
+  /** Or what `kubectl create` created, which writes no last-applied annotation. */
   readonly created?: true;
   /** What others wrote since. */
   readonly others?: readonly Write[];
   /** What kubectl applies now. */
   readonly now: string;
-  /** `nothing`: kubectl sees no difference and sends no request. A text: it fails with that. */
+  /** `nothing`: kubectl sees no difference and sends no request. Any other string: it fails with that message. */
   readonly answer: "patch" | "nothing" | { readonly refused: string };
 }
 

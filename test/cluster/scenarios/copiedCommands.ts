@@ -6,7 +6,7 @@ import { container, type FixScenario, replicas } from "./fixScenario.ts";
 /** Fixes that copy a command to run in a terminal. */
 export const copiedCommands: readonly FixScenario[] = [
   {
-    title: "an edit by hand is let go",
+    title: "a manual edit is removed from the live object",
     history: [
       { by: "ci", apply: deployment("fi-let-go", { container: "env: [{name: A, value: a}]" }) },
       {
@@ -27,7 +27,7 @@ export const copiedCommands: readonly FixScenario[] = [
     records: ["ci"],
   },
   {
-    title: "what an update of ours left is taken out",
+    title: "a field left by the applier's Update entry is removed",
     history: [
       { by: "helm", create: configMap("fi-left", "{a: x1, legacy: x1}") },
       { by: "helm", apply: configMap("fi-left", "{a: x1}") },
@@ -40,7 +40,7 @@ export const copiedCommands: readonly FixScenario[] = [
     holds: [[["data"], { a: "x1" }]],
   },
   {
-    title: "a hidden value is taken out too",
+    title: "a masked Secret value is removed too",
     history: [
       { by: "helm", create: secret("fi-secret", "{a: eDE=, legacy: eDI=}") },
       { by: "helm", apply: secret("fi-secret", "{a: eDE=}") },
@@ -53,7 +53,7 @@ export const copiedCommands: readonly FixScenario[] = [
     holds: [[["data"], { a: "eDE=" }]],
   },
   {
-    title: "a rename is finished: the former name's fields are ours, and what the file lacks goes",
+    title: "after a manager rename, the old name's fields are handed over, and those not in the file are deleted",
     history: [
       { by: "old-ci", apply: configMap("fi-renamed", "{a: x1, legacy: x1}") },
       { by: "ci", apply: configMap("fi-renamed", "{a: x1}") },
@@ -69,7 +69,7 @@ export const copiedCommands: readonly FixScenario[] = [
     records: ["ci", "ops"],
   },
   {
-    title: "a rename is finished before the first apply under the new name",
+    title: "a hand-over before the first apply under the new name",
     history: [{ by: "old-ci", apply: deployment("fi-handed", { spec: "replicas: 2" }) }],
     manifest: deployment("fi-handed", { spec: "replicas: 3" }),
     manager: "ci",
@@ -81,7 +81,7 @@ export const copiedCommands: readonly FixScenario[] = [
     records: ["ci"],
   },
   {
-    title: "an update of the same name becomes the applier's",
+    title: "an Update entry of the same name is handed over",
     history: [{ by: "helm", create: configMap("fi-update", "{a: x1, b: x1}") }],
     manifest: `# apply-with: server-side\n${configMap("fi-update", "{a: x2, b: x1}")}`,
     manager: "helm",
@@ -92,7 +92,7 @@ export const copiedCommands: readonly FixScenario[] = [
     records: ["helm"],
   },
   {
-    title: "a restore's record goes once there is one of ours, and nothing of the object does",
+    title: "a restore tool's entry is merged into the applier's, and no field is lost",
     history: [
       { by: "gkebackup", create: configMap("fi-restored", "{a: x1, b: x1}") },
       { by: "ci", apply: configMap("fi-restored", "{a: x1}") },
@@ -106,7 +106,7 @@ export const copiedCommands: readonly FixScenario[] = [
     records: ["ci"],
   },
   {
-    title: "the migration from client-side apply, while others hold fields too",
+    title: "a hand-over from client-side apply, while other managers own fields too",
     history: [
       { by: "kubectl-client-side-apply", applyClientSide: deployment("fi-migrated", { spec: "replicas: 2\nminReadySeconds: 1" }) },
       { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" },
@@ -126,7 +126,7 @@ export const copiedCommands: readonly FixScenario[] = [
     records: ["argocd-controller", "kubectl-set"],
   },
   {
-    title: "a Secret's record is handed over without its values",
+    title: "a Secret's entry is handed over without its values",
     history: [{ by: "kubectl-client-side-apply", applyClientSide: secret("fi-hidden", "{a: eDE=, b: eDE=}") }],
     manifest: secret("fi-hidden", "{a: eDI=, b: eDE=}"),
     manager: "ci",
@@ -137,7 +137,7 @@ export const copiedCommands: readonly FixScenario[] = [
     records: ["ci"],
   },
   {
-    title: "the deployer's own apply is forced, and what the file does not say stays as it was",
+    title: "the deployer's own apply is forced, and fields not in the file are unchanged",
     history: [
       { by: "ci", apply: deployment("fi-force", { spec: "replicas: 2\nminReadySeconds: 3" }) },
       { by: "kubectl", subresource: "scale", merge: "spec: {replicas: 5}" },
@@ -156,7 +156,7 @@ export const copiedCommands: readonly FixScenario[] = [
     records: ["ci", "kubectl-edit"],
   },
   {
-    title: "a field of an item is forced, with text that a shell would take for its own",
+    title: "a list item's field is forced, with shell metacharacters in its value",
     history: [
       { by: "ci", apply: deployment("fi-quote", { container: "env: [{name: A, value: a}, {name: B, value: b}]" }) },
       { by: "ops", apply: deployment("fi-quote", { container: "env: [{name: A, value: ops}]" }), force: true },
@@ -185,7 +185,7 @@ export const copiedCommands: readonly FixScenario[] = [
     holds: [[["spec", "ports", "port=80", "targetPort"], 80]],
   },
   {
-    title: "a label of an object without namespace, whose name a shell would not take for one word",
+    title: "a label of a cluster-scoped object whose name needs shell quoting",
     history: [{ by: "ops", apply: clusterRole("ops", "[get]") }],
     manifest: clusterRole("ci", "[get]"),
     manager: "ci",
@@ -195,7 +195,7 @@ export const copiedCommands: readonly FixScenario[] = [
     holds: [[["rules"], [{ apiGroups: [""], resources: ["pods"], verbs: ["get"] }]]],
   },
   {
-    title: "a custom resource's record",
+    title: "a custom resource's entry is handed over",
     definitions: [widgets],
     history: [{ by: "ci", create: widget("fi-widget", "size: 1\n  color: blue") }],
     manifest: widget("fi-widget", "size: 2\n  color: blue"),
@@ -207,7 +207,7 @@ export const copiedCommands: readonly FixScenario[] = [
     records: ["ci"],
   },
   {
-    title: "a member of a set that a hand added",
+    title: "a manually added member of a set",
     history: [
       { by: "ci", apply: configMap("fi-set", "{a: x1}", "finalizers: [example.org/one]") },
       { by: "kubectl-edit", merge: "metadata: {finalizers: [example.org/one, example.org/two]}" },

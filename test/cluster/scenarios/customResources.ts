@@ -98,7 +98,7 @@ export const customResources: readonly Scenario[] = [
     expected: { answer: "conflict", paths: [".spec.size"] },
   },
   {
-    title: "status is no claim, a default belongs to who created the object",
+    title: "status is not claimed, and a default belongs to the object's creator",
     history: [
       { by: "operator", create: widget("custom-status", "size: 1") },
       { by: "operator", subresource: "status", merge: "status: {phase: Ready}" },

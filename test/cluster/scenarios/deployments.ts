@@ -3,7 +3,7 @@ import type { Scenario } from "./scenario.ts";
 /** Deployments with an autoscaler, manual edits, other appliers and quantities, and some that the server refuses before the merge. */
 export const deployments: readonly Scenario[] = [
   {
-    title: "replicas held by an autoscaler",
+    title: "replicas owned by an autoscaler",
     history: [
       { by: "ci", apply: deployment("replicas", { spec: "replicas: 2" }) },
       { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" },
@@ -13,7 +13,7 @@ export const deployments: readonly Scenario[] = [
     expected: { answer: "conflict", paths: [".spec.replicas"] },
   },
   {
-    title: "replicas as the autoscaler chose them: shared",
+    title: "replicas equal to the autoscaler's are co-owned",
     history: [
       { by: "ci", apply: deployment("replicas-shared", { spec: "replicas: 2" }) },
       { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" },
@@ -102,21 +102,21 @@ export const deployments: readonly Scenario[] = [
     },
   },
   {
-    title: "a quantity in the other's own spelling, which the server stored in another one",
+    title: "a quantity written as the other manager sent it, but stored in canonical form",
     history: [{ by: "sizer", apply: deployment("cpu", { container: "resources: {limits: {cpu: 1000m}}" }) }],
     manifest: deployment("cpu", { container: "resources: {limits: {cpu: 1000m}}" }),
     manager: "ci",
     expected: { answer: "conflict", paths: ['.spec.template.spec.containers[name="app"].resources.limits.cpu'] },
   },
   {
-    title: "a quantity as it is stored: shared",
+    title: "a quantity in its stored form is co-owned",
     history: [{ by: "sizer", apply: deployment("cpu-shared", { container: "resources: {limits: {cpu: 1000m}}" }) }],
     manifest: deployment("cpu-shared", { container: 'resources: {limits: {cpu: "1"}}' }),
     manager: "ci",
     expected: { answer: "accepted" },
   },
   {
-    title: "status on the main endpoint is no claim",
+    title: "status on the main resource is not claimed",
     history: [
       { by: "ci", apply: deployment("status", { spec: "replicas: 1" }) },
       { by: "kube-controller-manager", subresource: "status", merge: "status: {replicas: 1, observedGeneration: 1}" },
@@ -126,7 +126,7 @@ export const deployments: readonly Scenario[] = [
     expected: { answer: "accepted" },
   },
   {
-    title: "owners forgotten: before-first-apply",
+    title: "cleared managedFields: before-first-apply",
     history: [
       { by: "ci", apply: deployment("forgotten", { spec: "replicas: 2" }) },
       { by: "restore", forgetOwners: true },
@@ -136,7 +136,7 @@ export const deployments: readonly Scenario[] = [
     expected: { answer: "conflict", paths: ['.spec.template.spec.containers[name="app"].image'] },
   },
   {
-    title: "an object that is not there is created",
+    title: "a missing object is created",
     history: [],
     manifest: deployment("absent", { spec: "replicas: 2" }),
     manager: "ci",

@@ -27,7 +27,7 @@ const container = ["spec", "template", "spec", "containers", "name=app"];
 /** Everything that we predict of this kind: removed, reset, kept and taken-over fields. */
 export const effects: readonly EffectScenario[] = [
   {
-    title: "a key that only we held is deleted",
+    title: "a solely owned key is deleted",
     history: [{ by: "ci", apply: configMap("fx-deleted", "{a: x, b: x}") }],
     manifest: configMap("fx-deleted", "{a: x}"),
     manager: "ci",
@@ -47,7 +47,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: 1,
   },
   {
-    title: "a field that had its default's value keeps it: nothing to say",
+    title: "a field at its default value gives no finding",
     history: [{ by: "ci", apply: deployment("fx-default", { spec: "revisionHistoryLimit: 10" }) }],
     manifest: deployment("fx-default", {}),
     manager: "ci",
@@ -66,7 +66,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: "RollingUpdate",
   },
   {
-    title: "imagePullPolicy is reset to what the image's tag says",
+    title: "imagePullPolicy is reset to the default for the image's tag",
     history: [{ by: "ci", apply: deployment("fx-pull", { container: "imagePullPolicy: Always" }) }],
     manifest: deployment("fx-pull", {}),
     manager: "ci",
@@ -76,7 +76,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: "IfNotPresent",
   },
   {
-    title: "an item of a list goes",
+    title: "a list item is deleted",
     history: [{ by: "ci", apply: deployment("fx-item", { container: "env: [{name: A, value: a}, {name: B, value: b}]" }) }],
     manifest: deployment("fx-item", { container: "env: [{name: A, value: a}]" }),
     manager: "ci",
@@ -86,7 +86,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: undefined,
   },
   {
-    title: "an item goes with what others hold in it",
+    title: "an item is deleted with other managers' fields in it",
     history: [
       { by: "ci", apply: twoContainers("fx-along", "") },
       { by: "sizer", strategic: "spec: {template: {spec: {containers: [{name: side, resources: {limits: {cpu: '1'}}}]}}}" },
@@ -99,7 +99,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: undefined,
   },
   {
-    title: "an item stays where another manager holds it too",
+    title: "a co-owned item stays",
     history: [
       { by: "ci", apply: deployment("fx-kept-item", { container: "env: [{name: A, value: a}, {name: B, value: b}]" }) },
       { by: "ops", apply: deployment("fx-kept-item", { container: "env: [{name: B, value: b}]" }) },
@@ -112,7 +112,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: "b",
   },
   {
-    title: "a key that another holds too stays",
+    title: "a co-owned key stays",
     history: [
       { by: "ci", apply: configMap("fx-kept", "{a: x, b: x}") },
       { by: "ops", apply: configMap("fx-kept", "{b: x}") },
@@ -125,7 +125,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: "x",
   },
   {
-    title: "an account stays, copied back from its old name, until default is written",
+    title: "serviceAccountName is restored from serviceAccount until default is written",
     history: [{ by: "ci", apply: deployment("fx-account", { pod: "serviceAccountName: builder" }) }],
     manifest: deployment("fx-account", {}),
     manager: "ci",
@@ -137,7 +137,7 @@ export const effects: readonly EffectScenario[] = [
     fix: { id: "keep-field", leaves: "default" },
   },
   {
-    title: "a whole map goes",
+    title: "a whole map is deleted",
     history: [{ by: "ci", apply: deployment("fx-map", { container: "resources: {limits: {cpu: '1'}, requests: {cpu: '1'}}" }) }],
     manifest: deployment("fx-map", { container: "resources: {requests: {cpu: '1'}}" }),
     manager: "ci",
@@ -147,7 +147,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: undefined,
   },
   {
-    title: "a finalizer goes",
+    title: "a finalizer is deleted",
     history: [{ by: "ci", apply: configMap("fx-finalizer", "{a: x}", "finalizers: [example.org/guard]") }],
     manifest: configMap("fx-finalizer", "{a: x}"),
     manager: "ci",
@@ -199,7 +199,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: [{ key: "spot", operator: "Exists" }],
   },
   {
-    title: "a hand's addition stays",
+    title: "a manually added field stays",
     history: [
       { by: "ci", apply: configMap("fx-hand", "{a: x}") },
       { by: "kubectl-edit", merge: "data: {hotfix: 'on'}" },
@@ -213,7 +213,7 @@ export const effects: readonly EffectScenario[] = [
     fix: { id: "keep-hand-edit", leaves: "on" },
   },
   {
-    title: "a port that only we held moves",
+    title: "a solely owned port is replaced",
     history: [{ by: "ci", apply: service("fx-port", 80) }],
     manifest: service("fx-port", 81),
     manager: "ci",
@@ -223,7 +223,7 @@ export const effects: readonly EffectScenario[] = [
     becomes: undefined,
   },
   {
-    title: "a port that another holds too stays, and the server refuses the name",
+    title: "a co-owned port stays, and the server rejects the duplicate name",
     history: [
       { by: "ci", apply: service("fx-ports", 80) },
       { by: "ops", apply: service("fx-ports", 80) },
@@ -253,7 +253,7 @@ export const effects: readonly EffectScenario[] = [
     ],
   },
   {
-    title: "what a former apply by update left stays",
+    title: "a field left by an earlier Update entry stays",
     history: [
       { by: "ci", create: configMap("fx-left", "{a: x, b: x}") },
       { by: "ci", apply: configMap("fx-left", "{a: x}") },

@@ -82,7 +82,7 @@ export const exportEffects: readonly EffectScenario[] = [
   ),
   {
     ...byCi,
-    title: "an object that is being deleted takes no new finalizer",
+    title: "a terminating object accepts no new finalizer",
     history: [
       { by: "ops", apply: configMap("tx-finalizer", "{a: x}", "finalizers: [example.org/guard]") },
       { by: "ops", delete: true },
@@ -96,7 +96,7 @@ export const exportEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "an object that is being deleted goes with its last finalizer, and with it what is applied",
+    title: "a terminating object is deleted when the apply removes its last finalizer",
     history: [
       { by: "ci", apply: configMap("tx-deleted", "{a: x}", "finalizers: [example.org/guard]") },
       { by: "ci", delete: true },
@@ -109,7 +109,7 @@ export const exportEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "managedFields: null says nothing",
+    title: "managedFields: null has no effect",
     history: [{ by: "ci", apply: configMap("tx-null-records", "{a: x}") }],
     manifest: configMap("tx-null-records", "{a: z}", "managedFields: null"),
     code: undefined,

@@ -13,7 +13,7 @@ const [one, last] = ["{name: A, value: one}", "{name: A, value: last}"];
 /** Fixes that remove something from a manifest or write it differently. */
 export const textFixes: readonly FixScenario[] = [
   {
-    title: "a dropped field stays its owner's",
+    title: "a dropped field keeps its owner's value",
     history: scaled("fi-drop"),
     manifest: deployment("fi-drop", { spec: "replicas: 3" }),
     manager: "ci",
@@ -22,7 +22,7 @@ export const textFixes: readonly FixScenario[] = [
     holds: [[replicas, 5]],
   },
   {
-    title: "with the last field of a map the map goes, which is others' still",
+    title: "dropping a map's last field drops the map, which other managers keep",
     history: [
       { by: "ops", apply: configMap("fi-drop-map", "{a: ops, b: ops}") },
       { by: "ci", apply: configMap("fi-drop-map", "{}", "labels: {l: x}") },
@@ -38,7 +38,7 @@ export const textFixes: readonly FixScenario[] = [
     records: ["ci", "ops"],
   },
   {
-    title: "what was owned together stays the other's",
+    title: "a dropped co-owned field stays with the other manager",
     history: [
       { by: "ops", apply: configMap("fi-together", "{a: x1, b: x1}") },
       { by: "ci", apply: configMap("fi-together", "{a: x1}", "labels: {l: x1}") },
@@ -50,7 +50,7 @@ export const textFixes: readonly FixScenario[] = [
     holds: [[["data"], { a: "x1", b: "x1" }]],
   },
   {
-    title: "what force would take is left alone",
+    title: "a field that force would take over is dropped",
     history: scaled("fi-forced"),
     manifest: deployment("fi-forced", { spec: "replicas: 3" }),
     manager: "kustomize-controller",
@@ -60,7 +60,7 @@ export const textFixes: readonly FixScenario[] = [
     holds: [[replicas, 5]],
   },
   {
-    title: "all that is safe: an autoscaler's replicas, what an export left, a status",
+    title: "fix all: an autoscaler's replicas, export leftovers and status",
     history: scaled("fi-all"),
     manifest: `${deployment("fi-all", {
       metadata: "creationTimestamp: null\ngeneration: 4",
@@ -78,7 +78,7 @@ export const textFixes: readonly FixScenario[] = [
     records: ["ci"],
   },
   {
-    title: "Flux is told to create an object only, where merging does not help",
+    title: "Flux is set to create-only where merging does not help",
     history: [
       { by: "kustomize-controller", apply: selecting("fi-create") },
       { by: "rollouts-controller", merge: "spec: {selector: {hash: x1}}" },
@@ -91,7 +91,7 @@ export const textFixes: readonly FixScenario[] = [
     holds: [[["metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa"], "IfNotPresent"]],
   },
   {
-    title: "a misspelt field gets its name",
+    title: "a misspelt field is renamed",
     history: [{ by: "ci", apply: deployment("fi-rename", {}) }],
     manifest: deployment("fi-rename", { spec: "replica: 2" }),
     manager: "ci",
@@ -118,7 +118,7 @@ export const textFixes: readonly FixScenario[] = [
     holds: [[["spec", "ports"], [{ port: 80, targetPort: 80, protocol: "TCP" }]]],
   },
   {
-    title: "of a variable that stands twice the last one counted",
+    title: "the last of duplicate env variables is kept",
     history: [{ by: "helm", create: deployment("fi-variable", { container: `env: [${one}, ${last}]` }) }],
     manifest: deployment("fi-variable", { container: `env:\n  - ${one}\n  - ${last}` }),
     manager: "ci",
@@ -128,7 +128,7 @@ export const textFixes: readonly FixScenario[] = [
     holds: [[[...container, "env"], [{ name: "A", value: "last" }]]],
   },
   {
-    title: "a field that nobody knows",
+    title: "an unknown field",
     history: [{ by: "ci", apply: configMap("fi-unknown", "{a: x1}") }],
     manifest: `${configMap("fi-unknown", "{a: x2}")}\nnonsense: 1\n`,
     manager: "ci",
@@ -137,7 +137,7 @@ export const textFixes: readonly FixScenario[] = [
     holds: [[["data", "a"], "x2"]],
   },
   {
-    title: "what an export left",
+    title: "export leftovers",
     history: [{ by: "ci", apply: configMap("fi-export", "{a: x1}") }],
     manifest: configMap("fi-export", "{a: x2}", "uid: 00000000-0000-0000-0000-000000000000\n  resourceVersion: '1'\n  generation: 3"),
     manager: "ci",
@@ -146,7 +146,7 @@ export const textFixes: readonly FixScenario[] = [
     holds: [[["data", "a"], "x2"]],
   },
   {
-    title: "who applies is written down",
+    title: "the field manager is written into the file",
     history: [
       { by: "operator", create: configMap("fi-who", "{a: x1, b: x1, c: x1}") },
       { by: "kubectl-edit", merge: "data: {b: hand}" },

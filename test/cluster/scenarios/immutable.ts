@@ -103,7 +103,7 @@ export const immutable: readonly EffectScenario[] = [
     refused: "may not change once set",
   },
   {
-    title: "what a claim asks for",
+    title: "a claim's storage request",
     was: claim("im-claim", "storageClassName: slow"),
     is: claim("im-claim", "storageClassName: fast"),
     words: `storageClassName can't change once the object exists (live "slow", file "fast")`,

@@ -31,7 +31,7 @@ spec:
 /** Fixes that write live values into the manifest. */
 export const liveFixes: readonly FixScenario[] = [
   {
-    title: "the live value is owned together",
+    title: "the live value becomes co-owned",
     history: scaled("fi-live"),
     manifest: deployment("fi-live", { spec: "replicas: 3" }),
     manager: "ci",
@@ -63,7 +63,7 @@ export const liveFixes: readonly FixScenario[] = [
     ],
   },
   {
-    title: "the live items of an atomic list are owned together",
+    title: "the live items of an atomic list become co-owned",
     history: [
       { by: "ops", apply: deployment("fi-list", { pod: "tolerations: [{key: gpu, operator: Exists}, {key: spot, operator: Exists}]" }) },
     ],
@@ -114,7 +114,7 @@ export const liveFixes: readonly FixScenario[] = [
     holds: [[["ports"], [{ port: 80, protocol: "TCP", weight: 2 }]]],
   },
   {
-    title: "what an apply would reset stays",
+    title: "a value that the apply would reset is kept",
     history: [{ by: "ci", apply: deployment("fi-keep", { spec: "replicas: 5\nminReadySeconds: 3" }) }],
     manifest: deployment("fi-keep", { spec: "minReadySeconds: 3" }),
     manager: "ci",
@@ -124,7 +124,7 @@ export const liveFixes: readonly FixScenario[] = [
     records: ["ci"],
   },
   {
-    title: "what others keep is owned again",
+    title: "a field kept by other managers is co-owned again",
     history: [
       { by: "ci", apply: configMap("fi-keeps", "{a: x1, b: x1}") },
       { by: "ops", apply: configMap("fi-keeps", "{b: x1}") },
@@ -137,7 +137,7 @@ export const liveFixes: readonly FixScenario[] = [
     records: ["ci", "ops"],
   },
   {
-    title: "an edit by hand is kept",
+    title: "a manual edit is kept",
     history: [
       { by: "ci", apply: configMap("fi-hand", "{a: x1}") },
       { by: "kubectl-edit", merge: 'data: {HOTFIX: "on"}' },
@@ -150,7 +150,7 @@ export const liveFixes: readonly FixScenario[] = [
     records: ["ci", "kubectl-edit"],
   },
   {
-    title: "what a former name left is written down",
+    title: "a field left by a former manager name is added to the file",
     history: [
       { by: "old-ci", apply: configMap("fi-write", "{a: x1, legacy: x1}") },
       { by: "ci", apply: configMap("fi-write", "{a: x1}") },

@@ -46,7 +46,7 @@ spec:
 /** Changes that the validation rules of a CustomResourceDefinition refuse, and changes that they allow. */
 export const lockedFields: readonly EffectScenario[] = [
   {
-    title: "a field that a rule locks",
+    title: "a field made immutable by a CEL rule",
     was: locked("im-rule", "zone: a"),
     is: locked("im-rule", "zone: b"),
     words: `zone can't change once the object exists (live "a", file "b")`,
@@ -56,7 +56,7 @@ export const lockedFields: readonly EffectScenario[] = [
     refused: "zone is fixed",
   },
   {
-    title: "a field that a rule of its map locks once it is set",
+    title: "a field that its parent's rule makes immutable once set",
     was: locked("im-once", "plan: a"),
     is: locked("im-once", "plan: b"),
     words: `plan can't change once the object exists (live "a", file "b")`,
@@ -82,7 +82,7 @@ export const lockedFields: readonly EffectScenario[] = [
     refused: "no such key: plan",
   },
   {
-    title: "a key of a locked map that is left out",
+    title: "a key removed from an immutable map",
     was: locked("im-map-key", "labels: {a: x, b: x}"),
     is: locked("im-map-key", "labels: {a: x}"),
     words: `labels.b is part of labels, which can't change once the object exists (live "x", no longer in the file)`,
@@ -100,7 +100,7 @@ export const lockedFields: readonly EffectScenario[] = [
     refused: "failed rule: self == oldSelf",
   },
   {
-    title: "a moment that is written otherwise",
+    title: "an equal timestamp in another format",
     was: locked("im-moment", 'at: "2026-01-01T00:00:00Z"'),
     is: locked("im-moment", 'at: "2026-01-01T01:00:00+01:00"'),
     path: ["spec", "at"],

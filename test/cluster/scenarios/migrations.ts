@@ -8,15 +8,15 @@ export interface MigrationScenario {
   readonly definitions?: readonly string[];
   readonly history: readonly Write[];
   readonly manifest: string;
-  /** kubectl's own name, unless said otherwise. */
+  /** Defaults to kubectl's own field manager. */
   readonly manager?: string;
-  /** What the apply fails for; then it is forced. */
+  /** The conflicts that fail the apply, which is then forced. */
   readonly conflicts?: readonly string[];
-  /** What goes or is reset. */
+  /** The fields that are removed or reset. */
   readonly removed: readonly string[];
 }
 
-/** `kubectl apply`, under the name that it gives itself. */
+/** `kubectl apply`, under its default field manager. */
 const applied = (text: string): Write => ({ by: "kubectl-client-side-apply", applyClientSide: text });
 const hpa: Write = { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" };
 const configMap = (name: string, data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${data}\n`;
@@ -55,7 +55,7 @@ export const migrations: readonly MigrationScenario[] = [
     ],
   },
   {
-    title: "what the autoscaler set stays",
+    title: "the autoscaler's value stays",
     history: [applied(deployment("mv-scaled", { spec: "replicas: 2" })), hpa],
     manifest: deployment("mv-scaled", {}),
     removed: [],
@@ -74,7 +74,7 @@ export const migrations: readonly MigrationScenario[] = [
     removed: [],
   },
   {
-    title: "a new image under another name conflicts with the old record",
+    title: "a new image under another manager name conflicts with the old entry",
     history: [applied(deployment("mv-named", { spec: "minReadySeconds: 4" }))],
     manifest: deployment("mv-named", { image: "example.org/app:2" }),
     manager: "team-cd",
@@ -82,21 +82,21 @@ export const migrations: readonly MigrationScenario[] = [
     removed: [".spec.minReadySeconds"],
   },
   {
-    title: "what kubectl edit added stays, what it changed conflicts",
+    title: "fields added by kubectl edit stay, and those it changed conflict",
     history: [applied(configMap("mv-edited", '{a: "1", gone: x}')), { by: "kubectl-edit", merge: 'data: {a: "2", more: y}' }],
     manifest: configMap("mv-edited", '{a: "1"}'),
     conflicts: [".data.a"],
     removed: [".data.gone"],
   },
   {
-    title: "applied client-side under a name of one's own",
+    title: "applied client-side under a custom field manager",
     history: [{ by: "old-tool", applyClientSide: configMap("mv-renamed", '{a: "1", gone: x}') }],
     manifest: configMap("mv-renamed", '{a: "1"}'),
     manager: "old-tool",
     removed: [".data.gone"],
   },
   {
-    title: "from before there were records",
+    title: "an object without managedFields",
     history: [applied(configMap("mv-forgotten", '{a: "1", gone: x}')), { by: "restore", forgetOwners: true }],
     manifest: configMap("mv-forgotten", '{a: "1"}'),
     removed: [".data.gone"],
@@ -108,7 +108,7 @@ export const migrations: readonly MigrationScenario[] = [
     removed: [".data.gone"],
   },
   {
-    title: "a port less: the others keep what the server chose",
+    title: "a removed port: the others keep their server-assigned values",
     history: [applied(service("mv-ports", "[{name: web, port: 80}, {name: dns, port: 53, protocol: UDP}]"))],
     manifest: service("mv-ports", "[{name: web, port: 80}]"),
     removed: ['.spec.ports[port=53,protocol="UDP"]'],

@@ -22,7 +22,7 @@ export const otherKinds: readonly Scenario[] = [
     expected: { answer: "accepted" },
   },
   {
-    title: "ConfigMap data of two others",
+    title: "ConfigMap data of two other managers",
     history: [
       { by: "platform", apply: configMap("data", "{level: debug, mode: fast}") },
       { by: "kubectl-edit", merge: "data: {mode: slow, banner: hello}" },
@@ -74,7 +74,7 @@ export const otherKinds: readonly Scenario[] = [
     expected: { answer: "accepted" },
   },
   {
-    title: "an owner reference of another, one atomic item",
+    title: "another manager's owner reference, an atomic item",
     history: [{ by: "operator", apply: ownedConfigMap("owned", "Gadget") }],
     manifest: ownedConfigMap("owned", "Widget"),
     manager: "ci",
@@ -97,7 +97,7 @@ export const otherKinds: readonly Scenario[] = [
     expected: { answer: "conflict", paths: [".rules"] },
   },
   {
-    title: "stringData and data of a Secret never see each other",
+    title: "a Secret's stringData does not conflict with its data",
     history: [{ by: "platform", apply: secret("strings", "data: {token: b2xk}") }],
     manifest: secret("strings", "stringData: {token: new}"),
     manager: "ci",
@@ -153,7 +153,7 @@ export const otherKinds: readonly Scenario[] = [
     expected: { answer: "undecided" },
   },
   {
-    title: "a list that was emptied and whose owners were forgotten",
+    title: "an emptied list whose managedFields were cleared",
     history: [
       { by: "ci", apply: clusterRole("emptied", "[]") },
       { by: "restore", forgetOwners: true },

@@ -18,7 +18,7 @@ export type Write =
   | { readonly by: string; readonly define: string; readonly served: string }
   /** Deletes the object. With a finalizer it stays, marked as being deleted. */
   | { readonly by: string; readonly delete: true }
-  /** Removes all records of ownership, as a restore from a backup does. */
+  /** Clears managedFields, as a restore from a backup does. */
   | { readonly by: string; readonly forgetOwners: true };
 
 export interface Scenario {
@@ -30,8 +30,8 @@ export interface Scenario {
   /** The field manager that applies the manifest. */
   readonly manager: string;
   /**
-   * The answer of the real server, so that a reader need not run it. `paths` are in the order of the message.
-   * `undecided`: the answer depends on what only the server knows, so we must not predict one.
+   * The real server's response, so that a reader need not run it. `paths` are in the order of the message. `undecided`: the
+   * result depends on what only the server knows, so we must not predict one.
    */
   readonly expected:
     | { readonly answer: "accepted" | "undecided" }
@@ -39,7 +39,7 @@ export interface Scenario {
     | {
         readonly answer: "conflict";
         readonly paths: readonly string[];
-        /** kubectl turns the record of a client-side apply into one of our manager, so a field that is left out is deleted. */
+        /** kubectl converts the client-side apply's entry into one of our manager, so an omitted field is deleted. */
         readonly migrates?: true;
       };
 }

@@ -43,21 +43,21 @@ const clock = (name: string, spec: string): string =>
  * value.
  */
 export const spellings: readonly Scenario[] = [
-  same("an amount", memory("spell-own", "1024Mi")),
+  same("a quantity", memory("spell-own", "1024Mi")),
   same("half a CPU", deployment("spell-half", { container: "resources: {limits: {cpu: 0.5}}" })),
   same("base64 with a line break", bytes("spell-bytes-own", '"YWJj\\nZGVm"')),
   same("defaults inside an atomic list", ports("spell-ports-own", "")),
-  same("a default that hangs on a neighbour, inside an atomic list", subjects("spell-subjects-own")),
-  accepted("an amount in another unit is written again", memory("spell-unit", "1Gi"), memory("spell-unit", "1073741824")),
+  same("a default that depends on a sibling, inside an atomic list", subjects("spell-subjects-own")),
+  accepted("a quantity in another unit is rewritten", memory("spell-unit", "1Gi"), memory("spell-unit", "1073741824")),
   accepted(
     "a default spelled out inside an atomic list",
     ports("spell-ports-spelled", ""),
     ports("spell-ports-spelled", ", protocol: TCP"),
   ),
-  others("an amount in another unit", memory("spell-unit-other", "1Gi"), memory("spell-unit-other", "1073741824"), `${limits}.memory`),
+  others("a quantity in another unit", memory("spell-unit-other", "1Gi"), memory("spell-unit-other", "1073741824"), `${limits}.memory`),
   others("base64 with a line break", bytes("spell-bytes", '"YWJj\\nZGVm"'), bytes("spell-bytes", '"YWJj\\nZGVm"'), ".binaryData.key"),
   others("defaults inside an atomic list", ports("spell-ports", ""), ports("spell-ports", ""), ".spec.ingress"),
-  others("a default that hangs on a neighbour", subjects("spell-subjects"), subjects("spell-subjects"), ".subjects"),
+  others("a default that depends on a sibling", subjects("spell-subjects"), subjects("spell-subjects"), ".subjects"),
   same("base64 with a line break in a Secret", secret("spell-secret-own")),
   others("base64 with a line break in a Secret", secret("spell-secret"), secret("spell-secret"), ".data.key"),
   ...[
@@ -91,7 +91,7 @@ const container = ["spec", "template", "spec", "containers", "name=app"];
 /** Fields that each apply writes again, which get a hint, and fields that exclude each other. */
 export const spelledEffects: readonly EffectScenario[] = [
   {
-    title: "an amount in another unit is written again",
+    title: "a quantity in another unit is rewritten",
     history: [{ by: "ci", apply: memory("fx-unit", "1Gi") }],
     manifest: memory("fx-unit", "1073741824"),
     manager: "ci",
@@ -102,7 +102,7 @@ export const spelledEffects: readonly EffectScenario[] = [
     fix: { id: "use-live-value", leaves: "1Gi" },
   },
   {
-    title: "an amount as the server spells it: nothing to say",
+    title: "a quantity in canonical form gives no finding",
     history: [{ by: "ci", apply: memory("fx-canonical", "1Gi") }],
     manifest: memory("fx-canonical", "1024Mi"),
     manager: "ci",
@@ -111,7 +111,7 @@ export const spelledEffects: readonly EffectScenario[] = [
     becomes: "1Gi",
   },
   {
-    title: "a number as text, of a custom kind",
+    title: "a number as a string in a custom resource",
     definitions: [clocks],
     history: [{ by: "ci", apply: clock("fx-number", "amount: 80") }],
     manifest: clock("fx-number", 'amount: "80"'),
@@ -123,7 +123,7 @@ export const spelledEffects: readonly EffectScenario[] = [
     fix: { id: "use-live-value", leaves: 80 },
   },
   {
-    title: "a duration, of a custom kind",
+    title: "a duration in a custom resource",
     definitions: [clocks],
     history: [{ by: "ci", apply: clock("fx-duration", "wait: 90m") }],
     manifest: clock("fx-duration", "wait: 1h30m"),

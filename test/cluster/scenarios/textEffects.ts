@@ -55,7 +55,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "null stays ours",
+    title: "a null field stays owned by the applier",
     history: [],
     manifest: deployment("tx-null-ours", { spec: "replicas: null" }),
     code: "null-value",
@@ -65,7 +65,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "an empty list empties nothing of others",
+    title: "an empty list does not remove other managers' items",
     history: [{ by: "mesh", apply: service("tx-empty", "ports: [{name: http, port: 80}]") }],
     manifest: service("tx-empty", "ports: []"),
     code: "null-value",
@@ -89,7 +89,7 @@ export const textEffects: readonly EffectScenario[] = [
     becomes: 54,
   },
   {
-    title: "kubectl takes the record of client-side applies over, and what the file lacks of it goes",
+    title: "kubectl takes over the client-side entry, and deletes its fields that are not in the file",
     manager: "kubectl",
     through: "kubectl",
     history: [{ by: "kubectl-client-side-apply", applyClientSide: configMap("tx-migrated", "{key: value, legacy: unused}") }],
@@ -101,7 +101,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "nor does null in place of a map",
+    title: "null in place of a map does not remove other managers' keys",
     history: [
       { by: "ci", apply: deployment("tx-null-map", {}) },
       { by: "sizer", strategic: "spec: {template: {spec: {containers: [{name: app, resources: {limits: {cpu: '1'}}}]}}}" },
@@ -126,7 +126,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "an object without records: the first apply makes one",
+    title: "the first apply to an object without managedFields creates an entry",
     history: [
       { by: "setup", create: configMap("tx-first", "{a: x, b: x}") },
       { by: "restore", forgetOwners: true },
@@ -139,7 +139,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "what stringData wrote stays",
+    title: "a key written through stringData stays",
     history: [{ by: "ci", apply: `${object("v1", "Secret", "tx-secret")}stringData: {new: x, old: x}\n` }],
     manifest: `${object("v1", "Secret", "tx-secret")}stringData: {new: x}\n`,
     code: "write-only-field",
@@ -149,7 +149,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "one object twice: what only the first sets is gone after the second",
+    title: "a duplicate object: the second document deletes fields that only the first sets",
     through: "kubectl",
     history: [],
     manifest: `${configMap("tx-twice", "{a: x, b: x}")}---\n${configMap("tx-twice", "{a: x}")}`,
@@ -160,7 +160,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "a generated name is no name to apply to",
+    title: "generateName cannot be applied",
     through: "kubectl",
     history: [],
     manifest: configMap("tx-generated", "{a: x}").replace("name:", "generateName:"),
@@ -181,7 +181,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "a value that a merge key brings conflicts at its place of use",
+    title: "a value from a YAML merge key conflicts where it is used",
     through: "kubectl",
     history: [{ by: "ops", apply: `${deployment("tx-merged", {})}        - {name: helper, image: "example.org/app:2"}\n` }],
     manifest: merged("tx-merged"),
@@ -193,7 +193,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "of a key that is written twice kubectl sends the last",
+    title: "kubectl sends the last of duplicate keys",
     through: "kubectl",
     history: [],
     manifest: `${configMap("tx-double", "{a: x}")}data: {a: z}\n`,
@@ -204,7 +204,7 @@ export const textEffects: readonly EffectScenario[] = [
   },
   {
     ...byCi,
-    title: "text behind the end of a document is lost",
+    title: "text after the document end marker is lost",
     through: "kubectl",
     history: [],
     manifest: `${configMap("tx-end", "{a: x}")}...\n${configMap("tx-end", "{a: z}")}`,

@@ -89,7 +89,7 @@ function others(pool: Pool, field: string, value: unknown): readonly unknown[] {
     .slice(0, 2);
 }
 
-/** Whether two values are equal, or quantities of the same amount, which a server accepts even in an immutable field. */
+/** Whether two values are equal, or equal quantities, which a server accepts even in an immutable field. */
 export function isSame(a: unknown, b: unknown): boolean {
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b || isSameQuantity(String(a), String(b));
   const [left, right] = [new Map(Object.entries(a)), new Map(Object.entries(b))];

@@ -17,7 +17,7 @@ export interface Observation {
   readonly field: string;
   readonly siblings: ValueMap;
   readonly outcome: Value | undefined;
-  /** The map has free keys, so that nothing is seen of kinds in which it stays as it is. */
+  /** The map has free keys, so kinds in which it is unchanged give no observation. */
   readonly free: boolean;
 }
 

@@ -21,7 +21,7 @@ export async function probeDefaults(cluster: ClusterClient): Promise<DefaultsTab
   return learn(gitVersion.replace(/^v/, ""), observations);
 }
 
-/** Observes what the server makes of an object, and answers that in a form that can be sent again; undefined if it is refused. */
+/** Observes how the server defaults an object, and returns the result in a form that can be sent again; undefined if it is rejected. */
 async function tryOut(
   cluster: ClusterClient,
   type: SchemaType,

@@ -100,7 +100,7 @@ async function createWith(
   if (status !== undefined) {
     await cluster.must({ method: "PATCH", path: `${path}/status`, body: { status }, contentType: "application/merge-patch+json" });
   }
-  // Changes of a definition's names are judged only once it is established.
+  // Changes of a CRD's names are validated only once it is established.
   if (object.kind === "CustomResourceDefinition") await sleep(2_000);
   return JSON.parse((await cluster.request({ path })).text) as ClusterObject;
 }
@@ -128,7 +128,7 @@ async function tryChange(
   return { refused: updated.status === 422 && message !== undefined ? message : undefined };
 }
 
-/** The object as a new one with this name. The name of a definition follows from its kind and group. */
+/** The object as a new one with this name. A CRD's name follows from its kind and group. */
 function named(object: ClusterObject, name: string, namespace: string | undefined): ClusterObject {
   const { names, group } = (object.spec ?? {}) as { readonly names?: { readonly plural?: string }; readonly group?: string };
   const own = object.kind === "CustomResourceDefinition" ? `${names?.plural}.${group}` : name;

@@ -1,7 +1,6 @@
 /**
- * Tries on the real server without which fields it refuses a new object, and which texts it allows in a field. Dry runs: nothing is stored.
- * Invariant: a field is required only where every valid object that has its struct has the field, and where the server names it when it is
- * gone.
+ * Probes the real server for required fields and allowed string values, by dry runs. Invariant: a field is required only if
+ * every valid object with its struct has the field, and the server names it when it is missing.
  */
 
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -88,7 +87,7 @@ function* structsIn(value: Value, type: SchemaType | undefined, at: readonly Ste
   for (const [key, child] of value) yield* structsIn(child, fieldType(type, key), [...at, key]);
 }
 
-/** Whether the field belongs to the kind. What every object has is never forgotten. */
+/** Whether the field is specific to the kind. Fields that every object has are never omitted. */
 function isOwn(name: Step | undefined): boolean {
   return !["apiVersion", "kind", "metadata", "status"].includes(String(name));
 }

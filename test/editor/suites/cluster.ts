@@ -25,7 +25,7 @@ const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddr
 const apply = ["apply", "--server-side", "--field-manager=team-cd", "-f", workspaceFile("web.yaml").fsPath];
 
 export const run: () => Promise<void> = suite({
-  "nothing is read before the user connects; then the answer is there": async () => {
+  "nothing is read before the user connects, and results appear afterwards": async () => {
     const document = await open("web.yaml");
     await eventually("the offer", async () => assert.equal(await statusBar(), "not connected · admin"));
     await hover(document, "replicas:", 'not connected to context admin: run "Field Ownership: Connect to Cluster"');
@@ -35,7 +35,7 @@ export const run: () => Promise<void> = suite({
     await eventually("one conflict", () => assert.deepEqual(squiggles(document), ["7: replicas"]));
   },
 
-  "the conflict that kubectl is refused for has a squiggle": async () => {
+  "the conflict that fails kubectl has a diagnostic": async () => {
     const refused = await cluster.kubectl(apply);
     assert.equal(refused.code, 1);
     assert.match(refused.stderr, /conflict with "kubectl" with subresource "scale".*\.spec\.replicas/s);
@@ -43,13 +43,13 @@ export const run: () => Promise<void> = suite({
     await eventually("one conflict", () => assert.deepEqual(squiggles(document), ["7: replicas"]));
   },
 
-  "a hover tells owner and live value from the cluster": async () => {
+  "a hover shows the owner and live value from the cluster": async () => {
     const document = await open("web.yaml");
     const said = await hover(document, "replicas:", "`kubectl` (Update, scale");
     assert.match(said, /5/);
   },
 
-  "the live object is shown with who set what, and follows the cluster": async () => {
+  "the live object is shown with its owners, and follows the cluster": async () => {
     const document = await openLiveObject("web.yaml", "replicas:");
     assert.match(document.getText(), /^ {2}replicas: 5 +# kubectl scale$/m);
     for (const replicas of [6, 5]) {
@@ -58,19 +58,19 @@ export const run: () => Promise<void> = suite({
     }
   },
 
-  "the status bar tells what an apply would do, and of which cluster": async () => {
+  "the status bar shows the verdict and the cluster": async () => {
     await open("web.yaml");
     await eventually("a status", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
   },
 
-  "the log says which cluster was asked": async () => {
+  "the log names the cluster that was queried": async () => {
     await vscode.commands.executeCommand("fieldOwnership.showLog");
     const logs = () => vscode.workspace.textDocuments.filter(({ uri }) => uri.scheme === "output");
     await eventually("the line", () => logs().some((log) => log.getText().includes("Context admin is read from 127.0.0.1")));
     await vscode.commands.executeCommand("workbench.action.closePanel");
   },
 
-  "after the fix the same apply goes through, and the field stays its owner's": async () => {
+  "after the fix the apply succeeds, and the field keeps its owner": async () => {
     const document = await open("web.yaml");
     await eventually("one conflict", () => findings(document).length === 1);
     await applyFix(document, "replicas:", "Remove replicas from the file");
@@ -81,7 +81,7 @@ export const run: () => Promise<void> = suite({
     assert.equal(replicas.stdout, "5");
   },
 
-  "a command that is copied forces the file's own apply": async () => {
+  "the copied command force-applies the file": async () => {
     await writeFile("forced.yaml", (await open("web.yaml")).getText().replace("spec:\n", "spec:\n  replicas: 4\n"));
     const document = await open("forced.yaml");
     await eventually("one conflict", () => findings(document).length === 1);
@@ -106,7 +106,7 @@ export const run: () => Promise<void> = suite({
 
   ...removeUnownedSteps(cluster),
 
-  "a path may mean another context, which is connected to on its own": async () => {
+  "a path rule can select another context, which needs its own consent": async () => {
     await writeFile(".field-ownership.yaml", "paths:\n- path: web.yaml\n  context: elsewhere\n");
     await open("web.yaml");
     await eventually("its status", async () => assert.equal(await statusBar(), "not checked"));
@@ -114,7 +114,7 @@ export const run: () => Promise<void> = suite({
     await eventually("its status", async () => assert.match(await statusBar(), /· admin$/));
   },
 
-  "disconnecting stops it": async () => {
+  "disconnecting stops the checks": async () => {
     await open("web.yaml");
     await eventually("a status", async () => assert.match(await statusBar(), /· admin$/));
     await insist(async () => {

@@ -66,7 +66,7 @@ export async function showHover(expected: string): Promise<void> {
   await shows(".monaco-hover .hover-contents", expected);
 }
 
-/** Waits until the hover that the editor is given for a text contains `expected`, and answers all of it. */
+/** Waits until the hover for a text contains `expected`, and returns the whole hover. */
 export function hover(document: vscode.TextDocument, text: string, expected: string): Promise<string> {
   return eventually(`a hover on ${text} with "${expected}"`, async () => {
     const said = await hoverNow(document, text);
@@ -122,7 +122,7 @@ export async function inTheme(shade: keyof typeof themes): Promise<void> {
   await shows(`.monaco-workbench${mark}`, "");
 }
 
-/** Keeps a picture of the page in a light and in a dark theme. */
+/** Saves a screenshot in a light and in a dark theme. */
 export async function pictures(name: string): Promise<void> {
   for (const shade of ["light", "dark"] as const) {
     await inTheme(shade);
@@ -130,7 +130,7 @@ export async function pictures(name: string): Promise<void> {
   }
 }
 
-/** Waits until the status item tells that this manager applies the file; what it shows on hover is its label too. */
+/** Waits until the status item names this field manager; its tooltip is also its label. */
 export const appliedAs = (manager: string): Promise<unknown> => shows(`.statusbar [aria-label*="as ${manager}"]`, "");
 
 export const statusItem = '.statusbar-item[id$="fieldOwnership.status"]';
@@ -143,7 +143,7 @@ export function showTooltip(status: string, expected: string): Promise<void> {
   });
 }
 
-/** A row of the open menu. One that is closing stays visible for a moment, and hears no key. */
+/** A row of the open menu. A closing menu stays visible for a moment, but takes no keys. */
 export const row = ".quick-input-widget:not(.quick-input-widget-closing) .monaco-list-row";
 
 /** Opens the status item's menu with a click, and clicks on one row after the other. */
@@ -162,7 +162,7 @@ export async function typeInMenu(text: string): Promise<void> {
   await press("Enter");
 }
 
-/** Agrees to connect in the dialog of "Connect to Cluster", and answers the dialog's text. */
+/** Confirms the dialog of "Connect to Cluster", and returns the dialog's text. */
 export async function agreeToConnect(context: string): Promise<string> {
   const dialog = ".monaco-dialog-box";
   const question = await textOf(dialog, `Connect to ${context}?`);

@@ -77,7 +77,7 @@ const tests = suite({
     await picture("rule");
   },
 
-  "the extension's page has an icon, and nothing that does not load": async () => {
+  "the extension's page has an icon and no broken images": async () => {
     await vscode.commands.executeCommand("extension.open", extensionId);
     await eventually("its text", async () => assert.match(await webViewText(), /Connect to my cluster in 30 seconds/));
     assert.deepEqual(await brokenPictures(), []);

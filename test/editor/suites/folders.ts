@@ -13,7 +13,7 @@ export const run: () => Promise<void> = suite({
     await appliedAs("team-b");
   },
 
-  "a changed setting of a folder changes what is said of its files, and of no others": async () => {
+  "a changed folder setting affects only that folder's files": async () => {
     const settings = vscode.workspace.getConfiguration("fieldOwnership", workspaceFile(inOther));
     await settings.update("apply.manager", "team-c", vscode.ConfigurationTarget.WorkspaceFolder);
     await open(inOther);
@@ -22,7 +22,7 @@ export const run: () => Promise<void> = suite({
     await appliedAs("team-a");
   },
 
-  "a folder's .field-ownership.yaml holds for that folder": async () => {
+  "a folder's .field-ownership.yaml applies to that folder": async () => {
     await writeFile("../b/.field-ownership.yaml", "paths:\n- path: shop/\n  manager: team-path\n");
     await open(inOther);
     await appliedAs("team-path");
@@ -30,7 +30,7 @@ export const run: () => Promise<void> = suite({
     await appliedAs("team-a");
   },
 
-  "no workspace can choose when clusters are asked": async () => {
+  "a workspace cannot set when clusters are contacted": async () => {
     const settings = vscode.workspace.getConfiguration("fieldOwnership");
     await assert.rejects(async () => settings.update("cluster.connect", "auto", vscode.ConfigurationTarget.Workspace));
   },

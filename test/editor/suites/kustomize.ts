@@ -6,7 +6,7 @@ import { picture, statusBar } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
 export const run: () => Promise<void> = suite({
-  "what is wrong stands where it is written: in the base": async () => {
+  "a finding is located at its source in the base": async () => {
     const document = await open("base/store.yaml");
     await eventually("the offer", async () => assert.match(await statusBar(), /^not connected/));
     void vscode.commands.executeCommand("fieldOwnership.connect");
@@ -20,7 +20,7 @@ export const run: () => Promise<void> = suite({
     await picture("kustomize-base");
   },
 
-  "in a patch": async () => {
+  "a finding is located in a patch": async () => {
     const document = await open("overlays/prod/bigger.yaml");
     await eventually("the replicas", () => assert.deepEqual(squiggles(document), ["6: replicas"]));
     await hover(document, "replicas:", "kube-controller-manager");
@@ -30,14 +30,14 @@ export const run: () => Promise<void> = suite({
     assert.match(document.getText(), /^ {2}replicas: null$/m);
   },
 
-  "and in the kustomization": async () => {
+  "a finding is located in the kustomization": async () => {
     const document = await open("overlays/prod/kustomization.yaml");
     await eventually("the label", () => assert.deepEqual(squiggles(document), ["18: stage"]));
     await hover(document, "stage:", "kubectl-label");
     await picture("kustomize-overlay");
   },
 
-  "what Flux will prune is told as soon as its line is gone, and no more once it is back": async () => {
+  "a Flux prune is reported when the resource's line is removed, and cleared when it is restored": async () => {
     const document = await open("orders/kustomization.yaml");
     await eventually("the answer", async () => assert.match(await statusBar(), /^no change/));
     const edit = new vscode.WorkspaceEdit();

@@ -5,7 +5,7 @@ import { click, hides, press, shows, textsOf, type } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
 export const run: () => Promise<void> = suite({
-  "Open Live Object shows all of it, with who set what, at the field of the cursor": async () => {
+  "Open Live Object shows the whole object with its owners, at the cursor's field": async () => {
     const document = await openLiveObject("shop/storefront.yaml", "replicas:");
     assert.equal(document.languageId, "kubernetes-live-object");
     const line = vscode.window.activeTextEditor?.selection.active.line ?? 0;
@@ -18,14 +18,14 @@ export const run: () => Promise<void> = suite({
     await pictures("live-object");
   },
 
-  "it cannot be edited": async () => {
+  "the live object view is read-only": async () => {
     const document = await openLiveObject("shop/storefront.yaml", "replicas:");
     const before = document.getText();
     await vscode.commands.executeCommand("type", { text: "x" });
     assert.equal(document.getText(), before);
   },
 
-  "it follows the live object, after its manifest was closed too": async () => {
+  "the view follows the live object, even after its manifest is closed": async () => {
     const document = await openLiveObject("shop/storefront.yaml", "replicas:");
     const saved = new TextDecoder().decode(await vscode.workspace.fs.readFile(workspaceFile("live/deployment.yaml")));
     const says = (replicas: number) => () => document.getText().includes(`\n  replicas: ${replicas} `);
@@ -36,12 +36,12 @@ export const run: () => Promise<void> = suite({
     await eventually("the old number", says(5));
   },
 
-  "a saved live object that is open itself reads the same": async () => {
+  "an open saved live object gives the same view": async () => {
     const document = await openLiveObject("live/webhook.yaml", "caBundle:");
     assert.match(document.getText(), / # cert-manager$/m);
   },
 
-  "what the migration to server-side apply removes, as a diff": async () => {
+  "the migration to server-side apply is shown as a diff": async () => {
     const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: moved\n  namespace: shop\ndata:\n";
     const annotation = { "kubectl.kubernetes.io/last-applied-configuration": "{}" };
     const fieldsV1 = {
@@ -69,7 +69,7 @@ export const run: () => Promise<void> = suite({
     for (const file of ["shop/moved.yaml", "live/moved.yaml"]) await vscode.workspace.fs.delete(workspaceFile(file));
   },
 
-  "what somebody's write would do, as a diff": async () => {
+  "the effect of a write is shown as a diff": async () => {
     const document = await open("shop/storefront.yaml");
     putCaret(document, "replicas:");
     void vscode.commands.executeCommand("fieldOwnership.explainWrite");
@@ -90,7 +90,7 @@ export const run: () => Promise<void> = suite({
     await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
   },
 
-  "where there is none, a sentence says why": async () => {
+  "a missing live object gives a reason": async () => {
     await writeFile("shop/new.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: new\n  namespace: shop\ndata:\n  a: b\n");
     await open("shop/new.yaml");
     void vscode.commands.executeCommand("fieldOwnership.openLiveObject");

@@ -1,4 +1,4 @@
-/** What was applied by kubectl and by Helm 3: what Helm sent last, and the move of many files to server-side apply, on a real cluster. */
+/** Objects applied by kubectl and Helm 3 on a real cluster: reading Helm's last release, and migrating many files to server-side apply. */
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
@@ -10,7 +10,7 @@ import { eventually, suite } from "./suite.ts";
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
 
 export const run: () => Promise<void> = suite({
-  "what Helm 3 removes is known once its last release is read": async () => {
+  "Helm 3's removals are known once its last release is read": async () => {
     const document = await open("chart.yaml");
     void vscode.commands.executeCommand("fieldOwnership.connect");
     await agreeToConnect("admin");
@@ -27,7 +27,7 @@ export const run: () => Promise<void> = suite({
     await pictures("helm-release");
   },
 
-  "the move of a folder: each object that changes as a diff, then the commands, and a file that undoes it": async () => {
+  "migrating a folder gives a diff per changed object, then the commands and an undo file": async () => {
     await open("deploy/web.yaml");
     await eventually("the answer", async () => assert.match(await statusBar(), /admin$/));
     void vscode.commands.executeCommand("fieldOwnership.previewMove");
@@ -51,7 +51,7 @@ export const run: () => Promise<void> = suite({
     assert.equal(stdout, '{"gone":"x","kept":"a","more":"b","other":"c"}');
   },
 
-  "the Explorer offers it for a folder": async () => {
+  "the Explorer offers migration for a folder": async () => {
     await open("deploy/web.yaml");
     await eventually("the answer", async () => assert.match(await statusBar(), /admin$/));
     await vscode.commands.executeCommand("fieldOwnership.previewMove", workspaceFile("deploy"));

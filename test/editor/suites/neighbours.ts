@@ -21,7 +21,7 @@ const sources = (document: vscode.TextDocument): (string | undefined)[] =>
   vscode.languages.getDiagnostics(document.uri).map(({ source }) => source);
 
 export const run: () => Promise<void> = suite({
-  "beside the YAML extension both are heard, and a fix works": async () => {
+  "diagnostics and fixes work alongside the YAML extension": async () => {
     await yaml.start();
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
@@ -37,7 +37,7 @@ export const run: () => Promise<void> = suite({
     await yaml.stop();
   },
 
-  "in Git's diff the new side has its findings, and the old side has nothing of ours": async () => {
+  "in a Git diff only the new side has findings": async () => {
     const file = await open("shop/storefront.yaml");
     await vscode.extensions.getExtension("vscode.git")?.activate();
     await eventually("Git's diff", async () => {

@@ -6,8 +6,8 @@ import { env } from "node:process";
 export let patience: number = Number(env.EDITOR_TEST_PATIENCE_MS ?? 60_000);
 
 /**
- * Takes steps until all of them succeed in one go. For what the editor may drop, after which no waiting helps: it hides a hover that is asked
- * for while the mouse moves or something scrolls, and closes a menu when the focus moves.
+ * Retries the steps until all succeed in one go. For actions that the editor may drop, where waiting does not help: it hides a
+ * hover requested while the mouse moves or something scrolls, and closes a menu when the focus moves.
  */
 export async function insist<T>(steps: () => Promise<T>): Promise<T> {
   const whole = patience;
@@ -47,7 +47,7 @@ export const hides = (selector: string, text: string): Promise<unknown> => ask("
 /** The texts of all elements of a selector. */
 export const textsOf = (selector: string): Promise<string[]> => ask("textsOf", selector) as Promise<string[]>;
 
-/** Waits for an element that contains `text`, and answers its whole text. */
+/** Waits for an element that contains `text`, and returns its whole text. */
 export const textOf = (selector: string, text: string): Promise<string> => ask("textOf", selector, text, String(patience)).then(String);
 
 export const click = (selector: string, text: string): Promise<unknown> => ask("click", selector, text, String(patience));
@@ -55,7 +55,7 @@ export const click = (selector: string, text: string): Promise<unknown> => ask("
 /** Puts the mouse on the first element with a text. */
 export const hoverOver = (selector: string, text: string): Promise<unknown> => ask("hoverOver", selector, text, String(patience));
 
-/** Keeps a picture of the page under out/screenshots. */
+/** Saves a screenshot under out/screenshots. */
 export const picture = (name: string): Promise<unknown> => ask("picture", name);
 
 /** The text of all web views, such as a rendered page. */

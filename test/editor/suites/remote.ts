@@ -8,7 +8,7 @@ import { eventually, suite } from "./suite.ts";
 const settings = (): vscode.WorkspaceConfiguration => vscode.workspace.getConfiguration("fieldOwnership");
 
 export const run: () => Promise<void> = suite({
-  "a remote chart is checked once the user allows its host, with the helm that they named": async () => {
+  "a remote chart is checked with the configured helm once the user allows its host": async () => {
     const document = await open("shop/values.yaml");
     await vscode.commands.executeCommand("notifications.showList");
     await shows(".notification-list-item", "from 127.0.0.1:");

@@ -35,16 +35,16 @@ export const run: () => Promise<void> = suite({
     assert.doesNotMatch(await hover(document, "replicas:", "kube-controller-manager"), /command:|Drop field/);
   },
 
-  "until the workspace is trusted no credentials are fetched and no cluster is asked": async () => {
+  "an untrusted workspace fetches no credentials and contacts no cluster": async () => {
     assert.equal(vscode.workspace.isTrusted, false);
     await open("shop/settings.yaml");
     await eventually("the status says so", async () => assert.match(await statusBar(), /not trusted/));
-    await sleep(1500); // longer than the pause after which the cluster would be asked
+    await sleep(1500); // longer than the debounce delay of cluster requests
     assert.deepEqual(await clusterRequests(), []);
     assert.equal(existsSync(trace), false);
   },
 
-  "once it is trusted the user may connect, which no setting of the workspace does": async () => {
+  "once trusted, the user can connect, but a workspace setting cannot": async () => {
     await open("shop/settings.yaml");
     await click(".statusbar-item", "Restricted Mode");
     await shows(".workspace-trust-editor", "Trust");
@@ -52,7 +52,7 @@ export const run: () => Promise<void> = suite({
     await eventually("trust", () => vscode.workspace.isTrusted);
     await open("shop/settings.yaml");
     await eventually("the offer", async () => assert.equal(await statusBar(), "not connected · shop"));
-    await sleep(1500); // longer than the pause after which the cluster would be asked
+    await sleep(1500); // longer than the debounce delay of cluster requests
     assert.deepEqual([await clusterRequests(), existsSync(trace)], [[], false]);
     await hoverOver(statusItem, "not connected · shop");
     await picture("connect");
@@ -63,7 +63,7 @@ export const run: () => Promise<void> = suite({
     await eventually("the cluster's answer in the status bar", async () => assert.match(await statusBar(), /^(?!not connected).* · shop$/));
   },
 
-  "a server that crashed comes back as it was": async () => {
+  "a crashed server restarts with its state": async () => {
     const document = await open("shop/storefront.yaml");
     // Other findings say that the fake cluster has no Service.
     const conflicts = () => findings(document).filter(({ message }) => !message.includes("has no kind"));

@@ -37,7 +37,7 @@ export const run: () => Promise<void> = suite({
     assert.ok(milliseconds < 1_000, `${milliseconds} ms`);
   },
 
-  "a squiggle stands under the key of each conflicting field": async () => {
+  "each conflicting field has a diagnostic on its key": async () => {
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     const [replicas] = findings(document);
@@ -46,7 +46,7 @@ export const run: () => Promise<void> = suite({
     assert.match(replicas?.message ?? "", /^Apply will fail: the autoscaler sets replicas \(live 5, file 2\)/);
   },
 
-  "a hover tells who exactly set a field, and nothing that the message above it says": async () => {
+  "a hover names the exact manager, and does not repeat the diagnostic": async () => {
     const places: readonly (readonly [name: string, file: string, at: string, said: string])[] = [
       ["conflict", "shop/storefront.yaml", "replicas:", "kube-controller-manager"],
       ["plain", "shop/storefront.yaml", "runAsNonRoot:", "Set by this file"],
@@ -76,7 +76,7 @@ export const run: () => Promise<void> = suite({
     await eventually("the text as it was", () => document.getText() === before);
   },
 
-  "the status bar tells where the live object is from and as whom we apply": async () => {
+  "the status bar shows the live object's source and the field manager": async () => {
     await open("shop/storefront.yaml");
     await eventually("a status", async () => assert.equal(await statusBar(), "4 apply conflicts · live/deployment.yaml"));
   },
@@ -91,7 +91,7 @@ export const run: () => Promise<void> = suite({
     assert.deepEqual(findings(document), []);
   },
 
-  "the quick fix drops one field, and its squiggle goes": async () => {
+  "the quick fix drops one field and clears its diagnostic": async () => {
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => findings(document).length === conflicts.length);
     const before = document.getText();
@@ -100,7 +100,7 @@ export const run: () => Promise<void> = suite({
     await eventually("three conflicts", () => assert.deepEqual(squiggles(document), ["22: tolerations", "29: image", "32: value"]));
   },
 
-  "a base is checked as what its overlay makes of it, and a fix writes into the base": async () => {
+  "a base is checked as rendered by its overlay, and a fix edits the base": async () => {
     const whole = (await open("shop/storefront.yaml")).getText();
     const base = `# field-manager: team-cd\n${whole.replace("  namespace: shop\n", "")}`;
     await writeFile("delivery/base/kustomization.yaml", "resources: [storefront.yaml]\n");
@@ -116,7 +116,7 @@ export const run: () => Promise<void> = suite({
     await vscode.commands.executeCommand("workbench.action.files.revert");
   },
 
-  "of several overlays one is chosen in the menu": async () => {
+  "the menu selects one of several overlays": async () => {
     await writeFile("delivery/staging/kustomization.yaml", "resources: [../base]\nnamespace: staging\n");
     const document = await open("delivery/base/storefront.yaml");
     await eventually("both verdicts", async () =>
@@ -170,7 +170,7 @@ export const run: () => Promise<void> = suite({
     assert.match(document.getText(), /# spot nodes are fine for the web tier\n {8}- key: example.dev\/spot/);
   },
 
-  "what is safe to fix is fixed at a save, where the user wants that": async () => {
+  "safe fixes run on save when enabled": async () => {
     const text = (await open("shop/storefront.yaml")).getText();
     await writeFile("shop/fixed.yaml", text.replace("  replicas:", '  minReadySeconds: "5"\n  replicas:'));
     const document = await open("shop/fixed.yaml");
@@ -194,7 +194,7 @@ export const run: () => Promise<void> = suite({
     }
   },
 
-  "whoever has all fixed sees the changes first, and writes them with a button": async () => {
+  "fix all previews its changes, and a button applies them": async () => {
     const text = (await open("shop/storefront.yaml")).getText();
     await writeFile("shop/shown.yaml", text.replace("  replicas:", '  minReadySeconds: "5"\n  replicas:'));
     const document = await open("shop/shown.yaml");
@@ -224,7 +224,7 @@ export const run: () => Promise<void> = suite({
     }
   },
 
-  "a JSON manifest is like a YAML one": async () => {
+  "a JSON manifest works like a YAML one": async () => {
     const manifest = {
       apiVersion: "v1",
       kind: "ConfigMap",
@@ -245,7 +245,7 @@ export const run: () => Promise<void> = suite({
     assert.deepEqual(findings(document), []);
   },
 
-  ".field-ownership.yaml says who applies which path, and shows what is wrong with it": async () => {
+  ".field-ownership.yaml sets the field manager by path, and shows its own problems": async () => {
     await writeFile(".field-ownership.yaml", "paths:\n- path: shop/**\n  manger: catalog-team\n");
     const rules = await open(".field-ownership.yaml");
     await eventually("a problem", () => assert.deepEqual(squiggles(rules), ["3: manger"]));
@@ -257,11 +257,11 @@ export const run: () => Promise<void> = suite({
     await eventually("a status", async () => assert.equal(await statusBar(), "4 apply conflicts · live/deployment.yaml"));
   },
 
-  "a server that hangs is started again, and its file is left alone until it is edited": async () => {
+  "a hung server is restarted, and its file is skipped until it is edited": async () => {
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     const hung = serverProcess();
-    // A stopped process answers as little as one in an endless loop.
+    // A stopped process is as unresponsive as one in an endless loop.
     process.kill(hung, "SIGSTOP");
     hoverNow(document, "replicas:").catch(() => undefined);
     await eventually("another server", () => serverProcess() !== hung);

@@ -22,7 +22,7 @@ export function suite(tests: Tests): () => Promise<void> {
   };
 }
 
-/** Calls `probe` again and again until it neither throws (for example a failed assertion) nor answers false. */
+/** Polls `probe` until it neither throws (for example a failed assertion) nor returns false. */
 export async function eventually<T>(what: string, probe: () => T | Promise<T>): Promise<Exclude<T, false>> {
   const milliseconds = patience;
   const end = performance.now() + milliseconds;

@@ -60,7 +60,7 @@ async function agreeToCheck(): Promise<void> {
 }
 
 export const run: () => Promise<void> = suite({
-  "what an apply would do stands above each object, of several documents and of a List, once the user connected": async () => {
+  "once connected, each object has a verdict lens, in multi-document files and Lists": async () => {
     await writeFile("stack.yaml", `${settings("data:\n  currency: EUR\n")}---\n${await textOfFile("web.yaml")}`);
     await open("stack.yaml");
     await eventually("the offer", async () => assert.equal(await statusBar(), "not connected · admin"));
@@ -85,7 +85,7 @@ export const run: () => Promise<void> = suite({
     assert.equal(await dryRuns(), 0);
   },
 
-  "a click on the status opens its menu: what makes the apply fail, and a way there": async () => {
+  "clicking the status opens a menu that lists the errors and leads to them": async () => {
     await open("web.yaml");
     await eventually("the answer", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
     await showTooltip("1 apply conflict", "Read-only: never applies anything");
@@ -99,7 +99,7 @@ export const run: () => Promise<void> = suite({
     });
   },
 
-  "who applies is chosen by keyboard and written into .field-ownership.yaml, which keeps its comments": async () => {
+  "the field manager is chosen by keyboard and written into .field-ownership.yaml, which keeps its comments": async () => {
     await writeFile(".field-ownership.yaml", "# who applies what\npaths:\n- path: other.yaml # not this one\n  manager: ops\n");
     await open("web.yaml");
     await insist(async () => {
@@ -128,7 +128,7 @@ export const run: () => Promise<void> = suite({
     await eventually("as before", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
   },
 
-  "the namespace is chosen too where the file names none, and kept where the user says": async () => {
+  "a namespace can be chosen if the file has none, and is stored where the user picks": async () => {
     await writeFile("anywhere.yaml", settings("data:\n  a: b\n").replace("  namespace: default\n", ""));
     await open("anywhere.yaml");
     await eventually("the answer", async () => assert.equal(await statusBar(), "1 new object · admin"));
@@ -157,7 +157,7 @@ export const run: () => Promise<void> = suite({
     await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
   },
 
-  "another context is chosen for this machine, connected to after the question, and taken back": async () => {
+  "another context is chosen for this machine, connected after consent, and reset": async () => {
     await insist(async () => {
       await open("web.yaml");
       await click(statusItem, "1 apply conflict · admin");
@@ -179,7 +179,7 @@ export const run: () => Promise<void> = suite({
     assert.equal(vscode.workspace.getConfiguration("fieldOwnership").get("cluster.context"), "");
   },
 
-  "a check asks first, naming object, context, manager and server; who cancels sends nothing": async () => {
+  "a dry run asks first, naming object, context, manager and server; cancelling sends nothing": async () => {
     await open("web.yaml");
     await insist(async () => {
       await click(lens, check);
@@ -193,7 +193,7 @@ export const run: () => Promise<void> = suite({
     assert.deepEqual([await dryRuns(), await lenses()], [0, [conflict, check]]);
   },
 
-  "who agrees is answered in place and not asked again; a click shows the answer again, and an edit asks again": async () => {
+  "a confirmed dry run shows its result in place with no second prompt; a click reopens it, and an edit resets it": async () => {
     const document = await open("web.yaml");
     await agreeToCheck();
     await showsInPreview("As expected, the cluster would refuse");
@@ -211,7 +211,7 @@ export const run: () => Promise<void> = suite({
     assert.equal(await dryRuns(), 2);
   },
 
-  "while the text is broken lens and status stay as they were": async () => {
+  "lens and status stay while the text is broken": async () => {
     const document = await open("web.yaml");
     await eventually("a lens", async () => assert.equal((await lenses())[0], conflict));
     await edit(document, "replicas: 3", "replicas: [3");
@@ -219,7 +219,7 @@ export const run: () => Promise<void> = suite({
     assert.equal(await statusBar(), "1 apply conflict · admin");
   },
 
-  "what the cluster fills in is told in the answer": async () => {
+  "the dry run's result lists what the cluster fills in": async () => {
     await writeFile(
       "new.yaml",
       (await textOfFile("web.yaml")).replace("name: web\n", "name: new\n").replace("apiVersion", "# field-manager: ci\napiVersion"),
@@ -232,7 +232,7 @@ export const run: () => Promise<void> = suite({
     assert.equal((await cluster.kubectl(["get", "deployment/new"])).code, 1);
   },
 
-  "at each save, where the user switched that on": async () => {
+  "a dry run is sent on each save when enabled": async () => {
     const configuration = vscode.workspace.getConfiguration("fieldOwnership");
     await writeFile("saved.yaml", settings("data:\n  currency: EUR\n"));
     const document = await open("saved.yaml");
@@ -242,7 +242,7 @@ export const run: () => Promise<void> = suite({
     await document.save();
     await configuration.update("verify.onSave", true, vscode.ConfigurationTarget.Global);
     assert.equal(await dryRuns(), before);
-    // The setting reaches the server on its own way: a save may be there first.
+    // The setting reaches the server asynchronously, so a save may arrive first.
     await insist(async () => {
       await edit(document, "CHF", "CHF1");
       await document.save();
@@ -254,7 +254,7 @@ export const run: () => Promise<void> = suite({
     await configuration.update("verify.onSave", undefined, vscode.ConfigurationTarget.Global);
   },
 
-  "a change of the live object is seen without a gesture": async () => {
+  "a change of the live object appears without user action": async () => {
     const document = await open("web.yaml");
     await eventually("one conflict", () => assert.deepEqual(squiggles(document), ["7: replicas"]));
     await cluster.kubectl(["scale", "deployment/web", "--replicas=3"]);
@@ -263,7 +263,7 @@ export const run: () => Promise<void> = suite({
     await eventually("one conflict", () => assert.deepEqual(squiggles(document), ["7: replicas"]));
   },
 
-  "without the right to patch that is said, and nothing is sent": async () => {
+  "missing patch permission is reported, and nothing is sent": async () => {
     await useContext("reader");
     await open("web.yaml");
     await eventually("the offer", async () => assert.equal(await statusBar(), "not connected · reader"));
@@ -280,7 +280,7 @@ export const run: () => Promise<void> = suite({
     await eventually("the state", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
   },
 
-  "while the server is away that is the answer, without a squiggle, and the menu opens at what to do; then it is as before": async () => {
+  "an outage is reported without a diagnostic, the menu opens at the remedy, and results recover": async () => {
     const document = await open("web.yaml");
     await eventually("one conflict", () => assert.deepEqual(squiggles(document), ["7: replicas"]));
     await serverLeaves();

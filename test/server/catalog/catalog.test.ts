@@ -12,7 +12,7 @@ import { pathWithKubectl } from "../../support/kubectl.ts";
 const flux = (name: string, ...spec: readonly string[]): string => deployerObject("Kustomization", name, ...spec);
 const argo = (...spec: readonly string[]): string => deployerObject("Application", "shop", "destination: {namespace: shop}", ...spec);
 
-test("an object that two clusters build is two units, with the same ids however they are found", async () => {
+test("an object built for two clusters gives two units, with ids independent of the lookup", async () => {
   const it = await openCatalog({
     "prod.yaml": flux("prod", "path: shared", "postBuild: {substitute: {STAGE: prod}}"),
     "test.yaml": flux("test", "path: shared", "postBuild: {substitute: {STAGE: test}}"),
@@ -29,7 +29,7 @@ test("an object that two clusters build is two units, with the same ids however 
   expect(rendered.map(({ rendering }) => stringAt(rendering.objects[0]?.value, "metadata", "namespace"))).toEqual(["prod", "test"]);
 });
 
-test("a path with a variable is taken from the build", async () => {
+test("a variable in a path is resolved from the parent's build", async () => {
   const it = await openCatalog({
     "prod.yaml": flux("prod", "path: shared", "postBuild: {substitute: {STAGE: prod}}"),
     "shared/apps.yaml": flux("apps", `path: apps/\${STAGE}`),
@@ -51,7 +51,7 @@ test("a Kustomization that applies itself is not its own child, and a broken nei
   expect(namesOf(await broken.render("cluster/apps.yaml"))).toEqual(["a"]);
 });
 
-test("objects that all apply each other give one unit each", async () => {
+test("Kustomizations that all apply each other give one unit each", async () => {
   const names = Array.from({ length: 30 }, (_, index) => `k${index}`);
   const it = await openCatalog(Object.fromEntries(names.map((name) => [`${name}.yaml`, flux(name, "path: ./", "targetNamespace: a")])));
   expect(it.using("k0.yaml")).toHaveLength(30);
@@ -112,7 +112,7 @@ test.each([
   ["releases: [{name: a, chart: b/c, jsonPatches: [a]}]", "releases.jsonPatches may change"],
   ["releases:\n{{ range .Values.all }}\n- name: {{ . }}\n{{ end }}", "is a template"],
   ["helmfiles: [other.yaml]", "includes others"],
-])("what is not modelled is not checked: %#", async (text, reason) => {
+])("unmodelled features are not checked: %#", async (text, reason) => {
   const { rendering } = await (await openCatalog({ ...folder, "helmfile.yaml": text })).render("helmfile.yaml");
   expect(rendering.refusal).toMatchObject({ message: expect.stringContaining(reason), nextStep: expect.any(String) });
 });
@@ -129,7 +129,7 @@ test.each([
     { kind: "git", url: "https://git.example.org/other" },
   ],
   [helmfile, registry],
-])("a remote source is asked of the resolver: %#", async (text, expected) => {
+])("a remote source is requested from the resolver: %#", async (text, expected) => {
   const asked: RemoteSource[] = [];
   const sources: SourceResolver = {
     async resolve(source) {

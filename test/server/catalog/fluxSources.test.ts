@@ -34,7 +34,7 @@ test.each([
   '{from: "@repo/k8s/apps/web/prod/**", to: "@artifact/"}, {from: "@repo/k8s/apps/web/test/map.yaml", to: "@artifact/map.yaml"}',
   '{from: "@repo/k8s/apps/web/**", to: "@artifact/", exclude: ["test/**"]}',
   '{from: "@repo/k8s/apps/*/prod/**", to: "@artifact/"}',
-])("an artifact that is no copy of one folder is not checked: %#", async (copies) => {
+])("an artifact that is not a copy of one folder is not checked: %#", async (copies) => {
   const it = await openCatalog({ ...apps, "web.yaml": kustomization("./", "ExternalArtifact", "web") + generator("web", copies) });
   expect((await it.render("web.yaml")).rendering.refusal?.message).toContain("not one folder of this repository");
 });

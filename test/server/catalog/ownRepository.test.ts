@@ -17,7 +17,7 @@ test.each([
   expect((await it.render("shop.yaml")).rendering.refusal).toMatchObject({ code, nextStep: expect.stringContaining(nextStep) });
 });
 
-test("the address of a submodule is another repository's", async () => {
+test("a submodule's URL counts as another repository", async () => {
   const config = `${remote}[submodule "vendor"]\n\turl = https://git.example.org/vendor/apps\n`;
   const shop = application("https://git.example.org/vendor/apps", "app");
   const it = await openCatalog({ ".git/config": config, "app/a.yaml": configMap("a"), "shop.yaml": shop });

@@ -27,7 +27,7 @@ test("a cluster's folder is built as Flux does if a patch points its Kustomizati
   expect(it.using("apps/prod/map.yaml")).toMatchObject([{ name: "apps", parent: { name: "root" } }]);
 });
 
-test("a folder that builds a deployer of other folders only stays kubectl's", async () => {
+test("a folder whose deployer applies only other folders remains a kubectl unit", async () => {
   const it = await openCatalog(clusterTree("path: other"));
   expect(it.using("clusters/prod/kustomization.yaml")).toMatchObject([{ tool: "kubectl" }]);
   expect(it.using("apps/prod/map.yaml")).toEqual([]);

@@ -38,7 +38,7 @@ test("the hover of an export shows the live object's owners", async () => {
   expect((await session.hoverAt("api.yaml", text.indexOf("image:")))?.markdown).toMatch(/\bci\b|kubectl/);
 });
 
-test("a dump is a read-only view only while there is nothing to compare it with", async () => {
+test("a dump is a read-only view only while there is no live object to compare it with", async () => {
   const dump = read("export/live.yaml");
   const [alone, compared] = [startSession(), startSession({ "live/api.yaml": dump })];
   for (const { open } of [alone, compared]) open("api.yaml", dump);

@@ -68,7 +68,7 @@ describe("parseCommandLine", () => {
     });
   });
 
-  test("migrate has the flags of check, and one for the way back", () => {
+  test("migrate takes the flags of check, plus --undo", () => {
     const options = { ...defaults, fieldManager: "ci", undo: "undo.sh" };
     expect(parse("migrate -f a.yaml --field-manager=ci --undo undo.sh".split(" "))).toEqual({
       kind: "run",
@@ -97,7 +97,7 @@ describe("parseCommandLine", () => {
     ["check -f a.yaml -o yaml", 'invalid value "yaml" for --output: text, json, markdown, github, gitlab, sarif'],
     ["check -f a.yaml --color=red", 'invalid value "red" for --color: auto, always, never'],
     ["check -f a.yaml --force-conflicts=maybe", 'invalid value "maybe" for --force-conflicts: true or false'],
-  ])("%s is wrong: %s", (line, message) => {
+  ])("%s is a usage error: %s", (line, message) => {
     expect(parse(line.split(" "))).toMatchObject({ kind: "usageError", message });
   });
 

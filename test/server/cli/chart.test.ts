@@ -5,7 +5,7 @@ import { playedCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 
-// Other files of tests run in the same process.
+// Other test files run in the same process.
 afterEach(() => vi.unstubAllEnvs());
 
 const chart = {
@@ -56,7 +56,7 @@ async function check(flags: string, what = "--helm shop", files = {}): Promise<{
   return { code, said: out.join("") };
 }
 
-test("a finding stands at the value, and names the template's line; values that a Secret has are not printed", async () => {
+test("a finding is located at the value and names the template line; Secret values are not printed", async () => {
   const { code, said } = await check("--release store --live live.yaml --field-manager ci");
   expect(said).toContain(
     "shop/values.yaml:3:1: error: Apply of store will fail: the autoscaler sets replicas (live 5, file 3) [apply-conflict]",
@@ -67,14 +67,14 @@ test("a finding stands at the value, and names the template's line; values that 
   expect(code).toBe(1);
 });
 
-test("no value of a Secret is printed either where .field-ownership.yaml names the release", async () => {
+test("Secret values are not printed when .field-ownership.yaml names the release", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const { said } = await check("--live live.yaml --field-manager ci", "-f shop/values.yaml");
   expect(said).toContain('> 3 | "replicas": 3');
   expect(said).not.toContain("hunter");
 });
 
-test("where nothing of the release is there, its name may be another", async () => {
+test("suggests --release when no object of the release exists", async () => {
   const { said } = await check("--field-manager ci", "--helm shop", { ".field-ownership.yaml": "paths: []\n" });
   expect(said).toContain("no object of release shop is in the cluster; if it has another name, pass --release NAME");
 });
@@ -89,7 +89,7 @@ test("--helm takes the release from .field-ownership.yaml where no flag names it
   expect(code).toBe(1);
 });
 
-test("a chart whose objects kubectl applies is taken for a release only if one is named", async () => {
+test("a chart applied by kubectl is treated as a release only if one is named", async () => {
   const files = {
     ".field-ownership.yaml": "paths: []\n",
     "shop/templates/secret.yaml": "",

@@ -42,7 +42,7 @@ describe("the examples", () => {
     expect(code).toBe(1);
   });
 
-  test("as text: frames on stdout, whom it inferred and why on stderr", async () => {
+  test("text output: code frames on stdout, the inferred manager and its evidence on stderr", async () => {
     const { stdout, stderr } = await cli(examples);
     expect(stdout).toMatch(
       /^examples[\\/]shop[\\/]storefront\.yaml:11:3: error: .*autoscaler.* \[apply-conflict\]\n {2}Deployment shop\/storefront \.spec\.replicas\n {2}10 \| spec:\n> 11 \| {3}replicas: 2 # before the autoscaler came\n {5}\| {3}\^{8}\n/m,
@@ -51,7 +51,7 @@ describe("the examples", () => {
     expect(stderr).toMatch(/^applies server-side as team-cd: .*storefront and 4 more/);
   });
 
-  test("colour: on a terminal, and as told", async () => {
+  test("colour follows the terminal and --color", async () => {
     const isColored = async (flags: string, terminal: boolean): Promise<boolean> =>
       (await cli(`${examples}${flags}`, { terminal })).stdout.includes("\u001b[");
     expect(await isColored("", true)).toBe(true);
@@ -60,7 +60,7 @@ describe("the examples", () => {
     expect(await isColored(" --color=always", false)).toBe(true);
   });
 
-  test("with force nothing is refused, and what is taken from whom is said", async () => {
+  test("--force-conflicts reports takeovers instead of failures", async () => {
     const { code, stdout, stderr } = await cli(`${examples} --field-manager team-cd --force-conflicts`);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).not.toContain("kubectl will answer");
@@ -68,7 +68,7 @@ describe("the examples", () => {
     expect(stdout).toMatch(/\n5 objects in 4 files: 4 to update, 1 unchanged; \d+ warnings\n$/);
   });
 
-  test("a saved live object among the manifests is none of them", async () => {
+  test("a saved live object among the inputs is not checked as a manifest", async () => {
     const { code, stdout, stderr } = await cli("check -R -f examples --live examples/live");
     expect(code).toBe(1);
     expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n$/);
@@ -91,7 +91,7 @@ describe("exit codes", () => {
     ["denied", { state: "denied", source, message: "cannot get configmaps" }, 3, /cannot get configmaps/],
     ["signed out", { state: "signedOut", source, message: "Unauthorized" }, 3, /Unauthorized/],
     ["without a context", { state: "off", message: "no current context" }, 3, /no current context/],
-    ["of a kind that it does not know", { state: "noSuchKind", source, message: "no such kind" }, 1, /no such kind/],
+    ["of an unknown kind", { state: "noSuchKind", source, message: "no such kind" }, 1, /no such kind/],
   ])("a live object that is %s", async (_, answer, code, says) => {
     const result = await cli("check -f -", { stdin: manifest, cluster: answer });
     expect(result.stderr).toMatch(says);
@@ -126,7 +126,7 @@ describe("exit codes", () => {
     expect(code).toBe(2);
   });
 
-  test("an object that could not be judged is named in the last line, and with --strict it is a finding", async () => {
+  test("an unchecked object is counted in the summary, and fails --strict", async () => {
     const [plain, strict] = await Promise.all(
       ["", " --strict"].map((flag) => cli(`check -f - --live examples/live${flag}`, { stdin: manifest })),
     );
@@ -137,13 +137,13 @@ describe("exit codes", () => {
   const job = (metadata: string): string => `apiVersion: batch/v1\nkind: Job\nmetadata:\n  ${metadata}\n`;
   test.each<[string, Record<string, string>, number]>([
     ["a template", { "job.yaml": `${job("name: once")}spec:\n  parallelism: {{ .N }}\n` }, 1],
-    ["a name that is filled in", { "job.yaml": job(`name: \${NAME}`) }, 1],
+    ["a placeholder as name", { "job.yaml": job(`name: \${NAME}`) }, 1],
     ["a chart without a release", { "Chart.yaml": "name: shop\n", "templates/job.yaml": job("name: once") }, 1],
     ["a kustomization that is refused", { "kustomization.yaml": "helmCharts: [{name: shop}]\n" }, 1],
     ["a remote base", { "kustomization.yaml": "resources: [https://example.org/base.yaml]\n" }, 1],
     ["a hook", { "job.yaml": job("name: once\n  annotations: {helm.sh/hook: test}") }, 0],
     ["other YAML", { "mkdocs.yaml": "site_name: shop\n" }, 0],
-  ])("what is left out counts too, if its apply might conflict: %s", async (_, tree, code) => {
+  ])("a skipped file fails --strict if its apply might conflict: %s", async (_, tree, code) => {
     const strict = await cli(`check -R -f ${folderWith(tree).root} --live examples/live --strict`);
     expect(strict).toMatchObject({
       code,
@@ -151,7 +151,7 @@ describe("exit codes", () => {
     });
   });
 
-  test("saved live objects that cannot be read are told where an object was not found", async () => {
+  test("an unreadable live file is reported when an object is not found", async () => {
     const folder = await mkdtemp(path.join(tmpdir(), "live-"));
     await writeFile(path.join(folder, "live.yaml"), "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: [\n");
     await writeFile(path.join(folder, "values.yaml"), "replicas: 2\n");
@@ -167,7 +167,7 @@ describe("exit codes", () => {
   });
 });
 
-describe("values of Secrets", () => {
+describe("Secret values", () => {
   let cwd = "";
   const live = `apiVersion: v1
 kind: Secret
@@ -204,12 +204,12 @@ data:
     }
   });
 
-  test("dots stand for them in the frame", async () => {
+  test("are masked with dots in the code frame", async () => {
     const { stdout } = await cli("check -f manifest.yaml --live live.yaml --field-manager ci", { cwd });
     expect(stdout).toContain("  5 |   user: ••••••••••••••••\n> 6 |   token: •••••••••••• • •••••••\n    |   ^^^^^\n  7 |   other: •\n");
   });
 
-  test("a Secret that does not parse gives its place only", async () => {
+  test("are not printed for a Secret that does not parse", async () => {
     const { code, stdout, stderr } = await cli("check -f broken.yaml --live live.yaml", { cwd });
     expect(code).toBe(2);
     expect(stdout + stderr).not.toMatch(/c3Zj|aHVu|c3dv/);

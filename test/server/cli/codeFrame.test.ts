@@ -4,13 +4,13 @@ import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 
 const plain = { gutter: (text: string) => text, squiggle: (text: string) => text };
 
-/** The frame of the first place of `marked` in the text. */
+/** The frame of the first occurrence of `marked` in the text. */
 function frame(text: string, marked: string): string[] {
   return formatCodeFrame(createLineIndex(text), { start: text.indexOf(marked), end: text.indexOf(marked) + marked.length }, plain);
 }
 
 describe("codeFrame", () => {
-  test("marks the field between its neighbours", () => {
+  test("underlines the field and shows the adjacent lines", () => {
     expect(frame("spec:\n  replicas: 2\n  paused: false\n", "replicas")).toEqual([
       "  1 | spec:",
       "> 2 |   replicas: 2",
@@ -19,20 +19,20 @@ describe("codeFrame", () => {
     ]);
   });
 
-  test("leaves out empty neighbours and lines that are not there", () => {
+  test("omits blank and nonexistent context lines", () => {
     expect(frame("replicas: 2\r\n\r\n", "replicas")).toEqual(["> 1 | replicas: 2", "    | ^^^^^^^^"]);
   });
 
-  test("numbers are set right across a power of ten", () => {
+  test("right-aligns line numbers of different widths", () => {
     expect(frame(`${"a: 1\n".repeat(8)}b: 1\nc: 2\n`, "b")).toEqual(["   8 | a: 1", ">  9 | b: 1", "     | ^", "  10 | c: 2"]);
   });
 
-  test("marks the first line of a range over several, and an empty range by one sign", () => {
+  test("underlines the first line of a multi-line range, and an empty range with one caret", () => {
     expect(frame("a:\n  - b\n  - c", "a:\n  - b")).toEqual(["> 1 | a:", "    | ^^", "  2 |   - b"]);
     expect(frame("a: ", "")).toEqual(["> 1 | a: ", "    | ^"]);
   });
 
-  test("stands under the field after tabs and wide characters", () => {
+  test("aligns the carets after tabs and wide characters", () => {
     expect(frame('{"名": "😀",\t"b": 1}', '"b"')).toEqual(['> 1 | {"名": "😀",  "b": 1}', `    | ${" ".repeat(14)}^^^`]);
   });
 

@@ -52,13 +52,13 @@ async function check(tree: Readonly<Record<string, string>>, flags: string) {
 test.each([
   ["a file", { "crd.yaml": definition("set") }, "--crds crd.yaml"],
   ["a folder", { "crds/one.yaml": "kind: [broken\n", "crds/two.yaml": definition("set") }, "--crds crds"],
-  ["folders below", { "crds/deep/two.yaml": definition("set") }, "--crds crds -R"],
+  ["nested folders", { "crds/deep/two.yaml": definition("set") }, "--crds crds -R"],
   [
     "several",
     { "other.yaml": definition("set").replaceAll("adget", "idget"), "crd.yaml": definition("set") },
     "--crds other.yaml --crds crd.yaml",
   ],
-])("definitions of %s say how lists merge", async (_, tree, flags) => {
+])("CRDs from %s determine how lists merge", async (_, tree, flags) => {
   expect(await check(tree, flags)).toMatchObject({ code: 0, stderr: "" });
 });
 
@@ -67,7 +67,7 @@ test("an atomic list conflicts", async () => {
   expect({ code, stdout }).toMatchObject({ code: 1, stdout: expect.stringContaining("operator") });
 });
 
-test("without --crds no definition is looked for: the server decides", async () => {
+test("without --crds no CRD is searched for, and lists are not checked", async () => {
   const stderr = "lists not checked: Gadget shop/g; no schema found, give the CustomResourceDefinition with --crds FILE\n";
   expect(await check({ "crd.yaml": definition("atomic"), "live.yaml": atomic }, "")).toEqual({
     code: 0,
@@ -80,6 +80,6 @@ test.each([
   ["--crds missing.yaml", "error: cannot read missing.yaml: no such file or folder\n"],
   ["--crds g.yaml", "error: no CustomResourceDefinition (apiextensions.k8s.io/v1) in g.yaml\n"],
   ["--crds broken.yaml", expect.stringMatching(/^error: cannot read all of broken\.yaml: .+\n$/)],
-])("%s is said, and nothing is checked", async (flags, stderr) => {
+])("%s is an error, and nothing is checked", async (flags, stderr) => {
   expect(await check({ "broken.yaml": `${definition("set")}  x: [\n` }, flags)).toEqual({ code: 2, stdout: "", stderr });
 });

@@ -45,13 +45,13 @@ test("without the inventory, finds deletions by tracking labels, but not by copi
 
 const untracked = (manager: string): string => object("ConfigMap", "web", `, managedFields: [${entry(manager)}]`);
 
-test("saved objects that Flux wrote without tracking labels leave no deletions open", async () => {
+test("saved objects that Flux wrote without tracking labels give no deletions and no gap", async () => {
   const report = await check(untracked("kustomize-controller"));
   expect([deletedIn(report), gapsIn(report)]).toEqual([[], []]);
 });
 
 test.each([
-  ["nothing says what was applied", untracked("kubectl"), /^deletions were not checked: Kustomization apps was not read/],
+  ["no inventory or tracking label exists", untracked("kubectl"), /^deletions were not checked: Kustomization apps was not read/],
   ["a missing object cannot be read", web + inventory("old__Secret"), /^deletions were not checked: Secret shop.old/],
 ])("has a gap, which fails --strict, where %s", async (_, live, reason) => {
   const report = await check(live);

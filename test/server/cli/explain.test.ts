@@ -10,7 +10,7 @@ const data = path.join(import.meta.dirname, "../../data");
 const conflict =
   'error: Apply failed with 1 conflict: conflict with "kube-controller-manager" with subresource "scale" using apps/v1: .spec.replicas';
 
-test("every known shape of error is explained, also with a CI log's timestamps, colours and line ends", async () => {
+test("every known error format is explained, also with a CI log's timestamps, colours and line endings", async () => {
   const shapes = readFileSync(path.join(data, "applyErrors.txt"), "utf8").split(/^### /m).slice(1);
   expect(shapes).toHaveLength(46);
   const explained: string[] = [];

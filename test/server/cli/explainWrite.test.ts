@@ -39,13 +39,13 @@ test.each([
   ["explain-write deploy -p {} --live examples/live", '"deploy" is not of the form TYPE/NAME'],
   ["explain-write widget/a -p {} --live examples/live", 'no kind is called "widget"'],
   ["explain-write deploy/a --patch-file none.yaml --live examples/live", "cannot read none.yaml: no such file or folder"],
-])("%s is wrong: %s", async (line, message) => {
+])("%s is an error: %s", async (line, message) => {
   const answer = await cli(line);
   expect(answer).toMatchObject({ code: 2, stdout: "" });
   expect(answer.stderr).toContain(`error: ${message}`);
 });
 
-test("a custom resource by its definition, for machines", async () => {
+test("JSON output for a custom resource with its CRD", async () => {
   const record = {
     manager: "ci",
     operation: "Apply",

@@ -39,7 +39,7 @@ describe("readInputs", () => {
     expect(await read(names, recursive)).toEqual(expected);
   });
 
-  test("a folder without manifests is a problem that names the cure", async () => {
+  test("a folder without manifests gives an error with advice", async () => {
     await mkdir(path.join(cwd, "outer/inner"), { recursive: true });
     expect(await read(["outer"])).toEqual(["cannot read outer: no .yaml, .yml, .json file in this folder; add -R to include subfolders"]);
     expect(await read(["outer"], true)).toEqual(["cannot read outer: no .yaml, .yml, .json file in this folder"]);

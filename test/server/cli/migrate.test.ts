@@ -27,7 +27,7 @@ const cluster = {
   job: live("job", '  a: "2" # @kubectl-edit=Update\n'),
 };
 
-test("the answer, the way back, the commands", async () => {
+test("prints the result and the commands, and writes the undo file", async () => {
   const { root } = folderWith({ "web.yaml": manifest("web"), "api.yaml": manifest("api"), "job.yaml": manifest("job") });
   const { code, stdout, stderr } = await cli("migrate -f .", { cwd: root, cluster });
   expect(stdout).toBe(`The migration to server-side apply will remove fields from 1 of 3 objects, and fail for 1 of 3 objects unless forced
@@ -54,7 +54,7 @@ kubectl apply --server-side -f web.yaml --context=prod --namespace=shop
   );
 });
 
-test("what a kustomization makes moves as a whole", async () => {
+test("a kustomization is migrated as one unit", async () => {
   const { root } = folderWith({
     "base/web.yaml": manifest("eb"),
     "base/kustomization.yaml": "resources: [web.yaml]\n",
@@ -72,7 +72,7 @@ prod: ConfigMap shop/web
   }
 });
 
-test("a chart moves as a whole, by Helm or by what is done with helm template; of values only the names of files are repeated", async () => {
+test("a chart is migrated as one unit, by Helm or helm template; commands repeat values files but no values", async () => {
   const marks = `  annotations:
     meta.helm.sh/release-name: store # @helm=Update
     meta.helm.sh/release-namespace: shop # @helm=Update
@@ -103,7 +103,7 @@ test("a chart moves as a whole, by Helm or by what is done with helm template; o
   ]);
 });
 
-test("where the cluster gives no answer, nobody says that there is nothing to migrate", async () => {
+test("an unreachable cluster is not reported as nothing to migrate", async () => {
   const { root } = folderWith({ "web.yaml": manifest("web") });
   const source = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: true } as const;
   expect(await cli("migrate -f web.yaml", { cwd: root, cluster: { state: "unreachable", source, message: "no way there" } })).toEqual({
@@ -118,7 +118,7 @@ test.each([
   ["ci", ['Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.']],
   ["kustomize-controller", ["Suspend Flux for these objects first: it migrates them again at its next run."]],
   ["argocd-controller", ["Remove ServerSideApply=true first, and sync once."]],
-])("how to go back from %s, in the answer and in the file", async (manager, advice) => {
+])("rollback advice for %s is in the output and the undo file", async (manager, advice) => {
   const { root } = folderWith({ "web.yaml": manifest("web") });
   const { stdout } = await cli(`migrate -f web.yaml --field-manager=${manager}`, { cwd: root, cluster });
   expect(stdout).toContain(["but not removed values.", ...advice, "", "To do it"].join("\n"));
@@ -126,7 +126,7 @@ test.each([
   expect(file.filter((line) => line.startsWith("# ")).slice(2)).toEqual(advice.map((line) => `# ${line}`));
 });
 
-test("what conflicts only with one's own earlier applies is forced, unless somebody else would lose a value too", async () => {
+test("self-conflicts are forced, unless another manager would lose a value too", async () => {
   const changed = manifest("api").replace('"1"', '"2"');
   const { root } = folderWith({ "api.yaml": changed, "both.yaml": `${changed}---\n${manifest("job")}` });
   const commandsFor = async (file: string): Promise<unknown> =>
@@ -137,7 +137,7 @@ test("what conflicts only with one's own earlier applies is forced, unless someb
   expect(await commandsFor("both.yaml")).toEqual([command("", "both.yaml")]);
 });
 
-test("undo commands are never written over", async () => {
+test("an existing undo file is never overwritten", async () => {
   const { root } = folderWith({ "web.yaml": manifest("web") });
   const undoIn = async (more: string): Promise<unknown> =>
     JSON.parse((await cli(`migrate -f web.yaml -o json ${more}`, { cwd: root, cluster })).stdout || "null")?.undo;
@@ -156,7 +156,7 @@ test("undo commands are never written over", async () => {
   expect(readFileSync(path.join(root, "undo-migration.sh"), "utf8")).toBe("other commands");
 });
 
-test("by force, under another name", async () => {
+test("with --force-conflicts and another field manager", async () => {
   const { root } = folderWith({ "job.yaml": manifest("job") });
   const { code, stdout } = await cli("migrate -f job.yaml --force-conflicts --field-manager=ci -o json", { cwd: root, cluster });
   expect(code).toBe(0);
@@ -178,7 +178,7 @@ test("by force, under another name", async () => {
   });
 });
 
-test("with saved objects there is an answer, but no command: nobody knows for which cluster", async () => {
+test("saved live objects give a result but no commands, since the cluster is unknown", async () => {
   const { root } = folderWith({ "web.yaml": manifest("web"), "live/web.yaml": savedLive });
   const { code, stdout } = await cli("migrate -f web.yaml --live live", { cwd: root });
   expect({ code, stdout }).toEqual({
@@ -213,7 +213,7 @@ const savedLive = JSON.stringify({
 test.each([
   ["new", "none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release"],
   ["moved", "no object was applied client-side"],
-])("nothing to migrate: what is %s", async (name, why) => {
+])("nothing to migrate: the object is %s", async (name, why) => {
   const { root } = folderWith({ "a.yaml": manifest(name) });
   const moved = live("moved", '  a: "1" # @kubectl\n', "");
   expect(await cli("migrate -f a.yaml", { cwd: root, cluster: { moved } })).toMatchObject({

@@ -1,4 +1,4 @@
-/** What the shell gets: exit codes of the whole program, and nothing that a terminal would obey. */
+/** The whole program as a shell sees it: exit codes, and no terminal escape sequences. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { symlinkSync } from "node:fs";
@@ -35,7 +35,7 @@ async function check(cwd: string, ...args: readonly string[]) {
 const utf16 = (text: string): string => [...text].map((character) => `${character}\0`).join("");
 
 test.each<[string, Readonly<Record<string, string>>, RegExp]>([
-  ["UTF-16 without a mark", { "m/a.yaml": utf16(manifest) }, /cannot read m.a\.yaml: not UTF-8 text/],
+  ["UTF-16 without a byte order mark", { "m/a.yaml": utf16(manifest) }, /cannot read m.a\.yaml: not UTF-8 text/],
   ["a second document that is no YAML", { "m/a.yaml": `${manifest}---\nkind: [\n` }, /m.a\.yaml: line 6: /],
 ])("%s cannot be read: exit code 2", async (_, files, says) => {
   const { root } = folderWith({ ...files, "m/good.yaml": manifest, "live/other.yaml": "" });
@@ -44,12 +44,12 @@ test.each<[string, Readonly<Record<string, string>>, RegExp]>([
   expect(code).toBe(2);
 });
 
-test("a text that is no YAML and nobody's manifest is left out", async () => {
+test("an unparsable file that is not a manifest is skipped", async () => {
   const { root } = folderWith({ "m/tsconfig.json": "{ // ours\n", "m/good.yaml": manifest, "live/other.yaml": "" });
   expect((await check(root, "check", "-f", "m", "--live", "live")).stderr).toContain("not checked: m/tsconfig.json:1");
 });
 
-test("devices and pipes that are found in a folder are no manifests", async () => {
+test("devices and pipes found in a folder are errors, and are not read", async () => {
   const { root } = folderWith({ "m/good.yaml": manifest, "live/other.yaml": "" });
   symlinkSync("/dev/zero", path.join(root, "m/endless.yaml"));
   execFileSync("mkfifo", [path.join(root, "m/pipe.yaml")]);
@@ -60,7 +60,7 @@ test("devices and pipes that are found in a folder are no manifests", async () =
   expect(found.code).toBe(2);
 });
 
-test("whatever stands in names, flags and texts, no escape reaches a terminal", async () => {
+test("no escape sequence from names, flags or file contents reaches the terminal", async () => {
   const evil = "\u001b]0;x\u0007\u009b31m\u202e\r";
   const { root } = folderWith({
     [`m/${evil}.yaml`]: `${manifest.replace("{name: a}", `{name: "${JSON.stringify(evil).slice(1, -1)}"}`)}---\nkind: [ # ${evil}\n`,
@@ -99,7 +99,7 @@ async function started(command: string, isRead = true) {
   return { code: code as unknown, ...out };
 }
 
-test("a pipe that is named is read, however late its writer is", async () => {
+test("a pipe given with -f is read, even if its writer is slow", async () => {
   const { root, write } = folderWith({ "live/other.yaml": "" });
   const late = `<(sleep 0.2; cat '${write("a.yaml", manifest)}')`;
   const { code, stdout } = await started(`exec "$NODE" "$MAIN" check -f ${late} --live '${root}/live' --color never`);
@@ -107,11 +107,11 @@ test("a pipe that is named is read, however late its writer is", async () => {
   expect(code).toBe(0);
 });
 
-test("output that nobody takes: exit code 74, and no stack", async () => {
+test("a closed stdout: exit code 74 and no stack trace", async () => {
   expect(await started('exec "$NODE" "$MAIN" --help', false)).toEqual({ code: 74, stdout: "", stderr: "" });
 });
 
-test("a current folder that is gone: exit code 2", async () => {
+test("a deleted working directory: exit code 2", async () => {
   const { root } = folderWith({ "gone/x": "" });
   const gone = path.join(root, "gone");
   expect(await started(`cd '${gone}' && rm -r '${gone}' && exec "$NODE" "$MAIN" check -f .`)).toEqual({

@@ -32,7 +32,7 @@ const tree = {
 };
 const check = "check -R -f repository --live live --field-manager ci";
 
-test("a finding is told once for each overlay that has it", async () => {
+test("a finding is reported once for each overlay that has it", async () => {
   const { root } = folderWith(tree);
   const { stdout, stderr, code } = await cli(check, { cwd: root });
   const told = stdout.split("\n").filter((line) => line.includes("error:"));

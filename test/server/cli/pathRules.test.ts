@@ -41,11 +41,11 @@ test.each([
   ["repo", "-f web.yaml", "test: web"],
   ["repo/prod", "-f -", "test: web"],
   ["repo", "-f prod/deep/web.yaml --context flag", "flag: web"],
-])("in %s, %s asks %s", async (folder, flags, expected) =>
+])("in %s, %s queries %s", async (folder, flags, expected) =>
   expect((await check(folder, flags)).asked).toEqual([expected, expected.replace("web", "shop")]),
 );
 
-test("a context that only the repository names is not asked, and the flag that asks it is told", async () => {
+test("a context named only by the repository is not contacted, and --context is suggested", async () => {
   const { code, stderr, asked } = await check("repo", "-f prod/deep/web.yaml -f web.yaml");
   expect(stderr).toContain("not checked: Deployment shop/web; belongs to prod; add --context prod\n");
   expect(asked).toEqual(["test: web", "test: shop"]);
@@ -55,27 +55,27 @@ test("a context that only the repository names is not asked, and the flag that a
 test.each([
   ["", "team-rules"],
   [" --field-manager flag", "flag"],
-])("as whom a path is applied%s: %s", async (flags, manager) => {
+])("the field manager of a path%s: %s", async (flags, manager) => {
   const { code, stdout } = await check("repo", `-f prod/deep/web.yaml --live ../live -o json${flags}`);
   expect(JSON.parse(stdout).objects[0].as.manager).toBe(manager);
   expect(code).toBe(1);
 });
 
-test("a broken file is an error with its line, and nothing is compared or asked", async () => {
+test("a broken project config is an error with its line, and nothing is compared or requested", async () => {
   const { code, stderr, asked } = await check("repo", "-f prod -R", { "repo/.field-ownership.yaml": "paths: prod\n" });
   expect(stderr).toBe(`error: ${path.join("prod", "deep", "web.yaml")}: .field-ownership.yaml, line 1: paths must be a list\n`);
   expect(asked).toEqual([]);
   expect(code).toBe(2);
 });
 
-test("the file itself is no manifest, and silent unless it is wrong", async () => {
+test("the project config is not a manifest, and is mentioned only if it is invalid", async () => {
   expect((await check("repo", "-f . --live ../live")).stderr).not.toMatch(/field-ownership/);
   expect((await check("repo", "-f . --live ../live", { "repo/.field-ownership.yaml": "paths: 1\n" })).stderr).toMatch(
     /^error: \.field-ownership\.yaml: line 1: paths must be a list$/m,
   );
 });
 
-test("what it says in vain is a warning, told once", async () => {
+test("an unknown key gives one warning", async () => {
   const files = { "repo/.field-ownership.yaml": `owner: me\n${rules}`, "repo/other.yaml": manifest };
   const { code, stderr } = await check("repo", "-f other.yaml -f web.yaml --live ../live --field-manager team-cd --force-conflicts", files);
   expect(stderr).toBe('warning: .field-ownership.yaml, line 1: unknown key "owner": it is left out\n');

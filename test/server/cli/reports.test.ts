@@ -97,7 +97,7 @@ function checked({ name = "a.yaml", findings = [], objects = [report(decided, li
 }
 
 describe("textReport", () => {
-  test("prints place, severity, message and code, a frame, notes and a sum; no hints", () => {
+  test("prints location, severity, message, code, frame, notes and summary, but no hints", () => {
     expect(printTextReport(checked({ findings: [conflict, hint] }), false)).toBe(
       `a.yaml:2:8: error: held by kube-controller-manager [apply-conflict]
   Deployment shop/web .spec.replicas
@@ -112,7 +112,7 @@ Apply will fail: 1 error
     );
   });
 
-  test("after the findings of an object stands what the API server answers, lines and all", () => {
+  test("prints the API server's multi-line message after an object's findings", () => {
     const refused = { ...report(decided, live), range: { start: 7, end: 28 }, serverMessage: "Apply failed:\n- .a\n- .b\u001b" };
     const accepted = { ...fine, range: { start: 0, end: 6 } };
     const lines = printTextReport(checked({ findings: [conflict], objects: [accepted, refused] }), false).split("\n");
@@ -139,7 +139,7 @@ Apply will fail: 1 error
       { findings: [hint], objects: [open("no context"), open("no schema"), open("no schema")] },
       "3 objects in 1 file: 3 not checked (no schema; 1 for other reasons)\n",
     ],
-  ])("sums up %#", (parts, sum) => {
+  ])("summary line %#", (parts, sum) => {
     expect(printTextReport(checked(parts), false)).toBe(sum);
   });
 
@@ -156,7 +156,7 @@ Apply will fail: 1 error
 });
 
 describe("jsonReport", () => {
-  test("has all findings with lines and UTF-16 columns from 1, all objects and a sum", () => {
+  test("has all findings with 1-based lines and UTF-16 columns, all objects and a summary", () => {
     const refused = { ...report(decided, live), serverMessage: "Apply failed with 1 conflict: …" };
     const skipped = [{ range: { start: 0, end: 9 }, reason: "encrypted with SOPS", broken: false }];
     const file = checked({ findings: [conflict, hint], objects: [refused, report(undecided, { state: "pending" })], skipped });
@@ -217,24 +217,24 @@ describe("notes", () => {
       ["applies server-side as team-cd: Deployment shop/web and 2 more (because it set 12 of this file's 13 fields in the cluster)"],
     ],
     [
-      "a forcing one",
+      "a manager that forces",
       { objects: [report({ ...decided, force: true }, live)] },
       ["applies server-side as team-cd, with force: Deployment shop/web (because it set 12 of this file's 13 fields in the cluster)"],
     ],
-    ["nothing of a named manager", { objects: [report({ ...decided, inferred: false }, live)] }, []],
-    ["nothing of a manager where there is nothing live", { objects: [report(decided, { state: "absent", source: cluster })] }, []],
+    ["nothing for a configured manager", { objects: [report({ ...decided, inferred: false }, live)] }, []],
+    ["no manager for an absent object", { objects: [report(decided, { state: "absent", source: cluster })] }, []],
     [
-      "a question where nobody can be known",
+      "a request to name an unknown manager",
       { objects: [report(undecided, live)] },
       ['not checked: Deployment shop/web; name the tool that applies it with --field-manager=NAME ("A" set 42 fields of it)'],
     ],
     [
-      "perhaps another object",
+      "a live object that may be unrelated",
       { objects: [report({ ...undecided, ask: false, evidence: "live holds 2 of 13 fields" }, live)] },
       ["not checked: Deployment shop/web; live holds 2 of 13 fields"],
     ],
     [
-      "an unanswered question once",
+      "a failed request once",
       {
         objects: [
           report(decided, { state: "unreachable", source: cluster, message: "prod: connection refused" }),
@@ -244,7 +244,7 @@ describe("notes", () => {
       ["not checked: Deployment shop/web and 1 more; prod: connection refused"],
     ],
     [
-      "what is not among the saved objects",
+      "an object missing from the saved objects",
       { objects: [report(decided, { state: "off", message: "setting so and so" })] },
       ["not checked: Deployment shop/web; it is not among the live objects saved in live"],
     ],
@@ -254,7 +254,7 @@ describe("notes", () => {
       [expect.stringContaining("If that adds nothing, the live object has none either")],
     ],
     [
-      "what was left out, by reason",
+      "skipped documents, by reason",
       {
         objects: [],
         skipped: [5, 12, 0].map((start) => ({
@@ -266,11 +266,11 @@ describe("notes", () => {
       ["not checked: a.yaml:2 and 1 more; a template", "not checked: a.yaml:1; encrypted"],
     ],
     [
-      "what does not parse",
+      "a parse error",
       { objects: [], skipped: [{ range: { start: 0, end: 9 }, reason: "line 2: a tab", broken: true }] },
       ["error: a.yaml: line 2: a tab"],
     ],
-  ])("tell %s", (_, parts, lines) => {
+  ])("list %s", (_, parts, lines) => {
     expect(listNotes(checked(parts), "live")).toEqual(lines);
   });
 });

@@ -1,4 +1,4 @@
-/** What is checked together is applied together: one file may bring what another needs, and undo what another says. */
+/** Files checked together are applied together: one may define what another needs, or overwrite what another sets. */
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
@@ -33,7 +33,7 @@ async function check(
   return { code, stdout: out.join("") };
 }
 
-/** A path as it is everywhere but on Windows. */
+/** A path with forward slashes. */
 function withSlashes(text: string): string {
   return text.replaceAll("\\", "/");
 }
@@ -48,21 +48,21 @@ async function findings(
   return (JSON.parse(stdout) as JsonReport).findings.map(({ file, code, message }) => `${withSlashes(file)} ${code}: ${message}`);
 }
 
-test("a namespace that is not there: an error with the server's words", async () => {
+test("a missing namespace is an error with the server's message", async () => {
   const { code, stdout } = await check({ "web.yaml": configMap("web", "gone") }, "-f web.yaml --field-manager ci");
   expect(stdout).toContain("web.yaml:5:3: error: Apply will fail: context test has no namespace gone [namespace-missing]");
   expect(stdout).toContain('kubectl will answer:\n  namespaces "gone" not found');
   expect(code).toBe(1);
 });
 
-test("unless a file of the check brings it, be it a later one", async () => {
+test("a namespace defined in any checked file, even a later one, is not missing", async () => {
   const tree = { "a/web.yaml": configMap("web", "gone"), "b/space.yaml": `${configMap("other", "gone")}---\n${namespace("gone")}` };
   expect(await findings(tree, "-f a -f b")).toEqual([]);
   expect(await findings(tree, "-f a")).toHaveLength(1);
   expect(await findings({ ...tree, "b/space.yaml": namespace("another") }, "-f a -f b")).toHaveLength(1);
 });
 
-test("one namespace is asked for once, and none whose object is there or that cannot go", async () => {
+test("a namespace is requested once, and not at all if its object exists or it cannot be deleted", async () => {
   const { cluster, asked } = playedCluster({ gone: "missing" });
   const tree = {
     "a.yaml": `${configMap("one", "gone")}---\n${configMap("two", "gone")}`,
@@ -76,7 +76,7 @@ test("one namespace is asked for once, and none whose object is there or that ca
   expect(asked.filter((one) => ["test: gone", "test: default"].includes(one))).toEqual(["test: gone"]);
 });
 
-test("a namespace that is being deleted refuses what is new, whoever brings it", async () => {
+test("a terminating namespace rejects new objects, even if a file defines it", async () => {
   const { cluster } = playedCluster({ going: "terminating" });
   const tree = { "web.yaml": `${namespace("going")}---\n${configMap("web", "going")}` };
   expect(await findings(tree, "-f web.yaml", cluster)).toEqual([
@@ -87,7 +87,7 @@ test("a namespace that is being deleted refuses what is new, whoever brings it",
 test.each([
   ["denied", { state: "denied", message: "namespaces is forbidden" }],
   ["unreachable", { state: "unreachable", message: "connection refused" }],
-] as const)("a namespace that may not or cannot be read is said nothing of: %s", async (_, failure) => {
+] as const)("an unreadable namespace gives no finding: %s", async (_, failure) => {
   const { cluster } = playedCluster({ gone: "missing" });
   const silent: Cluster = {
     ...cluster,
@@ -99,7 +99,7 @@ test.each([
   expect(await findings({ "web.yaml": configMap("web", "gone") }, "-f web.yaml", silent)).toEqual([]);
 });
 
-test("-n against what a manifest names; what names none, or has no namespace, agrees", async () => {
+test("-n conflicts only with a different explicit namespace on a namespaced object", async () => {
   const tree = {
     "web.yaml": `${configMap("web", "shop")}---\n${configMap("same", "staging")}---\n${namespace("shop")}---\n${configMap("none", "").replace("  namespace: \n", "")}`,
     ".field-ownership.yaml": "paths:\n- {path: '**', namespace: elsewhere}\n",
@@ -120,7 +120,7 @@ spec:
   versions: [{name: v1, served: true, storage: true}]
 `;
 
-test("a kind that no cluster knows, unless a file of the check defines it", async () => {
+test("a kind unknown to the cluster is an error, unless a checked file defines it", async () => {
   const { cluster } = playedCluster();
   const without: Cluster = {
     ...cluster,
@@ -146,7 +146,7 @@ describe("one object in two files", () => {
     "b.yaml": `${configMap("other", "shop")}---\n${configMap("web", "shop", "a: two")}`,
   };
 
-  test("is a warning at the second, with the place of the first", async () => {
+  test("is a warning at the second, with the location of the first", async () => {
     const { code, stdout } = await check(tree, "-f a.yaml -f b.yaml --field-manager ci");
     expect(stdout).toContain("b.yaml:11:3: warning: Apply will delete data.b: only the same object in a.yaml has it [same-object-twice]");
     expect(stdout).toContain("\na.yaml:1:1: note: the first one");
@@ -154,13 +154,13 @@ describe("one object in two files", () => {
     expect(code).toBe(0);
   });
 
-  test("in the order in which they are given", async () => {
+  test("follows the order of the arguments", async () => {
     expect(await findings(tree, "-f b.yaml -f a.yaml")).toEqual([
       expect.stringMatching(/^a.yaml same-object-twice: .* b.yaml defines it earlier/),
     ]);
   });
 
-  test("a third names the second, and all point at the first", async () => {
+  test("a third copy names the second, and both point to the first", async () => {
     const third = { ...tree, "c.yaml": configMap("web", "shop", "b: three") };
     const { stdout } = await check(third, "-f . --field-manager ci");
     expect(stdout).toContain("c.yaml:4:3: warning: Apply will delete data.a: only the same object in b.yaml has it");
@@ -173,11 +173,11 @@ describe("one object in two files", () => {
     ["another cluster", { "b.yaml": configMap("web", "shop"), ".field-ownership.yaml": "paths:\n- {path: b.yaml, context: other}\n" }],
     ["input of an overlay", { "b.yaml": configMap("web", "shop"), "kustomization.yaml": "resources: [b.yaml]\n" }],
     ["a file that does not parse", { "b.yaml": `${configMap("web", "shop")}x: [\n` }],
-  ])("is no such thing in %s", async (_, other) => {
+  ])("is not reported for %s", async (_, other) => {
     expect(await findings({ "a.yaml": configMap("web", "shop"), ...other }, "-f a.yaml -f b.yaml")).toEqual([]);
   });
 
-  test("whatever namespace is written where the kind has none", async () => {
+  test("ignores the namespace of a cluster-scoped kind", async () => {
     const role = (space: string): string =>
       `apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: r${space}}\nrules: []\n`;
     expect(await findings({ "a.yaml": role(", namespace: one"), "b.yaml": role(", namespace: two"), "c.yaml": role("") })).toEqual([
@@ -186,7 +186,7 @@ describe("one object in two files", () => {
     ]);
   });
 
-  test("what names no namespace is in that of the path", async () => {
+  test("an object without a namespace takes that of its path rule", async () => {
     const rules = "paths:\n- {path: '**', namespace: shop}\n";
     const bare = configMap("web", "").replace("  namespace: \n", "");
     expect(await findings({ "a.yaml": configMap("web", "shop"), "b.yaml": bare, ".field-ownership.yaml": rules })).toHaveLength(1);
@@ -197,8 +197,8 @@ describe("one object in two files", () => {
 describe("one object in two files of a tree", () => {
   const web = configMap("web", "shop");
   test.each([
-    ["folders of their own", { "a/web.yaml": web, "b/web.yaml": web }, []],
-    ["two ways to apply it, side by side", { "web.yaml": web, "web-test.yaml": web }, []],
+    ["separate folders", { "a/web.yaml": web, "b/web.yaml": web }, []],
+    ["two variants in one folder", { "web.yaml": web, "web-test.yaml": web }, []],
     [
       "a kustomization each",
       {
@@ -220,14 +220,14 @@ describe("one object in two files of a tree", () => {
   });
 });
 
-test("what several documents of stdin name twice", async () => {
+test("an object defined twice on stdin is reported", async () => {
   const text = `${configMap("web", "shop")}---\n${configMap("web", "shop")}`;
   expect(await findings({}, "-f -", undefined, text)).toEqual([
     expect.stringContaining("<stdin> same-object-twice: Apply will write this object twice"),
   ]);
 });
 
-test("what is not applied as it stands is left out, with why", async () => {
+test("files that are not applied verbatim are skipped with a reason", async () => {
   const kustomization = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [web.yaml]\nnamespace: prod\n";
   const tree = {
     "base/kustomization.yaml": kustomization,
@@ -242,11 +242,11 @@ test("what is not applied as it stands is left out, with why", async () => {
   expect(leftOut.map(({ file, reason }) => withSlashes(`${file}: ${reason}`))).toEqual([
     "chart/Chart.yaml: no release of this chart is known",
   ]);
-  // What a kustomization changes counts as that makes it.
+  // A file that a kustomization transforms is checked as rendered.
   expect(objects).toMatchObject([{ object: { namespace: "prod", name: "web" }, file: path.join("base", "web.yaml") }]);
 });
 
-test("-k checks what a kustomization makes, and findings stand in the files that it reaches", async () => {
+test("-k checks the rendered objects, and locates findings in their source files", async () => {
   const tree = {
     "base/kustomization.yaml": "resources: [web.yaml]\n",
     "base/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  mode: fast\n",

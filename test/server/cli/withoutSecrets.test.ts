@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { redactSecrets } from "../../../server/plan/redactSource.ts";
 
-test("of a Secret keys, names and marks are shown, each at its place", () => {
+test("a Secret keeps its keys, name and deployer annotations, and all offsets", () => {
   const text = `# hunter2
 apiVersion: v1
 kind: Secret
@@ -38,7 +38,7 @@ token: •••••••
 `);
 });
 
-test("what holds no Secret is shown as it is, beside one too", () => {
+test("other documents are unchanged, even next to a Secret", () => {
   const other =
     "# of the shop\nkind: Deployment\napiVersion: apps/v1\nmetadata: {name: a}\nspec: {template: {spec: {volumes: [{secret: {secretName: b}}]}}}\n";
   expect(redactSecrets(other)).toBe(other);
@@ -48,7 +48,7 @@ test("what holds no Secret is shown as it is, beside one too", () => {
   expect(redactSecrets(other + secret)).toBe(`${other}---\nkind: Secret\napiVersion: v1\nmetadata: •name: b•\ndata: •a: •••••••••••••\n`);
 });
 
-test("in a list on one line too", () => {
+test("only the Secret is masked in a single-line List", () => {
   const secret = '{"kind":"Secret","apiVersion":"v1","metadata":{"name":"b"},"data":{"a":"aHVudGVyMg=="}}';
   const other = '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"c"}}';
   const shown = redactSecrets(`{"kind":"List","apiVersion":"v1","items":[${secret}, ${other}]}`);

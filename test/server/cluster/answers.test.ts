@@ -4,7 +4,7 @@ import { readAnswer } from "../../../server/cluster/answers.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { collectGarbage } from "../../support/collectGarbage.ts";
 
-test("what is kept of a large answer does not keep all of its text", () => {
+test("a string kept from a large response does not retain the whole body", () => {
   const bytes = 4_000_000;
   const usedBytes = (): number => {
     collectGarbage();

@@ -29,7 +29,7 @@ function targetOf(kubeconfig: string, more: Partial<ClusterTarget> = {}): Cluste
   return { kubeconfig, context: undefined, namespace: undefined, ...more };
 }
 
-test("an object is read with one request, credentials sent, its place named", async () => {
+test("reads an object with one authenticated request, and names its source", async () => {
   const { server, cluster } = await start({ tls: true });
   server.answer(webPath, { body: webObject });
   const target = targetOf(server.kubeconfig({ "certificate-authority": certificateFile }, { token: "t0" }));
@@ -42,7 +42,7 @@ test("an object is read with one request, credentials sent, its place named", as
   expect(server.lastHeaders().authorization).toBe("Bearer t0");
 });
 
-test("an object without namespace is looked up in the context's, which is said", async () => {
+test("an object without a namespace uses the context's, marked as assumed", async () => {
   const { server, cluster } = await start();
   server.answer(webPath, { body: webObject });
   const key = { ...web, namespace: undefined };
@@ -75,10 +75,10 @@ test.each<[string, Parameters<ApiServer["answer"]>[1], string, RegExp | undefine
   ["429", { status: 429, body: "" }, "unreachable", /HTTP 429$/],
   ["a redirect", { status: 302, body: "" }, "unreachable", /HTTP 302$/],
   ["no JSON", { body: "<html>" }, "unreachable", /no valid JSON/],
-  ["a body that breaks off", { cut: true }, "unreachable", /broke off|aborted|hang up/],
+  ["a truncated body", { cut: true }, "unreachable", /broke off|aborted|hang up/],
   ["another kind", { body: { ...webObject, kind: "ReplicaSet" } }, "unreachable", /another object/],
   ["another name", { body: { ...webObject, metadata: { name: "api" } } }, "unreachable", /another object/],
-])("%s is a state", async (_, answered, state, message) => {
+])("%s maps to a state", async (_, answered, state, message) => {
   const { server, cluster } = await start();
   server.answer(webPath, answered);
   const answer = await cluster.get(targetOf(server.kubeconfig()), web, never);
@@ -86,7 +86,7 @@ test.each<[string, Parameters<ApiServer["answer"]>[1], string, RegExp | undefine
   if (message !== undefined) expect("message" in answer && answer.message).toMatch(message);
 });
 
-test("a server that is not there is unreachable, at once for the next object too", async () => {
+test("a stopped server is unreachable, for the next object too", async () => {
   const { server, cluster } = await start();
   const target = targetOf(server.kubeconfig());
   await server.close();
@@ -97,7 +97,7 @@ test("a server that is not there is unreachable, at once for the next object too
   expect(await cluster.get(target, { ...web, name: "api" }, never)).toMatchObject({ state: "unreachable" });
 });
 
-test("fifty objects, where they can't be listed: each once however often it is asked for, at most four at a time", async () => {
+test("fifty objects that cannot be listed are each requested once, at most four at a time", async () => {
   const { server, cluster } = await start();
   const target = targetOf(server.kubeconfig());
   const names = Array.from({ length: 50 }, (_, index) => `web-${index}`);
@@ -112,7 +112,7 @@ test("fifty objects, where they can't be listed: each once however often it is a
   expect(server.maxAtOnce()).toBeLessThanOrEqual(4);
 });
 
-test("a read that nobody waits for any more is given up; one that somebody waits for is not", async () => {
+test("aborting a shared read does not affect its other callers", async () => {
   const { server, cluster } = await start();
   server.answer(webPath, { body: webObject, delayMs: 50 });
   const target = targetOf(server.kubeconfig());
@@ -171,14 +171,14 @@ test("a custom kind is discovered, with the schema that the server publishes", a
 test.each<[string, object, object, RegExp]>([
   ["no server address", { server: "" }, {}, /no server address/],
   ["an auth-provider that kubectl removed", { server: "https://127.0.0.1:1" }, { "auth-provider": { name: "gcp" } }, /removed/],
-])("%s is said without a request", async (_, cluster, user, message) => {
+])("%s is reported without a request", async (_, cluster, user, message) => {
   const { server, cluster: room } = await start();
   const answer = await room.get(targetOf(server.kubeconfig(cluster, user)), web, never);
   expect(answer).toMatchObject({ state: "off", message: expect.stringMatching(message) });
   expect(server.requests).toEqual([]);
 });
 
-test("a missing kubeconfig is said in words", async () => {
+test("a missing kubeconfig is reported", async () => {
   const cluster = createCluster();
   const target = targetOf("/no/such/kubeconfig");
   const problem = "No kubeconfig: /no/such/kubeconfig does not exist";

@@ -53,17 +53,17 @@ test.each<[string, Answer, string, RegExp]>([
   ],
   ["a page", { body: "<html>", headers: { "Content-Type": "text/html" } }, "unreachable", /sent no valid JSON but text\/html: is this/],
   ["JSON that ends early", { body: '{"a":' }, "unreachable", /sent no valid JSON$/],
-  ["a body that breaks off", { cut: true }, "unreachable", /the answer broke off/],
+  ["a truncated body", { cut: true }, "unreachable", /the answer broke off/],
   ["a body that is too large", { body: { text: "x".repeat(20_000) } }, "unreachable", /larger than 0 MB/],
   [
-    "one that is small only on the way",
+    "a body that is too large once decompressed",
     { body: gzipSync(JSON.stringify("x".repeat(20_000))), headers: { "Content-Encoding": "gzip" } },
     "unreachable",
     /larger than/,
   ],
-  ["no gzip after all", { body: "{}", headers: { "Content-Encoding": "gzip" } }, "unreachable", /broke off \(incorrect header check\)/],
+  ["invalid gzip", { body: "{}", headers: { "Content-Encoding": "gzip" } }, "unreachable", /broke off \(incorrect header check\)/],
   ["403", failure(403, 'pods is forbidden: User "u" cannot get'), "denied", /cannot get$/],
-])("%s is a state in words", async (_, answer, state, message) => {
+])("%s gives a state and a message", async (_, answer, state, message) => {
   const { server, connection } = await start();
   server.answer("/x", answer);
   expect(await connection.get("/x", never)).toMatchObject({ state, message: expect.stringMatching(message) });
@@ -71,7 +71,7 @@ test.each<[string, Answer, string, RegExp]>([
   expect(await connection.get("/y", never)).toMatchObject({ state: "ok" });
 });
 
-test("a compressed body is read, connections are kept", async () => {
+test("gzip bodies are decoded, and connections are reused", async () => {
   const { server, connection } = await start();
   server.answer("/x", { body: gzipSync('{"a":1}'), headers: { "Content-Encoding": "gzip" } });
   for (const _ of [1, 2, 3]) expect(await connection.get("/x", never)).toEqual({ state: "ok", body: new Map([["a", 1]]) });
@@ -79,14 +79,14 @@ test("a compressed body is read, connections are kept", async () => {
   expect(server.connections()).toBe(1);
 });
 
-test("a kept connection that the server closed is replaced without a word", async () => {
+test("a keep-alive connection closed by the server is replaced silently", async () => {
   const { server, connection } = await start();
   server.answer("/x", { body: {} }, { hangUp: true }, { body: {} });
   for (const _ of [1, 2]) expect(await connection.get("/x", never)).toMatchObject({ state: "ok" });
   expect(server.requests).toHaveLength(3);
 });
 
-test("after a failure to reach the server the next requests rest, longer each time, and recover", async () => {
+test("requests back off for longer after each connection failure", async () => {
   const { server, connection } = await start();
   await server.close();
   const first = await connection.get("/x", never);
@@ -102,7 +102,7 @@ test("after a failure to reach the server the next requests rest, longer each ti
   });
 });
 
-test("a server that asks to wait is not asked", async () => {
+test("no request is sent during a long Retry-After", async () => {
   const { server, connection } = await start();
   server.answer("/x", { status: 429, body: "", headers: { "Retry-After": "30" } }, { body: {} });
   const asked = await connection.get("/x", never);
@@ -120,11 +120,11 @@ test("503 of one API does not hold up the others", async () => {
   expect(await connection.get("/y", never)).toMatchObject({ state: "ok" });
 });
 
-test("two late answers in a row are the server's fault, one is the object's", async () => {
+test("one timeout affects only its request; two in a row mark the server as slow", async () => {
   const { server, connection } = await start({ limits: { restMs: 60_000 } });
   server.answer("/slow", { open: () => undefined });
   server.answer("/y", { body: {} });
-  /** Its time is over once the server was asked, and not before, however busy the machine is. */
+  /** The timeout fires only after the server got the request, however busy the machine is. */
   const late = async (): Promise<unknown> => {
     const time = new AbortController();
     const timeout = vi.spyOn(AbortSignal, "timeout").mockReturnValue(time.signal);
@@ -142,7 +142,7 @@ test("two late answers in a row are the server's fault, one is the object's", as
   expect(await connection.get("/y", never)).toMatchObject({ state: "slow" });
 });
 
-test("at most four at a time; streams and what nobody waits for any more take no turn", async () => {
+test("at most four requests run at a time; streams and aborted requests take no slot", async () => {
   const { server, connection } = await start();
   server.answer("/watch", { open: () => undefined });
   const stop = new AbortController();
@@ -160,7 +160,7 @@ test("at most four at a time; streams and what nobody waits for any more take no
   for (const ended of await Promise.all(streams)) expect(ended).toMatchObject({ message: "No longer asked for" });
 });
 
-test("a stream gives whole lines and says how it ended", async () => {
+test("a stream yields whole lines and reports how it ended", async () => {
   const { server, connection } = await start();
   const lines: string[] = [];
   const stream = (open: NonNullable<Answer["open"]>): ReturnType<Connection["stream"]> => {
@@ -189,7 +189,7 @@ test("a stream gives whole lines and says how it ended", async () => {
   expect(await connection.get("/none", never)).toMatchObject({ state: "notFound" });
 });
 
-test("a stream that says nothing any more is left", async () => {
+test("an idle stream times out", async () => {
   const { server, connection } = await start({ limits: { silentMs: 50 } });
   server.answer("/watch", { open: (response) => void response.write("1\n") });
   expect(await connection.stream("/watch", () => undefined, never)).toMatchObject({
@@ -206,13 +206,13 @@ test.each<[string, string, RegExp]>([
     /not for 127\.0\.0\.1 but for other\.example: check server and tls-server-name of cluster "c"$/,
   ],
   ["expired.crt.pem", "expired.crt.pem", /expired: renew it, or check this computer's clock$/],
-])("the certificate %s trusted by %s", async (certificate, trusted, message) => {
+])("the certificate %s is rejected with the CA %s", async (certificate, trusted, message) => {
   const cluster = trusted === "" ? {} : { "certificate-authority": dataFile(trusted) };
   const { connection } = await start({ tls: true, certificate: dataFile(certificate), cluster });
   expect(await connection.get("/x", never)).toMatchObject({ state: "unreachable", message: expect.stringMatching(message) });
 });
 
-test("a server without TLS is named as such", async () => {
+test("an https URL for a plain HTTP server gets a specific message", async () => {
   const plain = await startApiServer();
   toClose.push(() => plain.close());
   const { connection } = await start({ cluster: { server: plain.url.replace("http:", "https:") } });
@@ -221,7 +221,7 @@ test("a server without TLS is named as such", async () => {
   });
 });
 
-test("nothing of the user is sent without TLS", async () => {
+test("no credentials or impersonation headers are sent without TLS", async () => {
   const { server, connection } = await start({ user: { token: "t", as: "jane" } });
   server.answer("/x", { body: {} });
   expect(await connection.get("/x", never)).toMatchObject({ state: "ok" });
@@ -229,7 +229,7 @@ test("nothing of the user is sent without TLS", async () => {
   expect(server.lastHeaders()).not.toHaveProperty("impersonate-user");
 });
 
-test("only a dry run and the question what we may do are sent besides reads", async () => {
+test("only reads, dry runs and access reviews can be sent", async () => {
   const { server, connection } = await start();
   const review = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
   server.answer(review, { status: 201, body: {} });

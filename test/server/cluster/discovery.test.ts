@@ -5,7 +5,7 @@ import { fakeConnection } from "../../support/connection.ts";
 const never = new AbortController().signal;
 const verbs = ["get", "list", "patch"];
 
-/** A group as aggregated discovery lists it: each resource as "plural Kind", cluster-scoped where a "!" stands before. */
+/** A group as aggregated discovery lists it: each resource as "plural Kind", with a leading "!" if it is cluster-scoped. */
 function group(name: string, versions: Readonly<Record<string, readonly string[] | "stale">>): object {
   return {
     metadata: { name },
@@ -30,7 +30,7 @@ const legacy = (...resources: object[]): object => ({ kind: "APIResourceList", g
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
-test("all kinds by one request", async () => {
+test("aggregated discovery finds all kinds without per-group requests", async () => {
   const groups = aggregated(group("apps", { v1: ["deployments Deployment scale status"] }), group("x.dev", { v1: ["!gadgets Gadget"] }));
   const connection = fakeConnection({ "/apis": groups, "/api": aggregated(group("", { v1: ["pods Pod"] })) });
   const discovery = createDiscovery(connection);
@@ -47,7 +47,7 @@ test.each<[string, object | undefined]>([
   ["does not aggregate", { kind: "APIGroupList", groups: [] }],
   ["does not show its groups", { state: "denied", message: "forbidden" }],
   ["has no such path", undefined],
-])("a server that %s is asked per group-version", async (_, apis) => {
+])("a server that %s is queried per group-version", async (_, apis) => {
   const list = legacy(
     { name: "gadgets", kind: "Gadget", namespaced: true, verbs },
     { name: "gadgets/scale", kind: "Scale", namespaced: true, verbs },
@@ -72,13 +72,13 @@ test.each([
   ["v1", "Gadget", "the server knows no kind Gadget in v1"],
   ["constructor/v1", "constructor", "the server knows no kind constructor in constructor/v1"],
   ["__proto__/v1", "constructor", `"__proto__/v1" is no GROUP/VERSION`],
-])("%s %s is missing, and where it is instead is said", async (apiVersion, kind, message) => {
+])("%s %s is missing, and the message names the served versions", async (apiVersion, kind, message) => {
   const apis = aggregated(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
   const discovery = createDiscovery(fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }));
   expect(await discovery.find(apiVersion, kind, never)).toEqual({ state: "notFound", name: undefined, message });
 });
 
-test("an APIService that does not answer is no missing kind", async () => {
+test("an unavailable APIService is unreachable, not a missing kind", async () => {
   const discovery = createDiscovery(fakeConnection({ "/apis": aggregated(group("metrics.k8s.io", { v1beta1: "stale" })) }));
   expect(await discovery.find("metrics.k8s.io/v1beta1", "PodMetrics", never)).toEqual({
     state: "unreachable",
@@ -86,13 +86,13 @@ test("an APIService that does not answer is no missing kind", async () => {
   });
 });
 
-test.each(["signedOut", "unreachable", "slow"])("a server that is %s is not asked in other ways", async (state) => {
+test.each(["signedOut", "unreachable", "slow"])("a server that is %s gets no fallback requests", async (state) => {
   const connection = fakeConnection({ "/apis": { state, message: "no" } });
   expect(await createDiscovery(connection).find("x.dev/v1", "Gadget", never)).toMatchObject({ state, message: "no" });
   expect(connection.requests).toEqual(["/apis"]);
 });
 
-test("a kind that is missing may have been added: it is looked for again, but not each time", async () => {
+test("a missing kind triggers rediscovery, rate-limited", async () => {
   const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
   const discovery = createDiscovery(connection);
   const find = async (kind: string): Promise<string | undefined> => (await discovery.find("x.dev/v1", kind, never))?.state;
@@ -107,7 +107,7 @@ test("a kind that is missing may have been added: it is looked for again, but no
   expect(connection.requests).toHaveLength(2);
 });
 
-test("many who look for a missing kind at once look again together", async () => {
+test("concurrent lookups of missing kinds share one rediscovery", async () => {
   const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
   const discovery = createDiscovery(connection);
   const findAll = (): Promise<unknown> =>
@@ -118,7 +118,7 @@ test("many who look for a missing kind at once look again together", async () =>
   expect(connection.requests).toHaveLength(2);
 });
 
-test("what is known is kept until it is to be forgotten", async () => {
+test("discovery is cached until forget()", async () => {
   const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
   const discovery = createDiscovery(connection);
   await discovery.find("x.dev/v1", "Gadget", never);
@@ -137,7 +137,7 @@ test.each([
   ["gadgets.v1beta1.x.dev", "x.dev/v1beta1 Gadget"],
   ["gadgets.y.dev", undefined],
   ["pod", "v1 Pod"],
-])("what kubectl calls %s", async (name, kind) => {
+])("resolves the kubectl resource name %s", async (name, kind) => {
   const apis = aggregated(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
   const discovery = createDiscovery(fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }));
   const found = await discovery.called(name, never);

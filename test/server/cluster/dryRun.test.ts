@@ -19,7 +19,7 @@ const body = (value: object) => parseJson(JSON.stringify(value)).value;
 const allowed: ApiAnswer = { state: "ok", body: body({ status: { allowed: true } }) };
 const forbidden: ApiAnswer = { state: "ok", body: body({ status: { allowed: false } }) };
 
-/** Reviews are answered one after the other, the last for ever; the PATCH with `patched`. */
+/** Access reviews get these responses in order, and the last repeats; the PATCH gets `patched`. */
 function played(reviews: readonly ApiAnswer[], patched: ApiAnswer): { readonly asks: ApiRequest[]; readonly connection: Connection } {
   const asks: ApiRequest[] = [];
   const left = [...reviews];
@@ -46,7 +46,7 @@ async function run(
   return { asks, answer: await createDryRuns(connection, declares(true)).run(place, request, signal) };
 }
 
-test("an apply is only tried, as whom and how it would be applied", async () => {
+test("an apply is sent as a dry run, with its field manager and options", async () => {
   const { asks, answer } = await run([allowed], { state: "ok", body: object });
   expect(answer).toEqual({ state: "answered", outcome: { kind: "accepted", object } });
   expect(asks.map(({ method, path }) => `${method} ${path}`)).toEqual([
@@ -61,7 +61,7 @@ test("an apply is only tried, as whom and how it would be applied", async () => 
 
 test.each<{ name: string; reviews: readonly ApiAnswer[]; creates: boolean; says: string }>([
   { name: "patch", reviews: [forbidden], creates: false, says: "the right to patch" },
-  { name: "create of what is not there", reviews: [allowed, forbidden], creates: true, says: "the right to create" },
+  { name: "create a missing object", reviews: [allowed, forbidden], creates: true, says: "the right to create" },
 ])("without the right to $name nothing is sent", async ({ reviews, creates, says }) => {
   const { asks, answer } = await run(reviews, { state: "ok", body: object }, creates);
   expect(asks.filter(({ method }) => method === "PATCH")).toEqual([]);
@@ -98,7 +98,7 @@ test.each<{ name: string; got: ApiAnswer; answer: object }>([
     answer: { state: "answered", outcome: { kind: "refused", code: 404, message: 'namespaces "shop" not found' } },
   },
   {
-    name: "a server that has no time",
+    name: "an overloaded server",
     got: { state: "unreachable", message: "HOST answered HTTP 503", status: 503, body: body({ message: "overloaded" }) },
     answer: { state: "unreachable", message: "HOST answered HTTP 503" },
   },
@@ -107,7 +107,7 @@ test.each<{ name: string; got: ApiAnswer; answer: object }>([
   expect((await run([allowed], got)).answer).toMatchObject(answer);
 });
 
-test("rights are asked for once a minute", async () => {
+test("access reviews are cached", async () => {
   const { asks, connection } = played([allowed], { state: "ok", body: object });
   const runs = createDryRuns(connection, declares(true));
   for (let i = 0; i < 3; i++) await runs.run(place, { object, manager: "ci", force: false, creates: false }, signal);
@@ -125,7 +125,7 @@ test.each<[string, Awaited<ReturnType<OpenApi["takesDryRun"]>>, object]>([
     { state: "notFound", name: undefined, message: "404" },
     { state: "off", message: expect.stringMatching(/might store it/) },
   ],
-  ["cannot be asked", { state: "slow", message: "no answer" }, { state: "slow", message: "no answer" }],
+  ["is unreachable", { state: "slow", message: "no answer" }, { state: "slow", message: "no answer" }],
 ])("a server that %s is sent nothing: it could store the object", async (_, told, expected) => {
   const { asks, connection } = played([allowed], { state: "ok", body: object });
   const request = { object, manager: "ci", force: false, creates: false };

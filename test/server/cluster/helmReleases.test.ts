@@ -25,7 +25,7 @@ async function read(
 
 const path = "/api/v1/namespaces/shop/secrets?labelSelector=owner=helm,name=web";
 
-test("the manifest that was deployed last, and nothing else of the release", async () => {
+test("returns only the manifest of the last deployed revision", async () => {
   const [first, last] = ["a: 1\n", "a: 2\n"].map((manifest) => packed({ name: "web", info: { notes: "n" }, config: { p: "v" }, manifest }));
   expect(await read([secrets(secret(last ?? "", 10), secret(first ?? "", 9))])).toEqual({
     manifest: "a: 2\n",
@@ -33,7 +33,7 @@ test("the manifest that was deployed last, and nothing else of the release", asy
   });
 });
 
-test("that of a first release that failed, with which Helm compares the next one", async () => {
+test("falls back to a failed first revision, as Helm does", async () => {
   expect(await read([secrets(), secrets(secret(packed({ manifest: "a: 1\n" })))])).toEqual({
     manifest: "a: 1\n",
     asked: [`${path},status=deployed`, `${path},status=failed`],
@@ -48,9 +48,9 @@ test.each([
   ["no JSON", base64(base64(gzipSync("manifest")))],
   ["no manifest", packed({ manifest: { a: 1 } })],
   ["a list", packed([1])],
-  ["an archive that unpacks to more than is read", base64(base64(gzipSync(Buffer.alloc(200_000, " "))))],
-  ["more values than anybody writes", packed({ config: Array(1000).fill(0), manifest: "a: 1" })],
-])("a Secret that holds %s", async (_, content) => {
+  ["an archive that exceeds the size limit when unpacked", base64(base64(gzipSync(Buffer.alloc(200_000, " "))))],
+  ["too many values", packed({ config: Array(1000).fill(0), manifest: "a: 1" })],
+])("a release Secret that holds %s is an error", async (_, content) => {
   expect(await read([secrets(secret(content))])).toMatchObject({
     problem: "the Secret of release web holds nothing that Helm wrote, or too much",
   });
@@ -58,12 +58,12 @@ test.each([
 
 test.each<[string, ApiAnswer, string | RegExp]>([
   [
-    "denies it",
+    "denies access",
     { state: "denied", message: "secrets is forbidden" },
     /^you may not list Secrets in namespace shop, .*"helm get manifest web -n shop"/,
   ],
   ["quotes a Secret", { state: "unreachable", message: "prod answered HTTP 500: password hunter2", status: 500 }, "prod answered HTTP 500"],
-])("a server that %s", async (_, answer, problem) => {
+])("reports a server that %s", async (_, answer, problem) => {
   expect(await read([answer])).toMatchObject({ problem: typeof problem === "string" ? problem : expect.stringMatching(problem) });
 });
 
@@ -71,11 +71,11 @@ test.each([
   { name: "web,status!=x", namespace: "shop" },
   { name: "web", namespace: "../../nodes" },
   { name: "", namespace: "shop" },
-])("a mark that leads elsewhere is not followed: $name in $namespace", async (release) => {
+])("an invalid release annotation causes no request: $name in $namespace", async (release) => {
   expect(await read([], release)).toMatchObject({ asked: [], problem: expect.stringContaining("whose name Helm does not allow") });
 });
 
-test("the releases that Deployments are marked with; where not all may be listed, those of the user's namespace", async () => {
+test("lists releases from workload annotations, falling back to the user's namespace", async () => {
   const deployment = (name: string | undefined, chart?: string): object => ({
     metadata: {
       labels: { "helm.sh/chart": chart },

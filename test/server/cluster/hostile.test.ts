@@ -1,4 +1,4 @@
-/** Servers and manifests that mean harm: what is read of the one is bounded, and the other chooses no path of the API. */
+/** Malicious servers and manifests: responses are bounded, and a manifest cannot choose the API path. */
 import net from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { createCluster } from "../../../server/cluster/cluster.ts";
@@ -35,15 +35,15 @@ async function start(limits: Partial<Limits> = {}): Promise<{ server: ApiServer;
 test.each<[string, Partial<ObjectKey>]>([
   ["an apiVersion", { apiVersion: "../api/v1/namespaces/shop/services/https:web:1/proxy/delete?all=" }],
   ["an apiVersion of dots", { apiVersion: "../v1" }],
-  ["an apiVersion of written dots", { apiVersion: "%2e%2e/v1" }],
+  ["an apiVersion of percent-encoded dots", { apiVersion: "%2e%2e/v1" }],
   ["an apiVersion of three parts", { apiVersion: "apps/v1/namespaces" }],
   ["a name", { name: "../secrets" }],
   ["a name of dots", { name: ".." }],
-  ["a name of written dots", { name: "%2e%2e" }],
+  ["a name of percent-encoded dots", { name: "%2e%2e" }],
   ["a name with a backslash", { name: "..\\secrets" }],
   ["a namespace", { namespace: "../../nodes" }],
   ["a namespace of dots", { namespace: ".." }],
-])("%s that would lead elsewhere on the server is not asked for", async (_, key) => {
+])("%s that would escape its REST path is not requested", async (_, key) => {
   const { server, cluster, target } = await start();
   const answer = await cluster.get(target, { ...web, ...key }, never);
   expect(answer).toMatchObject({
@@ -56,7 +56,7 @@ test.each<[string, Partial<ObjectKey>]>([
   expect(server.requests.filter((path) => path !== "/openapi/v3")).toEqual([]);
 });
 
-test("neither does a server's own discovery or index of schemas", async () => {
+test("paths from discovery or the OpenAPI index cannot escape either", async () => {
   const { server, cluster, target } = await start();
   const responseKind = { group: "x.dev", version: "v1", kind: "Gadget" };
   const resource = { resource: "../../../api/v1/secrets", responseKind, scope: "Cluster", verbs: ["get"] };
@@ -69,10 +69,10 @@ test("neither does a server's own discovery or index of schemas", async () => {
   expect(server.requests.filter((path) => path.includes("secrets"))).toEqual([]);
 });
 
-test("who imitates a server's address by a proxy puts no schema in its place", async () => {
+test("a proxy that imitates a server's address cannot poison its schema cache", async () => {
   const kept = new Map<string, Value>();
   const files: SchemaFiles = { read: async (key) => kept.get(key), write: async (key, document) => void kept.set(key, document) };
-  /** The type of a Gadget's tags, as a cluster says that is asked at the address of the real one. */
+  /** The type of a Gadget's tags, according to a cluster reached at the real one's address. */
   const tags = async (listType: string, imitates?: ApiServer): Promise<{ readonly server: ApiServer; readonly type: unknown }> => {
     const { server } = await start();
     const cluster = createCluster({ limits: patientLimits, schemas: files });
@@ -99,7 +99,7 @@ test("who imitates a server's address by a proxy puts no schema in its place", a
   expect((await tags("atomic", server)).type).toBe("atomic");
 });
 
-test("pages without end are not turned without end", async () => {
+test("endless pagination is cut off", async () => {
   const { server, cluster, target } = await start();
   const page = { body: { kind: "List", metadata: { resourceVersion: "1", continue: "more" }, items: [] } };
   for (const query of ["limit=20", "limit=100&continue=more"]) server.answer(`${collection}?${query}`, page);
@@ -112,23 +112,23 @@ test("pages without end are not turned without end", async () => {
 const answers: readonly [string, Answer, RegExp][] = [
   ["tiny values", { body: `[${"{},".repeat(300_000)}{}]` }, /sent more than 150000 values$/],
   [
-    "a crowd of managers",
+    "too many managers",
     { body: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", managedFields: new Array(1_001).fill({}) } } },
     /names more than 1000 managers of ConfigMap "web"$/,
   ],
   ["one large value", { body: `"${"x".repeat(9_000_000)}"` }, /the answer is larger than 8 MB$/],
   ["a long explanation", { status: 500, body: { message: "x".repeat(1_000_000) } }, /^.{0,5000}$/],
-  ["a body that drips", { open: (response) => drip(() => response.write(" ")) }, /did not answer within 0\.5 s$/],
+  ["a body that trickles", { open: (response) => drip(() => response.write(" ")) }, /did not answer within 0\.5 s$/],
   ["a redirect", { status: 302, body: "", headers: { Location: "http://elsewhere.example" } }, /sends to elsewhere\.example/],
 ];
 
-test.each(answers)("%s: it is let go, and said in a sentence", async (_, answer, message) => {
+test.each(answers)("%s: the request is abandoned with a message", async (_, answer, message) => {
   const { server, cluster, target } = await start(answer.open === undefined ? {} : { answerMs: 500 });
   server.answer(`${collection}/web`, answer);
   expect(await cluster.get(target, web, never)).toMatchObject({ message: expect.stringMatching(message) });
 });
 
-test("headers without end", async () => {
+test("endless headers are rejected", async () => {
   const flood = net.createServer((socket) => {
     socket.on("error", () => undefined);
     socket.write("HTTP/1.1 200 OK\r\n");
@@ -145,7 +145,7 @@ test("headers without end", async () => {
   });
 });
 
-test("a watch that floods us is left, and taken up ever more seldom", async () => {
+test("a flooding watch is dropped", async () => {
   const { server, cluster, target } = await start();
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", resourceVersion: "1" } };
   const path = `${collection}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true`;
@@ -163,7 +163,7 @@ test("a watch that floods us is left, and taken up ever more seldom", async () =
   expect(told).toHaveLength(500);
 });
 
-/** Does it again and again until stopped, or the test ends. */
+/** Repeats the action until it is stopped or the test ends. */
 function drip(step: () => unknown): () => void {
   const timer = setInterval(step, 20);
   const stop = (): void => clearInterval(timer);
@@ -171,6 +171,6 @@ function drip(step: () => unknown): () => void {
   return stop;
 }
 
-test("a kubeconfig's files that are devices are not read", async () => {
+test("a device named by a kubeconfig is not read", async () => {
   await expect(createFileContents().text("/dev/zero")).rejects.toMatchObject({ code: "ENOTFILE", path: "/dev/zero" });
 });

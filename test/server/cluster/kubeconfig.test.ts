@@ -47,18 +47,18 @@ test.each<[string, string, object, string]>([
     'The kubeconfig FILE has no context "nowhere": it has a, b, c, d, e and 1 more',
   ],
   [
-    "a context of no cluster",
+    "a context with an unknown cluster",
     "current-context: x\ncontexts: [{name: x, context: {cluster: gone, user: u}}]\n",
     {},
     'Context "x" needs cluster "gone", and the kubeconfig FILE lacks it: add it, or choose another context',
   ],
   [
-    "a context of no user",
+    "a context with an unknown user",
     "current-context: x\ncontexts: [{name: x, context: {cluster: c, user: gone}}]\nclusters: [{name: c}]\n",
     {},
     'Context "x" needs user "gone", and the kubeconfig FILE lacks it: add it, or choose another context',
   ],
-])("%s is said with its file", (_, text, target, problem) => {
+])("%s is reported with its file", (_, text, target, problem) => {
   const { write } = folderWith();
   const file = write("config", text);
   const found = createKubeconfigs({ env: {}, serviceAccount: "/none" }).resolve({ ...noTarget, kubeconfig: file, ...target });
@@ -73,6 +73,6 @@ test.each<[string | undefined, Record<string, string>, readonly string[]]>([
   [undefined, {}, [path.join(os.homedir(), ".kube", "config")]],
   ["/set", { KUBECONFIG: "a/config" }, ["/set"]],
   ["~/set", {}, [path.join(os.homedir(), "set")]],
-])("files of setting %j and environment %j", (setting, env, files) => {
+])("kubeconfig files for setting %j and environment %j", (setting, env, files) => {
   expect(listKubeconfigFiles(setting, env)).toEqual(files);
 });

@@ -27,7 +27,7 @@ test("a target is described with its namespace's source and the program it would
   expect(kubeconfigs.describe(target)).toEqual({ ...said, namespace: "default", namespaceFrom: "default" });
 });
 
-test("a file that changes, appears or goes is noticed at once", () => {
+test("a changed, added or removed kubeconfig is noticed at once", () => {
   const { root, write } = folderWith();
   const file = path.join(root, "config");
   const kubeconfigs = createKubeconfigs({ env: { KUBECONFIG: file }, serviceAccount: "/none" });
@@ -59,13 +59,13 @@ test.each<[string, Record<string, string>, Record<string, string>, object, objec
   ["a kubeconfig set", {}, {}, { kubeconfig: "/none/set" }, { problem: "No kubeconfig: /none/set does not exist" }],
   ["no service account", {}, { token: "" }, { kubeconfig: undefined }, { server: "https://10.0.0.1:443" }],
   ["no pod", { KUBERNETES_SERVICE_HOST: "" }, {}, {}, { problem: "No kubeconfig: /none/config does not exist" }],
-])("without a kubeconfig a pod's own cluster is meant: %s", (_, env, files, more, expected) => {
+])("without a kubeconfig the in-cluster config is used: %s", (_, env, files, more, expected) => {
   const { root } = folderWith({ token: "t", ...files });
   const kubeconfigs = createKubeconfigs({ env: { ...pod, ...env }, serviceAccount: root });
   expect(kubeconfigs.describe({ ...target, ...more })).toMatchObject(expected);
 });
 
-test("a kubeconfig with anything in it wins over the pod, an empty one does not", () => {
+test("a non-empty kubeconfig wins over the in-cluster config, an empty one does not", () => {
   const { root, write } = folderWith({ token: "t", "ca.crt": "c" });
   const file = write("config", "");
   const kubeconfigs = createKubeconfigs({ env: { ...pod, KUBECONFIG: file }, serviceAccount: root });
@@ -80,7 +80,7 @@ test.each([
   ["/dev/zero", "cannot be read (ENOTFILE)"],
   ["\\\\host.example\\share\\config", "lies on another machine: it is not read"],
   ["//host.example/share/config", "lies on another machine: it is not read"],
-])("a workspace that names %s as its kubeconfig gets it not read", (kubeconfig, problem) => {
+])("%s is not read as a workspace's kubeconfig", (kubeconfig, problem) => {
   const kubeconfigs = createKubeconfigs({ env: {}, serviceAccount: "/none" });
   const chosenBy = { place: "/repository", of: "kubeconfig" as const };
   expect(kubeconfigs.describe({ ...target, kubeconfig, chosenBy })).toEqual({ problem: expect.stringContaining(problem) });

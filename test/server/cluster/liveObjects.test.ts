@@ -1,4 +1,4 @@
-/** Which requests are made for many objects, and in which order; what they answer. */
+/** The requests made for many objects, their order and their results. */
 import { expect, test } from "vitest";
 import { createLiveObjects } from "../../../server/cluster/liveObjects.ts";
 import type { ClusterAnswer } from "../../../server/cluster/ports.ts";
@@ -20,7 +20,7 @@ const kinds = (requests: readonly string[]): { lists: number; gets: number } => 
   return { lists, gets: requests.length - lists };
 };
 
-test("few objects are asked for one by one, at most four at a time", async () => {
+test("a few objects are fetched by GET, at most four at a time", async () => {
   const collection = startCollection(20, 2);
   const answers = await ask(collection, every(1, 7));
   expect(answers.every(({ state }) => state === "live")).toBe(true);
@@ -33,13 +33,13 @@ test.each([
   { title: "five hundred of five hundred: pages of a hundred", there: 500, names: every(1, 500), lists: 5, gets: 0 },
   { title: "a hundred among four hundred", there: 400, names: every(4, 100), lists: 4, gets: 0 },
   {
-    title: "ten among five thousand: one page is seen, the others are not dragged in",
+    title: "ten among five thousand: only one page is listed",
     there: 5_000,
     names: every(499, 10),
     lists: 1,
     gets: 9,
   },
-  { title: "none of fifty is there", there: 30, names: every(1, 50).map((name) => `x${name}`), lists: 1, gets: 0 },
+  { title: "fifty absent objects", there: 30, names: every(1, 50).map((name) => `x${name}`), lists: 1, gets: 0 },
 ])("$title", async ({ there, names, lists, gets }) => {
   const collection = startCollection(there);
   const answers = await ask(collection, names);
@@ -49,7 +49,7 @@ test.each([
   );
 });
 
-test("an object from a list is as a GET gives it", async () => {
+test("a listed object equals the one from a GET", async () => {
   const collection = startCollection(10);
   const listed = await ask(collection, every(1, 10));
   const [got] = await ask(collection, [nth(0)]);
@@ -60,7 +60,7 @@ test("an object from a list is as a GET gives it", async () => {
 test.each([
   { times: 1, lists: 2 + 3, gets: 0 },
   { times: 2, lists: 2 + 2, gets: 200 },
-])("the server forgets the listed state $times times: begun again once, then one by one", async ({ times, lists, gets }) => {
+])("a continue token that expires $times times restarts the list once, then falls back to GETs", async ({ times, lists, gets }) => {
   const collection = startCollection(300);
   collection.forgetPages(times);
   const answers = await ask(collection, every(1, 300));
@@ -68,7 +68,7 @@ test.each([
   expect(kinds(collection.requests)).toEqual({ lists, gets });
 });
 
-test("who may not list gets one by one, and is not asked to list again", async () => {
+test("a forbidden list falls back to GETs and is not retried", async () => {
   const collection = startCollection(20);
   collection.fail({ list: { state: "denied", message: "no list for you", status: 403 } });
   const objects = createLiveObjects(collection.connection);
@@ -78,7 +78,7 @@ test("who may not list gets one by one, and is not asked to list again", async (
   expect(kinds(collection.requests)).toEqual({ lists: 1, gets: 40 });
 });
 
-test("Secrets are never listed: that would read the others", async () => {
+test("Secrets are never listed, which would read unrelated ones", async () => {
   const collection = startCollection(20);
   const objects = createLiveObjects(collection.connection);
   await Promise.all(
@@ -90,7 +90,7 @@ test("Secrets are never listed: that would read the others", async () => {
   expect(kinds(collection.requests)).toEqual({ lists: 0, gets: 20 });
 });
 
-test("what was asked last goes first, and what somebody waits for before that", async () => {
+test("awaited requests go first, then the most recent", async () => {
   const collection = startCollection(40, 5);
   collection.fail({ list: { state: "denied", message: "no list", status: 403 } });
   const objects = createLiveObjects(collection.connection);
@@ -111,7 +111,7 @@ test("what was asked last goes first, and what somebody waits for before that", 
   expect(kinds(collection.requests).gets).toBe(32);
 });
 
-test("what nobody waits for any more is not asked for", async () => {
+test("aborted reads are not sent", async () => {
   const collection = startCollection(40, 5);
   const objects = createLiveObjects(collection.connection);
   const stop = new AbortController();
@@ -123,7 +123,7 @@ test("what nobody waits for any more is not asked for", async () => {
   expect(collection.requests).toHaveLength(4);
 });
 
-test("a server that answers nothing is not asked for each of fifty objects; a list that fails alone touches none", async () => {
+test("a failing server is not queried for all fifty objects; a failed list alone falls back to GETs", async () => {
   const collection = startCollection(50, 2);
   const failure = { state: "unreachable", status: 500, message: "etcd is down" } as const;
   collection.fail({ list: failure });

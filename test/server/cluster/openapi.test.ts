@@ -57,7 +57,7 @@ function memory(): SchemaFiles & { readonly kept: Map<string, Value> } {
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
-test("a kind's schema costs the index and one document, the next one of its group-version nothing", async () => {
+test("a schema costs the index and one document, which its whole group-version shares", async () => {
   const { connection, openApi } = start({
     "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1"), "y.dev/v1": address("y.dev/v1") }),
     [address("x.dev/v1")]: document({ Gadget: "set", Widget: "atomic" }),
@@ -69,7 +69,7 @@ test("a kind's schema costs the index and one document, the next one of its grou
   expect(connection.requests).toEqual(["/openapi/v3", address("x.dev/v1")]);
 });
 
-test("a warm start asks for nothing but the index; another server's files are not taken", async () => {
+test("a warm start requests only the index, and the cache is per server", async () => {
   const files = memory();
   const answers = { "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }), [address("x.dev/v1")]: document({ Gadget: "set" }) };
   expect(await gadget(start(answers, files).openApi)).toBe("associative");
@@ -82,7 +82,7 @@ test("a warm start asks for nothing but the index; another server's files are no
   expect(other.connection.requests).toHaveLength(2);
 });
 
-test("a changed definition is noticed within half a minute; a kind that did not change keeps its type", async () => {
+test("a changed CRD is noticed within 30 s, and unchanged kinds keep their type", async () => {
   const { connection, changes, openApi } = start({
     "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }),
     [address("x.dev/v1")]: document({ Gadget: "set", Widget: "set" }),
@@ -101,7 +101,7 @@ test("a changed definition is noticed within half a minute; a kind that did not 
   expect(connection.requests.filter((path) => path === "/openapi/v3")).toHaveLength(2);
 });
 
-test("a kind without schema may just have got one: the index is read again, but not each time", async () => {
+test("a kind without a schema reloads the index, rate-limited", async () => {
   const { connection, openApi } = start({
     "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }),
     [address("x.dev/v1")]: document({ Widget: "set" }),
@@ -115,7 +115,7 @@ test("a kind without schema may just have got one: the index is read again, but 
   expect(await gadget(openApi)).toBe("associative");
 });
 
-test("on demand it is noticed at once, and so is a removed one", async () => {
+test("refresh() notices a removed schema at once", async () => {
   const { connection, openApi } = start({
     "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }),
     [address("x.dev/v1")]: document({ Gadget: "set" }),
@@ -126,7 +126,7 @@ test("on demand it is noticed at once, and so is a removed one", async () => {
   expect(await gadget(openApi)).toBeUndefined();
 });
 
-test("a server that cannot be asked any more leaves what it said; one that never answered leaves it unknown", async () => {
+test("an unreachable server keeps cached schemas, and the others are unknown", async () => {
   const { connection, openApi } = start({
     "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1"), "y.dev/v1": address("y.dev/v1") }),
     [address("x.dev/v1")]: document({ Gadget: "set" }),
@@ -146,12 +146,12 @@ test.each([
   {},
   { paths: 3 },
   { paths: { "apis/x.dev/v1": { serverRelativeURL: "https://elsewhere/" } } },
-])("a server that publishes nothing has no schema: %o", async (answer) => {
+])("an unavailable or malformed index gives no schema: %o", async (answer) => {
   const { openApi } = start({ "/openapi/v3": answer });
   expect(await openApi.typeOf("x.dev/v1", "Gadget", never)).toBeUndefined();
 });
 
-test("a document whose address does not change with it is not kept on disk, and read again after a minute", async () => {
+test("a document without a hash in its URL is not cached on disk, and expires after a minute", async () => {
   const files = memory();
   const unnamed = "/openapi/v3/apis/x.dev/v1";
   const { connection, openApi } = start({ "/openapi/v3": index({ "x.dev/v1": unnamed }), [unnamed]: document({ Gadget: "set" }) }, files);
@@ -162,7 +162,7 @@ test("a document whose address does not change with it is not kept on disk, and 
   expect(await gadget(openApi)).toBe("atomic");
 });
 
-test("a schema that the server itself cannot use is none, and the log says so", async () => {
+test("an invalid schema is ignored and logged", async () => {
   const { openApi, log } = start({
     "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }),
     [address("x.dev/v1")]: document({ Gadget: "nonsense", Widget: "set" }),
@@ -172,7 +172,7 @@ test("a schema that the server itself cannot use is none, and the log says so", 
   expect(listType(await openApi.typeOf("x.dev/v1", "Widget", never))).toBe("associative");
 });
 
-test("a server of the bundled version has the bundled types, another its own", async () => {
+test("the bundled types are reused only if the server's schema is identical", async () => {
   const apps = printJson(openApiDocument("1.37", "apps__v1"));
   const asked = async (text: string): Promise<SchemaType | undefined | "unknown"> =>
     start({ "/openapi/v3": index({ "apps/v1": address("apps/v1") }), [address("apps/v1")]: JSON.parse(text) as object }).openApi.typeOf(
@@ -187,7 +187,7 @@ test("a server of the bundled version has the bundled types, another its own", a
   expect(other).not.toBeUndefined();
 });
 
-test("a dry run is declared by the PATCH itself, and read once for a group-version", async () => {
+test("dry-run support is read from the PATCH parameters, once per group-version", async () => {
   const patch = (...names: readonly string[]) => ({ patch: { parameters: names.map((name) => ({ name, in: "query" })) } });
   const paths = {
     "/apis/x.dev/v1/namespaces/{namespace}/gadgets/{name}": patch("fieldManager", "dryRun"),

@@ -10,7 +10,7 @@ test.each(pluginPolicies)("kuberc with %s", (_, fields, __, runs) => {
   expect(checkPluginPolicy("/usr/bin/env", { HOME: root, PATH }) === undefined).toBe(runs);
 });
 
-test("another file, none, and a broken one", () => {
+test("KUBERC may name another file, a missing one or a broken one", () => {
   const { root, write } = folderWith({ ".kube/kuberc": kuberc("credentialPluginPolicy: DenyAll") });
   const broken = write("broken", "a: [");
   const program = "/usr/bin/env";

@@ -61,7 +61,7 @@ test.each(proxies)("an %s proxy with user and password", async (_, scheme, start
   expect(wrong).not.toMatch(/secret-word/);
 });
 
-test("the name of the server is looked up by the proxy, and checked in the certificate", async () => {
+test("the server's name is resolved by the proxy, and checked against the certificate", async () => {
   const server = await startServer();
   const to = new URL(server.url).host;
   for (const start of [startHttpProxy, startSocksProxy]) {
@@ -86,7 +86,7 @@ test.each(proxies)("behind an %s proxy a certificate must be for the server's ad
   expect(proxy.tunnels).toEqual(["10.1.2.3:6443", "[fd00::1]:6443", "[fd00::1]:6443"]);
 });
 
-test("a proxy with TLS is trusted by what the server is", async () => {
+test("an HTTPS proxy is verified against the cluster's CA", async () => {
   const server = await startServer();
   const proxy = await kept(startHttpProxy({ tls: true }));
   const unknown = { "proxy-url": `https://${proxy.host}`, "certificate-authority": undefined };
@@ -106,7 +106,7 @@ test("a server without TLS goes through a tunnel too", async () => {
   }
 });
 
-test("a proxy or server that is not there is named", async () => {
+test("the error says whether the proxy or the server refused the connection", async () => {
   const server = await startServer();
   expect(await ask(server, { "proxy-url": "http://127.0.0.1:1" })).toMatch(
     /cannot be reached: the proxy 127\.0\.0\.1:1 refuses connections$/,
@@ -115,7 +115,7 @@ test("a proxy or server that is not there is named", async () => {
   expect(await ask(server, { "proxy-url": `socks5://${socks.host}` })).toMatch(/the proxy .* says that the server refuses connections$/);
 });
 
-test("the environment's proxy is used for servers elsewhere", async () => {
+test("the environment's proxy is used, except for loopback servers", async () => {
   const server = await startServer();
   const proxy = await kept(startHttpProxy({ to: new URL(server.url).host }));
   const away = { server: "https://10.1.2.3:6443", "tls-server-name": "localhost" };
@@ -154,7 +154,7 @@ test.each<[string, object, string | undefined]>([
   expect("value" in found && found.value.proxy?.href).toBe(proxy);
 });
 
-test("a proxy of the cluster wins over every exception; one that is none is a problem without its password", () => {
+test("proxy-url wins over NO_PROXY; an invalid one is reported without its password", () => {
   const withProxy = (url: string): unknown => {
     const fields = { server: "https://localhost", "proxy-url": url };
     return resolveRoute({ cluster: parseClusterEntry("c", new Map(Object.entries(fields)), "/", []), user: undefined }, { NO_PROXY: "*" });

@@ -1,4 +1,4 @@
-/** What a user agrees to by connecting: a digest that changes with everything that is run, read and reached, and with no new sign-in. */
+/** The identity that a user consents to: a digest of every program, file and address used, which a new sign-in does not change. */
 import path from "node:path";
 import { expect, test } from "vitest";
 import { createCluster } from "../../../server/cluster/cluster.ts";
@@ -38,11 +38,7 @@ test.each<[string, object, object, Readonly<Record<string, string>>?, string?]>(
   ["insecure-skip-tls-verify", { server: cluster.server, "insecure-skip-tls-verify": true }, user],
   ["tls-server-name", { ...cluster, "tls-server-name": "other" }, user],
   ["certificate authority", { ...cluster, "certificate-authority-data": "BBBB" }, user],
-  [
-    "what the program is told",
-    { ...cluster, extensions: [{ name: "client.authentication.k8s.io/exec", extension: { audience: "x" } }] },
-    user,
-  ],
+  ["exec plugin config", { ...cluster, extensions: [{ name: "client.authentication.k8s.io/exec", extension: { audience: "x" } }] }, user],
   ["program", cluster, { ...user, exec: { ...exec, command: "./sign-in" } }],
   ["program of that name in PATH", cluster, user, { PATH: path.join(folders.root, "other") }],
   ["arguments", cluster, { ...user, exec: { ...exec, args: ["--account", "two"] } }],
@@ -52,11 +48,11 @@ test.each<[string, object, object, Readonly<Record<string, string>>?, string?]>(
   ["impersonation", cluster, { ...user, as: "admin" }],
   ["auth-provider", cluster, { ...user, "auth-provider": { name: "gcp", config: { "cmd-path": "/tmp/x" } } }],
   ["kubeconfig", cluster, user, {}, "elsewhere/config"],
-])("another %s is another connection", (_, changedCluster, changedUser, env, file) => {
+])("a different %s changes the connection identity", (_, changedCluster, changedUser, env, file) => {
   expect(described(changedCluster, changedUser, env, file).identity).not.toBe(described(cluster, user).identity);
 });
 
-test("a new sign-in is the same connection, and so are other words about it", () => {
+test("new credentials and cluster extensions keep the connection identity", () => {
   const signedIn = (token: string) => ({
     ...user,
     token,
@@ -69,7 +65,7 @@ test("a new sign-in is the same connection, and so are other words about it", ()
   expect(described(started("today"), signedIn("BBBB")).identity).toBe(described(started("before"), signedIn("AAAA")).identity);
 });
 
-test("it is told what is run, read and reached", () => {
+test("the description lists the program, files and proxy used", () => {
   const { root } = folders;
   const proxied = { ...cluster, "proxy-url": "http://name:secret@proxy.example:3128" };
   expect(described(proxied, user).reach).toEqual({
@@ -81,7 +77,7 @@ test("it is told what is run, read and reached", () => {
   });
 });
 
-test("of several kubeconfigs those count that say something of the context", () => {
+test("only kubeconfigs that contribute to the context count", () => {
   const { write } = folderWith();
   const files = [
     ["users", { users: [{ name: "u", user }] }],
@@ -97,7 +93,7 @@ test("of several kubeconfigs those count that say something of the context", () 
   expect(identityWith(...files)).toEqual(identityWith(...files.slice(0, 2)));
 });
 
-test("a kubeconfig that changed between the look and the question is not used", async () => {
+test("a kubeconfig that changed after it was described is not used", async () => {
   const server = await startApiServer();
   const { write } = folderWith();
   const kubeconfig = write("config", JSON.stringify(kubeconfigOf({ server: "http://127.0.0.1:1" }, {})));

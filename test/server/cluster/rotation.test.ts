@@ -42,13 +42,13 @@ async function start(
   return { server, connection, folder, runs };
 }
 
-/** From now on these go by the test's clock, until it ends. */
+/** Fakes these clocks until the test ends. */
 function playClock(...toFake: ("Date" | "performance" | "setTimeout" | "clearTimeout")[]): void {
   vi.useFakeTimers({ toFake });
   toClose.push(() => vi.useRealTimers());
 }
 
-/** A plugin that leaves a mark for each run, then goes on. */
+/** A plugin that records each run, then continues. */
 function counting(script: string): string {
   return `#!/bin/sh\nprintf x >> "$(dirname "$0")/runs"\n${script.replace("#!/bin/sh\n", "")}`;
 }
@@ -68,7 +68,7 @@ test("a token file that is replaced is read again", async () => {
   expect(sentTo(server)).toEqual({ authorization: "Bearer two" });
 });
 
-test("a token that is refused is read again at once, however the file looks", async () => {
+test("a 401 rereads the token file, even if it looks unchanged", async () => {
   const { server, connection, folder } = await start({ tokenFile: "tok" }, { tok: "one" });
   server.answer("/x", signedOut, fine);
   expect(await connection.get("/x", never)).toMatchObject({
@@ -96,7 +96,7 @@ test("a client certificate that is replaced is used for new connections", async 
   expect(server.connections()).toBe(2);
 });
 
-test("a plugin runs once for all who wait, and not again while its token is good", async () => {
+test("a plugin runs once for concurrent requests, and not again while its token is valid", async () => {
   const { server, connection, runs } = await start(exec(), { plugin: counting(plugin({ token: "p" })) });
   await Promise.all(Array.from({ length: 10 }, () => connection.get("/x", never)));
   await connection.get("/x", never);
@@ -104,7 +104,7 @@ test("a plugin runs once for all who wait, and not again while its token is good
   expect(runs()).toBe(1);
 });
 
-test("a plugin runs again when its token ran out", async () => {
+test("a plugin runs again when its token has expired", async () => {
   const until = Date.now() + 3_600_000;
   const script = plugin({ token: "p", expirationTimestamp: new Date(until).toISOString() });
   const { connection, runs } = await start(exec(), { plugin: counting(script) });
@@ -117,7 +117,7 @@ test("a plugin runs again when its token ran out", async () => {
   expect(runs()).toBeGreaterThan(1);
 });
 
-test("after 401 the plugin runs once more, and the request is sent with what it gives", async () => {
+test("a 401 reruns the plugin once, and the request is retried with the new token", async () => {
   const { server, connection, runs } = await start(exec(), { plugin: numbered });
   server.answer("/x", signedOut, fine);
   expect(await connection.get("/x", never)).toMatchObject({ state: "ok" });
@@ -132,7 +132,7 @@ test("a plugin that hangs after a 401 does not hold the request", async () => {
   expect(await connection.get("/x", never)).toMatchObject({ state: "slow" });
 });
 
-test("credentials that are refused again are said to be, without a storm", async () => {
+test("credentials that are rejected again are reported, without a retry storm", async () => {
   const { server, connection, runs } = await start(exec(), { plugin: numbered });
   server.answer("/x", signedOut);
   const answers = await Promise.all(Array.from({ length: 50 }, () => connection.get("/x", never)));
@@ -146,7 +146,7 @@ test("credentials that are refused again are said to be, without a storm", async
   expect(server.requests.length).toBeLessThan(12);
 });
 
-test("a plugin that fails is not run for every object, and is tried again after a rest", async () => {
+test("a failing plugin is not run for every object, and is retried after a backoff", async () => {
   const { server, connection, folder, runs } = await start(exec(), { plugin: counting("exit 1\n") });
   playClock("performance");
   const answers = await Promise.all(Array.from({ length: 50 }, () => connection.get("/x", never)));
@@ -159,7 +159,7 @@ test("a plugin that fails is not run for every object, and is tried again after 
   expect(runs()).toBe(2);
 });
 
-test("the user can have it tried again at once", async () => {
+test("retry() clears the backoff", async () => {
   const { server, connection, folder, runs } = await start(exec(), { plugin: counting("exit 1\n") }, { pluginRestMs: 60_000 });
   await connection.get("/x", never);
   writeFileSync(path.join(folder, "plugin"), counting(plugin({ token: "p" })));
@@ -173,7 +173,7 @@ test("the user can have it tried again at once", async () => {
   expect([server.requests.length, runs()]).toEqual([2, 2]);
 });
 
-test("a plugin that hangs blocks nobody longer than a request may take, and ends with all that it started", async () => {
+test("a hanging plugin blocks no request beyond its timeout, and is killed with its children", async () => {
   const hanging = counting(`sh -c 'echo $$ > "$0"; sleep 60' "$(dirname "$0")/child" &\nsleep 60\n`);
   const { connection, folder, runs } = await start(exec(), { plugin: hanging }, { answerMs: 300 });
   playClock("performance", "setTimeout", "clearTimeout");
@@ -196,17 +196,17 @@ test("a plugin that hangs blocks nobody longer than a request may take, and ends
   await eventually(() => expect(isRunning(child)).toBe(false));
 });
 
-test("a plugin that leaves something behind with its output open is not waited for", async () => {
+test("a plugin's background child that holds stdout open is not waited for", async () => {
   const { connection } = await start(exec(), { plugin: `${plugin({ token: "p" })}sleep 60 &\n` });
   expect(await connection.get("/x", never)).toMatchObject({ state: "ok" });
 });
 
-test("a plugin that prints without end is stopped", async () => {
+test("a plugin with endless output is stopped", async () => {
   const { connection } = await start(exec(), { plugin: "#!/bin/sh\nyes\n" });
   expect(await connection.get("/x", never)).toMatchObject({ message: expect.stringMatching(/printed more than 1 MB$/) });
 });
 
-test("closing ends a plugin that runs", async () => {
+test("close() kills a running plugin", async () => {
   const { connection, folder } = await start(exec(), { plugin: `#!/bin/sh\necho $$ > "$(dirname "$0")/pid"\nsleep 60\n` });
   const asked = connection.get("/x", never);
   const file = path.join(folder, "pid");
@@ -216,7 +216,7 @@ test("closing ends a plugin that runs", async () => {
   await eventually(() => expect(isRunning(Number(readFileSync(file, "utf8")))).toBe(false));
 });
 
-/** A process that ended but was not waited for yet does not run. */
+/** A zombie process does not count as running. */
 function isRunning(pid: number): boolean {
   try {
     return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, "utf8"));

@@ -11,7 +11,7 @@ const named = (name: string) => document(JSON.stringify({ components: { schemas:
 const folder = (): string => path.join(folderWith().root, "deep", "schemas");
 const daysAgo = (days: number): Date => new Date(Date.now() - days * 86_400_000);
 
-test("what is written is read again, by another process too, and readable by its owner only", async () => {
+test("a cached schema is readable by another instance, and has mode 0600", async () => {
   const at = folder();
   await createSchemaFiles({ folder: at }).write("a", named("Gadget"));
   const files = createSchemaFiles({ folder: at });
@@ -21,7 +21,7 @@ test("what is written is read again, by another process too, and readable by its
   if (process.platform !== "win32") expect(statSync(path.join(at, file)).mode & 0o777).toBe(0o600);
 });
 
-test("prose and paths are left out, fields of such names are not", async () => {
+test("descriptions and paths are stripped, but fields with those names are kept", async () => {
   const files = createSchemaFiles({ folder: folder() });
   const properties = { description: { type: "string", description: "prose" }, paths: { type: "object", default: { description: "kept" } } };
   await files.write("a", document(JSON.stringify({ paths: {}, components: { schemas: { A: { description: "prose", properties } } } })));
@@ -39,7 +39,7 @@ test.each<[string, (file: string) => void]>([
   ["cut off", (file) => truncateSync(file, 80)],
   ["changed", (file) => writeFileSync(file, readFileSync(file, "utf8").replace("Gadget", "Widget"))],
   ["no JSON", (file) => writeFileSync(file, "{")],
-])("a file that is %s is as good as none, and is written again", async (_, damage) => {
+])("a file that is %s is a cache miss, and is rewritten", async (_, damage) => {
   const at = folder();
   const files = createSchemaFiles({ folder: at });
   await files.write("a", named("Gadget"));
@@ -49,7 +49,7 @@ test.each<[string, (file: string) => void]>([
   expect(await files.read("a")).toEqual(named("Gadget"));
 });
 
-test("where nothing can be written nothing fails, and the log says so once", async () => {
+test("an unwritable cache is logged once and fails nothing", async () => {
   const at = path.join(folderWith().write("taken", ""), "schemas");
   const logged: string[] = [];
   const files = createSchemaFiles({ folder: at, log: (level, text) => logged.push(`${level} ${text}`) });
@@ -58,7 +58,7 @@ test("where nothing can be written nothing fails, and the log says so once", asy
   expect(await files.read("a")).toBeUndefined();
 });
 
-test("the longest unread of too many goes", async () => {
+test("the least recently read file is evicted over the size limit", async () => {
   const at = folder();
   const all = ["first", "second", "third", "fourth"];
   const bytes = Buffer.byteLength(`${"0".repeat(64)}\n{"components":{"schemas":{"Gadget":{"type":"object"}}}}`);
@@ -73,7 +73,7 @@ test("the longest unread of too many goes", async () => {
   expect(kept.flat()).toEqual(["first", "third", "fourth"]);
 });
 
-test("what nobody read for a month goes, drafts after a day; files of others stay", async () => {
+test("entries expire after a month unread, drafts after a day; unrelated files stay", async () => {
   const at = folder();
   const files = createSchemaFiles({ folder: at });
   await files.write("old", named("Gadget"));
@@ -98,7 +98,7 @@ test("what nobody read for a month goes, drafts after a day; files of others sta
   ).toEqual(["notes.txt", "y.schema1.json.draft"]);
 });
 
-test("the folder is the one of the system for such files", () => {
+test("uses the platform's cache folder", () => {
   const name = path.join("kubernetes-field-ownership", "schemas");
   expect(findSchemaCacheFolder({}, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
   expect(findSchemaCacheFolder({ XDG_CACHE_HOME: "/fast" }, "linux", "/home/me")).toBe(path.join("/fast", name));

@@ -9,7 +9,7 @@ interface Answer {
 
 const never = new AbortController().signal;
 
-/** Flights land when they are told to, and are numbered. */
+/** Numbered loads that complete on demand. */
 function numbered(memory: SingleFlightCache<Answer>): {
   ask(signal?: AbortSignal): Promise<number | undefined>;
   land(): Promise<void>;
@@ -36,7 +36,7 @@ function numbered(memory: SingleFlightCache<Answer>): {
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
-test("one flight for all who ask, remembered for its time", async () => {
+test("concurrent callers share one load, cached until its TTL", async () => {
   const { ask, land } = numbered(createSingleFlightCache<Answer>(() => 1_000, 1));
   const both = Promise.all([ask(), ask()]);
   await land();
@@ -49,7 +49,7 @@ test("one flight for all who ask, remembered for its time", async () => {
   expect(await later).toBe(2);
 });
 
-test("a flight that nobody waits for any more is aborted, and the next one is another", async () => {
+test("a load is aborted when its last caller leaves, and the next call starts a new one", async () => {
   const { ask, land, aborted } = numbered(createSingleFlightCache<Answer>(() => 1_000, 1));
   const leaving = new AbortController();
   const left = ask(leaving.signal);
@@ -61,7 +61,7 @@ test("a flight that nobody waits for any more is aborted, and the next one is an
   expect(await next).toBe(2);
 });
 
-test("after all are forgotten who waits gets the old answer, and who asks then a new one that is remembered", async () => {
+test("after forgetAll(), waiting callers get the old result and new callers a new, cached one", async () => {
   const memory = createSingleFlightCache<Answer>(() => 1_000, 1);
   const { ask, land, aborted } = numbered(memory);
   const leaving = new AbortController();
@@ -74,7 +74,7 @@ test("after all are forgotten who waits gets the old answer, and who asks then a
   expect(aborted).toEqual([]);
 });
 
-test("an outdated answer is forgotten once, however many found it so", async () => {
+test("an outdated result is invalidated once, however many callers report it", async () => {
   const memory = createSingleFlightCache<Answer>(() => 1_000, 1);
   const fly = vi.fn(async () => ({ number: fly.mock.calls.length }));
   const outdated = await memory.get("key", never, fly);
@@ -92,7 +92,7 @@ test("an outdated answer is forgotten once, however many found it so", async () 
 test.each<[string, (memory: SingleFlightCache<Answer>) => void]>([
   ["forgotten", (memory) => memory.forgetAll()],
   ["out of date", () => vi.advanceTimersByTime(1_000)],
-])("what is %s leaves the memory with the next answer", async (_, end) => {
+])("entries that are %s are freed by the next load", async (_, end) => {
   const memory = createSingleFlightCache<Answer>(() => 1_000, 100);
   const kept: WeakRef<Answer>[] = [];
   for (let number = 0; number < 20; number++) {

@@ -1,4 +1,4 @@
-/** What watches tell, and what they cost; the clock is the test's. */
+/** Watch events and the requests they cost, on a fake clock. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createLiveObjects } from "../../../server/cluster/liveObjects.ts";
 import { createWatching } from "../../../server/cluster/watching.ts";
@@ -13,7 +13,7 @@ const nth = (index: number): string => `cm-${String(index).padStart(4, "0")}`;
 const first = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => nth(index));
 const soon = (ms = 1): Promise<unknown> => vi.advanceTimersByTimeAsync(ms);
 
-/** Reads and watches these objects; `told` is what was heard of each, in short. */
+/** Reads and watches these objects; `told` summarises the events of each. */
 async function start(
   collection: Collection,
   names: readonly string[],
@@ -48,7 +48,7 @@ async function start(
 
 const watches = ({ requests }: Collection): readonly string[] => requests.filter((request) => request.includes("watch=true"));
 
-test("one object: told as it is, then each change, that it went and that it came back", async () => {
+test("one object: reports its state, then each change, deletion and recreation", async () => {
   const collection = startCollection(3);
   const { news } = await start(collection, [nth(0)]);
   expect(watches(collection)).toEqual([`?fieldSelector=metadata.name%3D${nth(0)}&watch=true&allowWatchBookmarks=true`]);
@@ -61,7 +61,7 @@ test("one object: told as it is, then each change, that it went and that it came
   expect(news().filter((line) => !line.endsWith("fresh"))).toEqual([`${nth(0)} two`, `${nth(0)} absent`, `${nth(0)} three`]);
 });
 
-test("an object that went between its read and its watch is read again; one that is silent because it never was there is only that", async () => {
+test("an object deleted between its read and its watch is read again and reported absent", async () => {
   const collection = startCollection(1);
   const { news } = await start(collection, [nth(0)], { meanwhile: () => collection.remove(nth(0)) });
   expect(news()).toEqual([]);
@@ -69,7 +69,7 @@ test("an object that went between its read and its watch is read again; one that
   expect(news()).toEqual([`${nth(0)} absent`]);
 });
 
-test("many that were listed share one watch, from where the list was; the others of the namespace are left out", async () => {
+test("listed objects share one watch from the list's resourceVersion, which ignores other objects", async () => {
   const collection = startCollection(100);
   const { news } = await start(collection, first(90));
   expect(watches(collection)).toEqual(["?watch=true&allowWatchBookmarks=true&resourceVersion=1100"]);
@@ -80,7 +80,7 @@ test("many that were listed share one watch, from where the list was; the others
   expect(news().filter((line) => !line.endsWith("fresh"))).toEqual([`${nth(5)} new`]);
 });
 
-test("a watch that the server closes goes on where it was, without a gap", async () => {
+test("a watch closed by the server resumes without missing events", async () => {
   const collection = startCollection(1);
   const { news } = await start(collection, [nth(0)]);
   collection.bookmark();
@@ -94,7 +94,7 @@ test("a watch that the server closes goes on where it was, without a gap", async
 });
 
 test.each([{ names: first(1) }, { names: first(20) }])(
-  "a place in history that the server forgot: $names.length begin again",
+  "an expired resourceVersion restarts the watch of $names.length objects",
   async ({ names }) => {
     const collection = startCollection(20);
     const { news } = await start(collection, names);
@@ -111,7 +111,7 @@ test.each([{ names: first(1) }, { names: first(20) }])(
   },
 );
 
-test("a server that cannot be reached is tried again ever more seldom, and what was told is not fresh", async () => {
+test("an unreachable server is retried with backoff, and its objects are not fresh meanwhile", async () => {
   const collection = startCollection(1);
   const { news } = await start(collection, [nth(0)]);
   news();
@@ -130,9 +130,9 @@ test("a server that cannot be reached is tried again ever more seldom, and what 
   expect(news()).toContain(`${nth(0)} again`);
 });
 
-test("who leaves while the first of them finds out whether one may is not watched", async () => {
+test("objects unsubscribed during the permission probe are not watched", async () => {
   const collection = startCollection(3);
-  // Of an object that is not there nothing is told.
+  // An absent object gets no event.
   const { stop } = await start(collection, first(3), { meanwhile: () => collection.remove(nth(0)) });
   expect(watches(collection)).toHaveLength(1);
   for (const name of first(3)) stop(name);
@@ -141,7 +141,7 @@ test("who leaves while the first of them finds out whether one may is not watche
   expect(watches(collection)).toHaveLength(1);
 });
 
-test("a server that starts up and refuses for a moment what it let us do before is tried again", async () => {
+test("a brief 403 on a previously allowed watch is retried", async () => {
   const collection = startCollection(1);
   const { news } = await start(collection, [nth(0)]);
   collection.bookmark();
@@ -163,7 +163,7 @@ test("a server that starts up and refuses for a moment what it let us do before 
 test.each([
   { refusal: { state: "denied", status: 403, message: "cannot watch" } as const },
   { refusal: { state: "unreachable", status: 405, message: "method not allowed" } as const },
-])("who may not watch ($refusal.status) is told so, and the server is not asked again for five minutes", async ({ refusal }) => {
+])("a refused watch ($refusal.status) ends, and is not retried for five minutes", async ({ refusal }) => {
   const collection = startCollection(3);
   collection.fail({ watch: refusal });
   const { news, watch } = await start(collection, [nth(0)]);
@@ -178,7 +178,7 @@ test.each([
   expect(watches(collection)).toHaveLength(2);
 });
 
-test("the first of several finds out for all whether one may watch", async () => {
+test("the first watch probes the permission for all", async () => {
   const collection = startCollection(5);
   collection.fail({ watch: { state: "denied", status: 403, message: "cannot watch" } });
   const { news } = await start(collection, first(5));
@@ -186,7 +186,7 @@ test("the first of several finds out for all whether one may watch", async () =>
   expect(news().filter((line) => line.endsWith("ended"))).toHaveLength(5);
 });
 
-test("there are as many watches as may be; when one stops the next begins", async () => {
+test("watches are capped, and a queued one starts when another stops", async () => {
   const collection = startCollection(7);
   const { stop } = await start(collection, first(7), { slots: 3 });
   expect(collection.watches()).toBe(3);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createSemaphore } from "../../../server/common/semaphore.ts";
 
-test("so many at a time, in their order; who gives up or fails keeps nobody waiting", async () => {
+test("runs waiters in order, and an aborted or failed one blocks no other", async () => {
   const semaphore = createSemaphore(1);
   const done: string[] = [];
   const impatient = new AbortController();

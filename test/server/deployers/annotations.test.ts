@@ -35,29 +35,35 @@ const alone = (evidence: string): Applier => ({ decided: false, ask: false, cand
 
 describe("how an object is applied", () => {
   test.each<[string, Applier, string, string | undefined, Partial<Applier>]>([
-    ["Flux leaves it alone", flux, `${reconcile}: disabled`, "", alone("Flux ignores it (reconcile: disabled)")],
+    ["Flux ignores it", flux, `${reconcile}: disabled`, "", alone("Flux ignores it (reconcile: disabled)")],
     ["in any letter case", flux, `${reconcile}: Disabled`, "", alone("Flux ignores it (reconcile: disabled)")],
     ["in the live object", flux, "", `${reconcile}: disabled`, alone("Flux ignores it (reconcile: disabled)")],
-    ["before there is one", flux, `${ssa}: Ignore`, undefined, alone("Flux ignores it (ssa: Ignore)")],
+    ["without a live object", flux, `${ssa}: Ignore`, undefined, alone("Flux ignores it (ssa: Ignore)")],
     ["switched on again in the manifest only", flux, `${reconcile}: enabled`, `${reconcile}: disabled`, { decided: false }],
     ["Flux only creates it", flux, `${ssa}: IfNotPresent`, "", alone("Flux only creates it (ssa: IfNotPresent)")],
-    ["as the manifest says, not the live object", flux, "", `${ssa}: IfNotPresent`, flux],
+    ["IfNotPresent is read from the manifest, not the live object", flux, "", `${ssa}: IfNotPresent`, flux],
     ["Flux creates it", flux, `${ssa}: IfNotPresent`, undefined, flux],
     ["Flux merges", flux, `${ssa}: Merge`, "", flux],
-    ["another applier does not mind", kubectl, `${reconcile}: disabled`, "", kubectl],
+    ["another applier ignores Flux's annotation", kubectl, `${reconcile}: disabled`, "", kubectl],
     ["Argo CD server-side", argoOld, `${options}: Prune=false, ServerSideApply=true`, "", { with: "server-side", force: true }],
     ["Argo CD not server-side", argo, `${options}: ServerSideApply=false`, "", { with: "client-side", force: null }],
-    ["Argo CD replaces, whatever else", argo, `${options}: ServerSideApply=true,Replace=true`, "", { with: "replace", force: null }],
+    [
+      "Argo CD's Replace wins over ServerSideApply",
+      argo,
+      `${options}: ServerSideApply=true,Replace=true`,
+      "",
+      { with: "replace", force: null },
+    ],
     ["options for the application", argo, `${options}: Prune=false`, "", argo],
-    ["kubectl does not mind", kubectl, `${options}: Replace=true`, "", kubectl],
+    ["kubectl ignores Argo CD's options", kubectl, `${options}: Replace=true`, "", kubectl],
     ["Argo CD reads Replace from the live object too", argo, "", `${options}: Replace=true`, { with: "replace" }],
   ])("%s", (_, as, manifest, live, expected) => {
     expect(asAnnotated(as, object(manifest), live === undefined ? undefined : object(live))).toMatchObject(expected);
   });
 
-  test("by labels too, for Flux", () =>
+  test("Flux reads labels too", () =>
     expect(asAnnotated(flux, object(`${reconcile}: disabled`, "labels"), undefined)).toMatchObject({ decided: false }));
-  test("by its Application, unless the object says otherwise", () => {
+  test("follows the Application, unless the object overrides it", () => {
     const application = configOf(
       "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec: {syncPolicy: {syncOptions: [ServerSideApply=true]}}",
     );
@@ -67,19 +73,19 @@ describe("how an object is applied", () => {
     });
     expect(asAnnotated(kubectl, object(""), undefined, "inferred", application)).toBe(kubectl);
   });
-  test("as somebody said, which counts more", () =>
+  test("a configured apply method wins over annotations", () =>
     expect(asAnnotated(argo, object(`${options}: Replace=true`), undefined, "configured")).toEqual(argo));
-  test("unless nobody knows by whom", () => {
+  test("an undecided applier stays undecided", () => {
     const unknown: Applier = { decided: false, ask: true, candidates: [], evidence: "" };
     expect(asAnnotated(unknown, object(`${reconcile}: disabled`), undefined)).toBe(unknown);
   });
 });
 
 test.each<[string, Decided, string, string, string | undefined]>([
-  ["Flux, told by the manifest", flux, `${force}: Enabled`, "", `${force}: enabled tells Flux to do so`],
-  ["Flux, told by the live object", flux, "", `${force}: enabled`, `${force}: enabled tells Flux to do so`],
-  ["not by true", flux, `${force}: "true"`.replaceAll('"', ""), "", undefined],
-  ["Flux, not told", flux, "", "", undefined],
+  ["Flux, annotated in the manifest", flux, `${force}: Enabled`, "", `${force}: enabled tells Flux to do so`],
+  ["Flux, annotated in the live object", flux, "", `${force}: enabled`, `${force}: enabled tells Flux to do so`],
+  ["not with the value true", flux, `${force}: "true"`.replaceAll('"', ""), "", undefined],
+  ["Flux without the annotation", flux, "", "", undefined],
   [
     "Argo CD, forced replace",
     argoOld,
@@ -90,13 +96,13 @@ test.each<[string, Decided, string, string, string | undefined]>([
   ["Argo CD, replace alone", argoOld, `${options}: Replace=true`, "", undefined],
   ["Argo CD, forced apply", argoOld, `${options}: Force=true`, "", `${options}: Force=true tells Argo CD to do so`],
   ["Argo CD, forced server-side apply", argo, `${options}: Force=true`, "", undefined],
-  ["kubectl, which minds neither", kubectl, `${force}: enabled`, "", undefined],
-])("made again: %s", (_, as, manifest, live, expected) => {
+  ["kubectl ignores both annotations", kubectl, `${force}: enabled`, "", undefined],
+])("recreation: %s", (_, as, manifest, live, expected) => {
   const found = recreation(as, object(manifest), object(live));
   expect(found?.because).toBe(expected);
 });
 
-test("made again, as the Kustomization has it for all", () => {
+test("recreation: force on the Kustomization applies to all its objects", () => {
   const forced = configOf("apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\nspec: {force: true}");
   expect(recreation(flux, object(""), object(""), forced)?.because).toBe("force: true in Kustomization apps tells Flux to do so");
   expect(recreation(argo, object(""), object(""), forced)).toBeUndefined();
@@ -108,7 +114,7 @@ test.each<[string, string, string | undefined]>([
   ["none", "helm.sh/hook-weight: 1", undefined],
 ])("hooks: %s", (_, manifest, expected) => expect(describeHook(object(manifest))).toBe(expected));
 
-test("Flux takes over what kubectl set, unless it is told to merge", () => {
+test("Flux takes over kubectl's fields, except with ssa: Merge", () => {
   expect(takesOverKubectl(flux, object(""), object(""))).toBe(true);
   expect(takesOverKubectl(flux, object(`${ssa}: Override`), object(""))).toBe(true);
   expect(takesOverKubectl(flux, object(`${ssa}: merge`), object(""))).toBe(false);

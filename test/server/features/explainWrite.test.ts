@@ -55,7 +55,7 @@ function explained(
   return { snapshot, explanation: explainWrite(snapshot, request) };
 }
 
-/** All that is said, one line each. */
+/** All output, one line each. */
 function said(source: string, write: string, body: string): readonly string[] {
   const { snapshot, explanation } = explained(source, write, body);
   const { summary, refusal, fields, next } = explanation;
@@ -75,7 +75,7 @@ test.each<[string, string, string, readonly string[]]>([
   ],
   ["the same value", "merge", "spec: {replicas: 5}", ["Patch will change nothing in Deployment shop/web"]],
   [
-    "what two apply",
+    "a field that two managers apply",
     "strategic",
     "spec: {template: {spec: {containers: [{name: web, image: a:2}]}}}",
     [
@@ -86,7 +86,7 @@ test.each<[string, string, string, readonly string[]]>([
     ],
   ],
   [
-    "what Flux applies, which forces",
+    "a field that Flux applies with force",
     "merge",
     "metadata: {labels: {team: b, tier: x}}",
     [
@@ -117,7 +117,7 @@ test.each<[string, string, string, readonly string[]]>([
     ],
   ],
   [
-    "values that others apply, applied too",
+    "applying values that other managers apply",
     "apply",
     "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {minReadySeconds: 3}}",
     [
@@ -132,7 +132,7 @@ test.each<[string, string, string, readonly string[]]>([
     ["Apply will fail for Deployment shop/web", 'Apply failed with 1 conflict: conflict with "ci": .spec.minReadySeconds'],
   ],
   [
-    "the records of who set what",
+    "a patch of managedFields",
     "merge",
     "metadata: {managedFields: [{}]}",
     [
@@ -145,7 +145,7 @@ test.each<[string, string, string, readonly string[]]>([
     ],
   ],
   [
-    "what never changes",
+    "an immutable field",
     "merge",
     "spec: {selector: {matchLabels: {app: other}}}",
     ["Patch will fail for Deployment shop/web", 'Deployment.apps "web" is invalid: spec.selector: field is immutable'],
@@ -169,7 +169,7 @@ data:
 
 test.each<[string, string, readonly string[]]>([
   [
-    "what kubectl apply sends each time",
+    "a field that kubectl apply sends each time",
     "data: {level: debug}",
     [
       "Patch will change 1 field in ConfigMap shop/web",
@@ -188,7 +188,7 @@ test.each<[string, string, readonly string[]]>([
   ],
 ])("%s", (_, body, lines) => expect(said(configMap, "merge", body)).toEqual(lines));
 
-test("two that are called alike", () => {
+test("managers with the same display name are shown by their real names", () => {
   const hpa = deployment.replace("kube-controller-manager", "my-autoscaler");
   const { snapshot, explanation } = explained(hpa, "merge scale", "spec: {replicas: 2}", "kube-controller-manager");
   expect(describeChangedFields(snapshot, explanation.fields)).toEqual([
@@ -196,13 +196,13 @@ test("two that are called alike", () => {
   ]);
 });
 
-test("a saved object that lacks its version", () => {
+test("a saved object without a resourceVersion can be patched but not replaced", () => {
   const widget = "\n//- manifest\nkind: Widget\n//- live\nspec: {size: 1}  # @ci\n";
   expect(said(widget, "merge", "spec: {size: 2}")[0]).toBe("Patch will change 1 field in Widget shop/web");
   expect(said(widget, "replace", "{metadata: {name: web}, spec: {size: 2}}")[1]).toMatch(/ must be specified for an update$/);
 });
 
-test("as documents to compare", () => {
+test("prints before and after documents", () => {
   const { snapshot, explanation } = explained(configMap, "merge", "data: {level: debug}");
   const documents = writeDocuments(snapshot, explanation);
   const dataOf = (text = ""): string => text.slice(text.indexOf("\ndata:"));

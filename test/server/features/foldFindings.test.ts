@@ -16,12 +16,12 @@ test.each([
     shows: ["a:error", "b:error", "c:warning", "d:error", "e:error", "f:warning"],
   },
   {
-    name: "of four that are only worth knowing the third says so",
+    name: "the third of four information findings mentions the rest",
     given: ["a:information", "b:information", "c:error", "d:information", "e:information"],
     shows: ["a:information", "b:information", "c:error", "d (and 1 more in this object):information"],
   },
   {
-    name: "hints take no place",
+    name: "hints do not count towards the limit",
     given: ["a:hint", "b:information", "c:hint", "d:information", "e:information"],
     shows: ["a:hint", "b:information", "c:hint", "d:information", "e:information"],
   },

@@ -1,6 +1,6 @@
 /**
- * Whole hovers stand in test/data/hovers.txt, each below its fixture, and below the messages that the editor prints above it (`> …`);
- * `vitest run test/server/features/hover -u` writes them as they are now.
+ * test/data/hovers.txt holds whole hovers, each below its fixture and the diagnostics that the editor prints above it (`> …`);
+ * `vitest run test/server/features/hover -u` updates them.
  */
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -25,7 +25,7 @@ function messagesAbove(source: string): readonly string[] {
   return findings.filter(({ range }) => range.start <= cursor && cursor <= range.end).map(({ message }) => `> ${message}`);
 }
 
-test("each hover is what its page says", async () => {
+test("hovers match hovers.txt", async () => {
   const page = path.resolve(import.meta.dirname, "../../data/hovers.txt");
   const answered = readFileSync(page, "utf8")
     .split(/^(?==== )/m)
@@ -41,13 +41,13 @@ test.each([
   ["workspace", false],
   ["server", false],
   ["bundled", false],
-] as const)("where the schema is %s, it is said where the object is named that its lists are not checked: %s", (schemaSource, isSaid) => {
+] as const)("with a %s schema, the object's hover says that lists are not checked: %s", (schemaSource, isSaid) => {
   const source = "//- manifest\napiVersion: example.dev/v1\nkind: Wid$0get\nspec: {size: 1}\n//- live\nspec: {size: 1}\n";
   const lines = linesOf(source, (given) => ({ ...given, kind: { ...given.kind, schemaSource } }));
   expect(lines.some((line) => line.includes("no schema"))).toBe(isSaid);
 });
 
-test("what the cluster says is text, never Markdown", () => {
+test("text from the cluster is escaped, never rendered as Markdown", () => {
   const markdown = linesOf(`
 //- manifest
 kind: ConfigMap
@@ -61,7 +61,7 @@ data:
   expect(markdown).toContain("\\[click\\]\\(http:&#47;&#47;evil.test\\) \\<img src=x\\>");
 });
 
-test("never more than three lines, whoever else set the field", () => {
+test("stays at three lines with many owners", () => {
   const owners = Array.from({ length: 20 }, (_, i) => `@m${i}=Update`).join(" ");
   const lines = linesOf(`
 //- manifest
@@ -77,7 +77,7 @@ data:
   expect(lines[2]).toMatch(/"m1".* 17 more/);
 });
 
-test("on the value, where the editor prints no message, the hover does", () => {
+test("the hover on a value repeats the diagnostic shown on its key", () => {
   const conflict = (cursor: string): readonly string[] =>
     linesOf(`//- manifest\nkind: Deployment\nspec:\n  ${cursor}\n//- live\nspec:\n  replicas: 5   # @hpa=Update/scale\n`);
   expect(conflict("repl$0icas: 3").join()).not.toContain("Apply will fail");
@@ -104,13 +104,13 @@ data:
 const scaled = (owners: string, options = ""): string =>
   `//- manifest ${options}\nkind: Deployment\nspec:\n  $0replicas: 3\n//- live age=3h\nspec:\n  replicas: 5   # ${owners}\n`;
 
-test.each(["with=client-side", "manager=auto"])("%s: nothing is said of what becomes of it without this file", (options) => {
+test.each(["with=client-side", "manager=auto"])("%s: no advice about removing the field", (options) => {
   const without = /Remove/;
   expect(linesOf(scaled("@x=Update")).join()).toMatch(without);
   expect(linesOf(scaled("@x=Update", options)).join()).not.toMatch(without);
 });
 
-test("of several who set a field, the one who wrote last comes first", () => {
+test("the owner that wrote last comes first", () => {
   const lines = linesOf(scaled("@ops=Update @kubectl-edit=Update"), (given) => {
     if (given.live.state !== "live") throw new Error("no live object");
     const managedFields = given.live.live.managedFields.map((entry) =>
@@ -122,7 +122,7 @@ test("of several who set a field, the one who wrote last comes first", () => {
   expect(lines).toContain('Also set by "ops"');
 });
 
-test("an alias in the user's words, escaped", () =>
+test("a configured manager alias is shown, escaped", () =>
   expect(
     linesOf("//- manifest\nkind: ConfigMap\ndata:\n  $0a: x\n//- live\ndata:\n  a: x   # @node-fetch=Update\n", (given) => ({
       ...given,

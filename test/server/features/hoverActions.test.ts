@@ -36,7 +36,7 @@ test.each<[string, LiveAnswer, readonly HoverAction[], readonly HoverAction[]]>(
   expect(selectHoverActions({ ...base, live }, "field")).toEqual(field);
 });
 
-test("nothing is to be verified where nobody knows who applies, nor of a client-side apply, nor of a text that is filled in later", () => {
+test("no verify action for an unknown applier, a client-side apply or a manifest with placeholders", () => {
   const undecided = { decided: false, ask: true, candidates: [], evidence: "" } as const;
   expect(selectHoverActions({ ...base, applier: undecided }, "object")).toEqual(["allFields", "refresh"]);
   expect(selectHoverActions({ ...base, applier: applier("ci", { with: "client-side", force: null }) }, "object")).toEqual([

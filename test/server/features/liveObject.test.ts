@@ -1,4 +1,4 @@
-/** The notes of a live object's document, read as people read them, beside the owners that the core knows. */
+/** Compares the owner notes in a live object's document, read as a user would, with the owners that the core computes. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -35,7 +35,7 @@ function documentOf(object: ManifestObject, asked: FieldPath = []) {
   return { live, ...shown };
 }
 
-/** What is behind the line, or behind the nearest line above that it is indented below. */
+/** The note on the line, or on its nearest enclosing line. */
 function noteOn(lines: readonly string[], line: number): string {
   let indent = Number.POSITIVE_INFINITY;
   for (let at = line; at >= 0; at--) {
@@ -54,7 +54,7 @@ function leavesOf(value: Value, type: SchemaType | undefined, at: FieldPath): Fi
   return parts.length === 0 ? [at] : parts.flatMap((part) => leavesOf(part.value, part.type, [...at, part.element]));
 }
 
-/** Undefined: nobody. */
+/** Undefined: no owner. */
 function ownersOf(live: LiveObject, at: FieldPath, { kind }: ManifestObject, type: SchemaType): string | undefined {
   const [first, ...rest] = at;
   const asData =
@@ -65,7 +65,7 @@ function ownersOf(live: LiveObject, at: FieldPath, { kind }: ManifestObject, typ
   return owners.length === 0 ? undefined : formatList([...new Set(owners.map(({ entry }) => nameManager(entry, names)))], owners.length);
 }
 
-test("behind each value stands who owns it, whoever that is", () => {
+test("each value is annotated with its owners", () => {
   let compared = 0;
   for (const { file, object } of saved) {
     const { live, text } = documentOf(object);
@@ -85,7 +85,7 @@ test("behind each value stands who owns it, whoever that is", () => {
   expect(compared).toBeGreaterThan(2_000);
 });
 
-test("all of the object is there but the records of owners", () => {
+test("the whole object is shown, except managedFields", () => {
   for (const { file, object } of saved.filter((one) => one.object.kind !== "Secret")) {
     const [shown] = documentsOf(documentOf(object).text).flatMap(({ objects }) => objects);
     const metadata = new Map(object.value instanceof Map ? (object.value.get("metadata") as Map<string, Value>) : []);
@@ -95,7 +95,7 @@ test("all of the object is there but the records of owners", () => {
   }
 });
 
-test("the field that was asked for is found, and the status is folded", () => {
+test("the requested field is located, and status is folded", () => {
   const text = readFileSync(path.resolve(import.meta.dirname, "../../../examples/live/deployment.yaml"), "utf8");
   const [object] = documentsOf(text).flatMap(({ objects }) => objects);
   const shown = documentOf(object as ManifestObject, fieldPath("spec", "replicas"));
@@ -104,7 +104,7 @@ test("the field that was asked for is found, and the status is folded", () => {
   expect(shown.folded.map((line) => lines[line]?.replace(/ .*/, ""))).toEqual(["status:"]);
 });
 
-test("what would take too long to look through is not shown", () => {
+test("a huge object is not shown", () => {
   const data = new Map(Array.from({ length: 200_000 }, (_, index) => [`key${index}`, "value"]));
   const object = new Map<string, Value>([
     ["apiVersion", "v1"],

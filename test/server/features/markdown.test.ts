@@ -24,7 +24,7 @@ test.each([
   ["a\n# b", "a \\# b"],
   ["ops@example.com", "ops&#64;example.com"],
   ["\u2066a\u2069\u200bb", "\ufffda\ufffd\ufffdb"],
-])("%j as words", (text, markdown) => expect(escapeMarkdown(text)).toBe(markdown));
+])("%j as escaped text", (text, markdown) => expect(escapeMarkdown(text)).toBe(markdown));
 
 /** Pieces that mean something to Markdown, between ordinary ones; in any order. */
 const pieces = ["`", "``", "```", "[", "](command:evil)", "![x](http://e.test)", "<a href='command:evil'>", "<", ">", "\\", "\n", "\n\n"];
@@ -59,7 +59,7 @@ function active(markdown: string): string[] {
   return found;
 }
 
-test("whatever others wrote, the only links are ours", () => {
+test("untrusted text never produces a link", () => {
   const link = "[Refresh](command:fieldOwnership.refresh)";
   fc.assert(
     fc.property(fc.array(hostile, { minLength: 2, maxLength: 5 }), (texts) => {

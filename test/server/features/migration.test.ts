@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { buildMigrationDocuments } from "../../../server/features/migration.ts";
 import { readFixture } from "../../support/fixture.ts";
 
-/** Lines of both documents: those of one alone with a sign. */
+/** A line diff of both documents, with + and - prefixes. */
 function diffOf(source: string): string {
   const [snapshot] = readFixture(source).snapshots;
   const documents = snapshot && buildMigrationDocuments(snapshot);
@@ -18,7 +18,7 @@ data: {a: "2"}
 //- live context=prod
 `;
 
-test("the object before and after, with what the move does in front", () => {
+test("shows the object before and after, headed by the migration's effects", () => {
   const set = "# @kubectl-client-side-apply=Update";
   expect(
     diffOf(`${manifest}metadata:
@@ -44,6 +44,6 @@ data:
  `);
 });
 
-test("of what was not applied client-side there is nothing to show", () => {
+test("an object not applied client-side has no diff", () => {
   expect(diffOf(`${manifest}data:\n  a: "1" # @ci\n`)).toBe("nothing to migrate, it was not applied client-side");
 });

@@ -14,7 +14,7 @@ function print(kind: string, before: object | undefined, after: object | undefin
   return printed;
 }
 
-test("key order and the server's bookkeeping make no difference", () => {
+test("key order and server-managed metadata are ignored", () => {
   const annotations = { "kubectl.kubernetes.io/last-applied-configuration": "{}" };
   const metadata = { uid: "u", resourceVersion: "1", generation: 2, managedFields: [], annotations, name: "a" };
   const { before, after } = print(

@@ -15,7 +15,7 @@ async function listReleases(entries: string, file: string): Promise<readonly str
   });
 }
 
-describe("files from when a chart had one release keep their meaning", () => {
+describe("single-release project configs keep their meaning", () => {
   test.each([
     ["- {path: charts/shop/**, release: shop, values: envs/prod.yaml, namespace: a}", "shop a charts/shop envs/prod.yaml"],
     ["- {path: /charts/shop/, release: shop, values: [a.yaml, b.yaml]}", "shop - charts/shop a.yaml b.yaml"],

@@ -7,7 +7,7 @@ import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
 import { folderWith } from "../../support/folder.ts";
 
-/** A definition of one kind whose `spec.tags` is of a list type, at v1 and, without schema, v1beta1. */
+/** A CRD whose `spec.tags` has this list type, at v1 and, without a schema, v1beta1. */
 const definition = (kind: string, listType: string, scope = "Namespaced"): string => `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -46,7 +46,7 @@ async function searched(tree: Readonly<Record<string, string>>) {
   return { root, write, kinds, listType };
 }
 
-test("a definition gives scope, resource, subresources and the schema of each version", async () => {
+test("a CRD gives scope, resource, subresources and the schema of each version", async () => {
   const { kinds, listType } = await searched({ "config/crd/gadgets.yaml": definition("Gadget", "set", "Cluster") });
   expect(await kinds.find("shop.example.org/v1", "Gadget")).toMatchObject({
     namespaced: false,
@@ -59,7 +59,7 @@ test("a definition gives scope, resource, subresources and the schema of each ve
   expect(await kinds.find("other.example.org/v1", "Gadget")).toBeUndefined();
 });
 
-test("definitions are found in files of several documents, Lists, JSON and beside broken and templated documents", async () => {
+test("CRDs are found in multi-document files, Lists, JSON and next to broken or templated documents", async () => {
   const list = `apiVersion: v1\nkind: List\nitems:\n  - ${definition("Listed", "set").trimEnd().replaceAll("\n", "\n    ")}\n`;
   const json = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: { name: "js" } };
   const spec = { group: "shop.example.org", scope: "Namespaced", names: { plural: "js", kind: "Json" }, versions: [{ name: "v1" }] };
@@ -82,12 +82,12 @@ test("definitions are found in files of several documents, Lists, JSON and besid
   expect(await Promise.all(["Broken", "Templated", "Old", "Foreign"].map(listType))).toEqual([undefined, undefined, undefined, undefined]);
 });
 
-test("of two definitions of a kind the first by path counts", async () => {
+test("of two CRDs for a kind, the first by path wins", async () => {
   const { listType } = await searched({ "b/crd.yaml": definition("Gadget", "atomic"), "a/crd.yaml": definition("Gadget", "set") });
   expect(await listType("Gadget")).toBe("associative");
 });
 
-describe("of several definitions of a kind", () => {
+describe("several CRDs for one kind", () => {
   const withField = (name: string): string =>
     definition("Gadget", "set").replace("tags:", `${name}: {type: string}\n                tags:`);
   const fields = async (tree: Readonly<Record<string, string>>): Promise<readonly string[]> => {
@@ -98,18 +98,18 @@ describe("of several definitions of a kind", () => {
     return has("whatever") ? ["any"] : ["old", "size", "colour"].filter(has);
   };
 
-  test("the fields of all count", async () => {
+  test("their fields are merged", async () => {
     expect(await fields({ "bundle/v1.yaml": withField("old"), "config/crd.yaml": withField("size") })).toEqual(["old", "size"]);
   });
 
-  test.each(["cmd/testdata", "examples", "test/e2e"])("those of %s where there is no other, and then they refuse none", async (folder) => {
+  test.each(["cmd/testdata", "examples", "test/e2e"])("those in %s are only a fallback, and reject no field", async (folder) => {
     const stub = { [`${folder}/crd.yaml`]: withField("old") };
     expect(await fields({ ...stub, "z/crd.yaml": withField("colour") })).toEqual(["colour"]);
     expect(await fields(stub)).toEqual(["any"]);
   });
 });
 
-test("added, changed and removed definitions are noticed, and nothing else is", async () => {
+test("only added, changed and removed CRDs count as a change", async () => {
   const { root, write, kinds, listType } = await searched({ "web.yaml": "kind: Deployment\n" });
   expect(await listType("Gadget")).toBeUndefined();
   write("web.yaml", "kind: Deployment # changed\n");
@@ -129,13 +129,13 @@ test("added, changed and removed definitions are noticed, and nothing else is", 
   expect(await listType("Gadget")).toBeUndefined();
 });
 
-test("a file that goes away after it was searched has no definition", async () => {
+test("a file deleted after indexing gives no CRD", async () => {
   const { root, kinds } = await searched({ "crd.yaml": definition("Gadget", "set") });
   rmSync(path.join(root, "crd.yaml"));
   expect(await kinds.find("shop.example.org/v1", "Gadget")).toBeUndefined();
 });
 
-test("of files that are said to have changed only those are looked into; the first by path still counts", async () => {
+test("only files reported as changed are reread, and the first by path still wins", async () => {
   const { root, write, kinds, listType } = await searched({ "b.yaml": definition("Gadget", "set") });
   const changed = [write("a.yaml", definition("Gadget", "atomic")), write("node_modules/x/c.yaml", definition("Widget", "set"))];
   const unsaid = write("d.yaml", definition("Unsaid", "set"));
@@ -148,12 +148,12 @@ test("of files that are said to have changed only those are looked into; the fir
   expect(await kinds.refresh([root], undefined, [])).toBe(false);
 });
 
-test("a file of more than 8 MiB is passed over", async () => {
+test("a file over 8 MiB is skipped", async () => {
   const { listType } = await searched({ "huge.yaml": `${definition("Gadget", "set")}# ${"x".repeat(8 * 1024 * 1024)}\n` });
   expect(await listType("Gadget")).toBeUndefined();
 });
 
-test("where the kinds are given nothing is looked for", async () => {
+test("explicit CRDs disable the workspace search", async () => {
   const { root } = folderWith({ "crd.yaml": definition("Gadget", "atomic") });
   const found = async (more: Partial<FilesOptions>): Promise<string | undefined> => {
     const files = createFiles({ roots: [root], liveGlobs: [], ...more });
@@ -166,7 +166,7 @@ test("where the kinds are given nothing is looked for", async () => {
   expect(await found({ definitions: parseCrds(definition("Gadget", "set"), undefined).definitions })).toBe("associative");
 });
 
-test("Namespaces are found wherever definitions are, and noticed when they come and go", async () => {
+test("Namespaces are indexed like CRDs, and additions and removals are noticed", async () => {
   const space = (name: string): string => `apiVersion: v1\nkind: Namespace\nmetadata: {name: ${name}}\n`;
   const { root, write, kinds } = await searched({
     "one.yaml": space("plain"),

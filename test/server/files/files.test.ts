@@ -49,7 +49,7 @@ test("saved objects are found by identity, in YAML, JSON, Lists and files of sev
   expect(stringAt(found?.value(), "metadata", "uid")).toBe("u-two");
 });
 
-test("without a namespace a single one of that name will do, or the one in default", async () => {
+test("a query without a namespace matches the only object of that name, or the one in default", async () => {
   const { foundIn } = await filesOf({
     "live/a.yaml": object("ConfigMap", "both", "a"),
     "live/b.yaml": object("ConfigMap", "both", "b"),
@@ -63,7 +63,7 @@ test("without a namespace a single one of that name will do, or the one in defau
   expect(foundIn(query("node-1", { kind: "Node", namespace: "a" }))).toBe(path.join("live", "node.yaml"));
 });
 
-test("another version of the group will do, the same is better, the newest of equals wins", async () => {
+test("any version of the group matches, preferring the same version, then the newest file", async () => {
   const { root, foundIn, files } = await filesOf({
     "live/v1.yaml": object("Widget", "w", "shop", "example.dev/v1"),
     "live/v2.yaml": object("Widget", "w", "shop", "example.dev/v2"),
@@ -76,7 +76,7 @@ test("another version of the group will do, the same is better, the newest of eq
   expect(foundIn(query("w", { kind: "Widget", apiVersion: "example.dev/v3" }))).toBeDefined();
 });
 
-test("what changes on disk is read again, and only that is a change", async () => {
+test("refresh rereads changed files, and reports only real changes", async () => {
   const { root, write, files, foundIn } = await filesOf({ "live/a.yaml": object("ConfigMap", "a") });
   const before = files.saved(query("a"))?.version;
   expect(await files.refresh()).toBe(false);
@@ -90,7 +90,7 @@ test("what changes on disk is read again, and only that is a change", async () =
   expect(foundIn(query("b"))).toBeUndefined();
 });
 
-test("globs may be absolute, name one file, and lead nowhere", async () => {
+test("globs may be absolute, name one file, or match nothing", async () => {
   const { root } = folderWith({ "one.yaml": object("ConfigMap", "one") });
   const globs = [path.join(root, "one.yaml"), "missing/*.yaml", "nowhere.yaml"];
   const files = createFiles({ roots: [path.join(root, "none")], liveGlobs: globs });
@@ -98,7 +98,7 @@ test("globs may be absolute, name one file, and lead nowhere", async () => {
   expect(files.saved(query("one"))?.file).toBe(path.join(root, "one.yaml"));
 });
 
-test("until a workspace is trusted its settings and links lead nowhere else, and network paths never", async () => {
+test("globs and symlinks cannot leave an untrusted workspace, and network paths are never read", async () => {
   const outside = folderWith({ "secret.yaml": object("ConfigMap", "outside") }).root;
   const { root } = folderWith({ "real/one.yaml": object("ConfigMap", "inside") });
   symlinkSync(path.join(outside, "secret.yaml"), path.join(root, "link.yaml"));
@@ -128,7 +128,7 @@ test("until a workspace is trusted its settings and links lead nowhere else, and
   ]);
 });
 
-test("until a workspace is trusted, what lies around a file counts only inside", async () => {
+test("a kustomization symlinked from outside an untrusted workspace is ignored", async () => {
   const outside = folderWith({ "k.yaml": "resources: [a.yaml]\nnamePrefix: a-\n" }).root;
   const { root } = folderWith({ "a.yaml": "" });
   symlinkSync(path.join(outside, "k.yaml"), path.join(root, "kustomization.yaml"));
@@ -140,7 +140,7 @@ test("until a workspace is trusted, what lies around a file counts only inside",
   expect(await Promise.all(roles)).toEqual(["overlayInput", "manifest"]);
 });
 
-test("which files are applied as they stand", async () => {
+test("classifies which files are applied verbatim", async () => {
   const { root, write, files } = await filesOf({
     "base/kustomization.yaml":
       "resources: [deployment.yaml, sub/service.yaml]\ncomponents: [../component]\npatches:\n- path: patch.yaml\n- patch: |\n    a: b\n",
@@ -231,7 +231,7 @@ describe("a kustomization that only lists resources", () => {
     return role.kind === "overlayInput" ? `changed by ${role.of}` : role.kind;
   };
 
-  test("leaves its files as they are, also where another lists it", async () => {
+  test("leaves its files unchanged, even when another kustomization includes it", async () => {
     expect(await roleIn({})).toBe(path.join("apps", "kustomization.yaml"));
   });
 
@@ -244,22 +244,25 @@ describe("a kustomization that only lists resources", () => {
     "transformers: [t.yaml]",
     "configMapGenerator: [{name: a}]",
     "anythingNew: x",
-  ])("unless an overlay elsewhere does more: %s", async (field) => {
+  ])("unless an overlay transforms them: %s", async (field) => {
     const overlay = { "clusters/prod/kustomization.yaml": `resources: [../../apps]\n${field}\n` };
     expect(await roleIn(overlay)).toBe(`changed by ${path.join("clusters", "prod", "kustomization.yaml")}`);
   });
 
-  test.each(["transformers", "generators", "validators", "configurations", "patchesStrategicMerge"])("%s are its inputs", async (list) => {
-    const other = { "other/kustomization.yaml": `${list}: [labels.yaml]\n`, "other/labels.yaml": "" };
-    expect(await roleIn(other, "other/labels.yaml")).toBe(`changed by ${path.join("other", "kustomization.yaml")}`);
-  });
+  test.each(["transformers", "generators", "validators", "configurations", "patchesStrategicMerge"])(
+    "files under %s are overlay inputs",
+    async (list) => {
+      const other = { "other/kustomization.yaml": `${list}: [labels.yaml]\n`, "other/labels.yaml": "" };
+      expect(await roleIn(other, "other/labels.yaml")).toBe(`changed by ${path.join("other", "kustomization.yaml")}`);
+    },
+  );
 
-  test("kustomizations that list each other", async () => {
+  test("a cycle of kustomizations terminates", async () => {
     expect(await roleIn({ "apps/web/kustomization.yaml": "resources: [web.yaml, ..]" })).toBeDefined();
   });
 });
 
-test("of a file that is there and can't be read the caller is told, once", async () => {
+test("an unreadable file is reported once", async () => {
   const { root } = folderWith({ "kustomization.yaml": "#".repeat(1024 * 1024 + 1), "live/a.yaml": object("ConfigMap", "a") });
   const told: string[] = [];
   const files = createFiles({ roots: [root], liveGlobs: ["gone/**"], onUnread: (file, code) => told.push(`${file} ${code}`) });

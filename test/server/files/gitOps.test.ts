@@ -19,7 +19,7 @@ metadata: {name: ${name}}
 spec: ${spec}
 `;
 
-/** By what a file is applied: "apps (apps/prod)", or a folder alone. `git`: the folders in which a repository begins. */
+/** The deployers of a file: "apps (apps/prod)", or a folder alone. `git`: the repository roots. */
 async function applying(
   file: string,
   tree: Readonly<Record<string, string>>,
@@ -44,7 +44,7 @@ const overlays = {
   "overlays/test/kustomization.yaml": "resources: [../../base]\nnamespace: test",
 };
 
-test("of several overlays those that Flux or Argo CD apply", async () => {
+test("overlays applied by Flux or Argo CD are preferred", async () => {
   expect(await applying("base/web.yaml", overlays)).toEqual(["overlays/prod", "overlays/test"]);
   const one = { ...overlays, "clusters/prod/apps.yaml": `${flux("other", "./infrastructure")}${flux("apps", "./overlays/prod/")}` };
   expect(await applying("base/web.yaml", one)).toEqual(["apps (overlays/prod)", "overlays/test"]);
@@ -53,7 +53,7 @@ test("of several overlays those that Flux or Argo CD apply", async () => {
   expect(await applying("base/web.yaml", both)).toEqual(["apps (overlays/prod)", "web (overlays/test)"]);
 });
 
-test("Flux applies all of a folder without a kustomization, but those further down speak for theirs", async () => {
+test("Flux applies a whole folder without a kustomization, but follows nested kustomizations", async () => {
   const tree = {
     "cluster/ks.yaml": flux("apps", "apps"),
     "apps/loose/web.yaml": "",
@@ -70,7 +70,7 @@ test("Flux applies all of a folder without a kustomization, but those further do
   expect(await applying("web.yaml", { "ks.yaml": flux("all", "") })).toEqual(["all ()"]);
 });
 
-test("Argo CD applies the files of a folder without a kustomization, and those further down only where it is told to", async () => {
+test("Argo CD applies a plain folder, and its subfolders only with recurse", async () => {
   const tree = {
     "apps.yaml": `${argo("flat", "{sources: [{path: flat}, {chart: web}]}")}${argo("deep", "{source: {path: deep, directory: {recurse: true}}}")}`,
   };
@@ -93,19 +93,19 @@ test.each([
   ["a list", set("[{list: {elements: [{app: web}, {app: api}]}}]", "apps/{{app}}"), ["x-{{path.basename}} (apps/web)"]],
   ["folders", set('[{git: {directories: [{path: "apps/*"}]}}]', "{{path}}"), ["x-web (apps/web)"]],
   ["folders, for Go templates", set('[{git: {directories: [{path: "apps/*"}]}}]', "apps/{{ .path.basename }}"), ["x-web (apps/web)"]],
-  ["folders without some", set('[{git: {directories: [{path: "apps/*"}, {path: apps/web, exclude: true}]}}]', "{{path}}"), []],
+  ["folders with exclusions", set('[{git: {directories: [{path: "apps/*"}, {path: apps/web, exclude: true}]}}]', "{{path}}"), []],
   [
     "folders for each cluster",
     set('[{matrix: {generators: [{git: {directories: [{path: "*/web"}]}}, {clusters: {}}]}}]', "{{path}}"),
     ["x-web (apps/web)"],
   ],
-  ["nothing that is known here", set("[{clusters: {}}]", "apps/{{name}}"), []],
-  ["a namespace that nobody knows here", set("[{clusters: {}}]", "apps/web", "{{name}}"), []],
-])("an ApplicationSet makes Applications of %s", async (_, text, expected) => {
+  ["an unknown generator", set("[{clusters: {}}]", "apps/{{name}}"), []],
+  ["an unknown namespace", set("[{clusters: {}}]", "apps/web", "{{name}}"), []],
+])("an ApplicationSet generates Applications from %s", async (_, text, expected) => {
   expect(await applying("apps/web/web.yaml", { "apps/web/web.yaml": "", "sets/all.yaml": text })).toEqual(expected);
 });
 
-test("a path in another repository means no folder here", async () => {
+test("a path in another repository matches no local folder", async () => {
   const repository = (name: string): string =>
     `---\napiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: ${name}}\nspec: {url: "https://example.org/ops/${name}.git"}\n`;
   const by = (name: string): string => flux(name, "deploy").replace("spec: {", `spec: {sourceRef: {kind: GitRepository, name: ${name}}, `);
@@ -119,12 +119,12 @@ test("a path in another repository means no folder here", async () => {
   expect(await applying("deploy/web.yaml", tree)).toEqual(["platform (deploy)", "ops/platform (deploy)"]);
 });
 
-test("the whole of an image is not the whole of the repository", async () => {
+test("the root of an OCI artifact is not the repository root", async () => {
   const by = flux("apps", "./").replace("spec: {", "spec: {sourceRef: {kind: OCIRepository, name: apps}, ");
   expect(await applying("web.yaml", { "ks.yaml": by })).toEqual([]);
 });
 
-test("a path in an artifact means the folder that is copied there", async () => {
+test("a path in an artifact resolves to the folder copied there", async () => {
   const generator = (cluster: string): string => `---
 apiVersion: source.extensions.fluxcd.io/v1beta1
 kind: ArtifactGenerator
@@ -146,7 +146,7 @@ spec:
   expect(await applying("apps/staging/web.yaml", tree)).toEqual(["apps (apps/staging)"]);
 });
 
-test("paths start at the top of the repository, also where only a part of it is open or several lie side by side", async () => {
+test("paths are relative to the repository root, even if the workspace is a subfolder or holds several repositories", async () => {
   const tree = { "one/kubernetes/ks.yaml": flux("one", "./kubernetes/apps"), "one/kubernetes/apps/web.yaml": "" };
   const web = "one/kubernetes/apps/web.yaml";
   const found = ["one (one/kubernetes/apps)"];

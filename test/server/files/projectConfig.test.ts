@@ -38,12 +38,12 @@ test.each([
   ["*.yaml", "clusters/web.yaml", false],
   ["'**/*.yaml'", "clusters/web.yaml", true],
   ["'**'", "web.yaml", true],
-])("%s names %s: %s", async (pattern, name, expected) => {
+])("%s matches %s: %s", async (pattern, name, expected) => {
   const { said } = filesOf({ ".field-ownership.yaml": rules(`path: ${pattern.startsWith("'") ? pattern : `'${pattern}'`}, context: x`) });
   expect((await said(name))?.context).toBe(expected ? "x" : undefined);
 });
 
-test("the nearest file holds as a whole; its patterns start in its folder", async () => {
+test("only the nearest config applies, with patterns relative to its folder", async () => {
   const { said } = filesOf({
     ".field-ownership.yaml": rules("path: '**', context: top, manager: flux"),
     "clusters/.field-ownership.yaml": rules("path: prod/**, context: prod"),
@@ -53,7 +53,7 @@ test("the nearest file holds as a whole; its patterns start in its folder", asyn
   expect(await said("clusters/staging/web.yaml")).toEqual({ in: path.join("clusters", ".field-ownership.yaml") });
 });
 
-test("all rules that match count, the later before the earlier; who names a manager says again how", async () => {
+test("matching rules merge and later ones win; a new manager resets the apply options", async () => {
   const { said } = filesOf({
     ".field-ownership.yaml": rules(
       "path: '**', namespace: shop, manager: helm, applyWith: helm3, force: false, partial: true",
@@ -76,7 +76,7 @@ test("all rules that match count, the later before the earlier; who names a mana
   expect(await said("prod/cd/forced/a.yaml")).toMatchObject({ manager: "team-cd", force: true });
 });
 
-test("nothing above the tops is looked for, and nothing outside of them", async () => {
+test("no config is read above or outside the repository roots", async () => {
   const { said } = filesOf(
     { ".field-ownership.yaml": rules("path: '**', context: top"), "in/.field-ownership.yaml": rules("path: '**', context: in") },
     ["in", "other"],
@@ -86,7 +86,7 @@ test("nothing above the tops is looked for, and nothing outside of them", async 
   expect(await said("web.yaml")).toBeUndefined();
 });
 
-test("what changes on disk is noticed", async () => {
+test("changes on disk are noticed", async () => {
   const { root, write, said } = filesOf({ "web.yaml": "" });
   expect(await said("web.yaml")).toBeUndefined();
   write(".field-ownership.yaml", rules("path: '**', context: one"));
@@ -97,7 +97,7 @@ test("what changes on disk is noticed", async () => {
   expect(await said("web.yaml")).toBeUndefined();
 });
 
-test("a broken file is told with its line at every manifest it would hold for", async () => {
+test("a broken config is reported with its line for every manifest it covers", async () => {
   const { role, said, files, root } = filesOf({
     "a/.field-ownership.yaml": "paths:\n- path: '**'\n  context: [prod]\n",
     "b/.field-ownership.yaml": "paths:\n- path: '**'\n  contxt: prod\n",
@@ -112,12 +112,12 @@ test("a broken file is told with its line at every manifest it would hold for", 
   ]);
 });
 
-test("a folder of that name is none", async () => {
+test("a folder with the config's name is ignored", async () => {
   const { said } = filesOf({ ".field-ownership.yaml/x": "" });
   expect(await said("web.yaml")).toBeUndefined();
 });
 
-test("a release has all files of its chart, and those with its values", async () => {
+test("a release covers its chart's files and its values files", async () => {
   const release = (folder: string, name: string): string => `path: ${folder}/**, release: ${name}, values: environments/${name}.yaml`;
   const { files, root } = filesOf({
     ".field-ownership.yaml": rules(release("charts/shop", "shop"), release("charts/blog", "blog"), "path: '**', context: x"),

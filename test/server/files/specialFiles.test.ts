@@ -1,4 +1,4 @@
-/** Whatever carries the name of a file that we look for: only a regular file is one, and nothing else is waited for. */
+/** Only regular files count as the files that we look for, and nothing else blocks a read. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
@@ -10,13 +10,13 @@ import { startSession } from "../../support/session.ts";
 
 const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {x: 1}\n";
 
-/** Puts something else than a file under a name. */
+/** Creates something other than a regular file at a path. */
 const special: Readonly<Record<string, (file: string) => void>> = {
   "a link to an endless device": (file) => symlinkSync("/dev/zero", file),
-  "a pipe that nobody writes into": (file) => execFileSync("mkfifo", [file]),
+  "a pipe without a writer": (file) => execFileSync("mkfifo", [file]),
   "a folder": (file) => mkdirSync(file),
   "a link to itself": (file) => symlinkSync(file, file),
-  "a link to nothing": (file) => symlinkSync(`${file}.gone`, file),
+  "a dangling link": (file) => symlinkSync(`${file}.gone`, file),
 };
 
 const names = [
@@ -29,18 +29,18 @@ const names = [
   "crds/gadget.yaml",
 ];
 
-test.each(Object.entries(special))("%s is none of the files that we look for", async (_, put) => {
+test.each(Object.entries(special))("%s in place of an expected file is ignored", async (_, put) => {
   const { session, root, open } = startSession({ "live/other.yaml": "", "crds/other.yaml": "" });
   for (const name of names) put(path.join(root, name));
   open("a.yaml", manifest);
   open("g.yaml", "apiVersion: shop.example.org/v1\nkind: Gadget\nmetadata: {name: g}\nspec: {}\n");
   await session.settled("g.yaml");
-  // The text itself is judged, so the file counts as a manifest that is applied as it stands.
+  // The text itself is validated, so the file counts as a manifest that is applied verbatim.
   expect((await session.diagnosticsOf("a.yaml")).map(({ code }) => code)).toEqual(["wrong-type"]);
   session.dispose();
 });
 
-test("what is put in a known file's place meanwhile is noticed", async () => {
+test("a file replaced by a folder is noticed", async () => {
   const { session, root, open } = startSession({ "kustomization.yaml": "resources: [a.yaml, missing.yaml]\nnamespace: shop\n" });
   open("a.yaml", manifest);
   expect(await session.skippedOf("a.yaml")).toHaveLength(1);
@@ -52,7 +52,7 @@ test("what is put in a known file's place meanwhile is noticed", async () => {
   session.dispose();
 });
 
-test("a disk that hangs holds no answer, and the answer comes once it works", async () => {
+test("a hanging disk blocks no query, and diagnostics follow when it responds", async () => {
   const { root } = folderWith();
   const { createFiles } = await import("../../../server/files/files.ts");
   const files = createFiles({ roots: [root], liveGlobs: [] });

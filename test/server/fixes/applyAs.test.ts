@@ -11,7 +11,7 @@ data:
   a: x         # @operator=Update
   b: old         # @kubectl-edit=Update`;
 
-test("those who may apply, and kubectl", () =>
+test("offers each candidate manager, and kubectl", () =>
   expect(
     fixIds(`
 //- manifest manager=auto
@@ -20,7 +20,7 @@ data: { a: x, b: old }${live}
 `),
   ).toEqual(["apply-as", "apply-as"]));
 
-test("the comment stands at the top", () =>
+test("inserts the comment at the top", () =>
   checkFix(
     `
 //- manifest manager=auto
@@ -38,7 +38,7 @@ data: { a: x, b: old }
 `,
   ));
 
-test("after the line that starts the document", () =>
+test("inserts the comment after the document separator", () =>
   checkFix(
     `
 //- manifest manager=auto

@@ -1,4 +1,4 @@
-/** Commands to copy: what stands in them, and when there are none. What the real server makes of them is in test/cluster/fixes.test.ts. */
+/** Commands to copy: their content, and when they are not offered. test/cluster/fixes.test.ts runs them on a real server. */
 import { describe, expect, test } from "vitest";
 import { commandsOf, fixIds, fixTitles } from "../../support/check.ts";
 
@@ -41,14 +41,14 @@ spec:
   const command = (name: string): string => `kubectl apply --server-side --force-conflicts ${name}-f /shop/web.yaml ${at}\n`;
 
   test.each([
-    ["of the saved file, under the deployer's name", "manager=team-cd", command("--field-manager=team-cd ")],
-    ["kubectl's name goes without saying", "manager=kubectl", command("")],
+    ["names the saved file and the deployer's field manager", "manager=team-cd", command("--field-manager=team-cd ")],
+    ["omits kubectl's default field manager", "manager=kubectl", command("")],
     ["Helm takes both flags together", "manager=helm", "--server-side=true --force-conflicts\n"],
-    ["Pulumi an annotation", "manager=pulumi-kubernetes-1a2b", 'pulumi.com/patchForce: "true"\n'],
-    ["Terraform an option", "manager=Terraform", "field_manager {\n  force_conflicts = true\n}\n"],
-    ["a quote ends no text in PowerShell", "manager=';calc;'", command(`'--field-manager='"'"';calc;'"'"'' `)],
-    ["nor does a backslash before one in fish", "manager=a\\';calc;'", undefined],
-    ["of others nobody knows how", "manager=kapp-server-side-fieldmanager", undefined],
+    ["Pulumi takes an annotation", "manager=pulumi-kubernetes-1a2b", 'pulumi.com/patchForce: "true"\n'],
+    ["Terraform takes an option", "manager=Terraform", "field_manager {\n  force_conflicts = true\n}\n"],
+    ["a quote cannot end the string in PowerShell", "manager=';calc;'", command(`'--field-manager='"'"';calc;'"'"'' `)],
+    ["no command for a backslash before a quote, which fish would misread", "manager=a\\';calc;'", undefined],
+    ["no command for other tools", "manager=kapp-server-side-fieldmanager", undefined],
   ])("%s", (_, manifest, copied) => expect(commandsOf(conflict({ manifest })).force).toBe(copied));
 
   test("the title names the field, and how many conflicts the command takes", () => {
@@ -60,31 +60,31 @@ spec:
     expect(fixTitles(two).at(-1)).toMatch(/image and 1 more field$/);
   });
 
-  test("of a saved live object nobody knows the context: the user's own apply needs the flag alone", () => {
+  test("with a saved live object only the flag is copied, since the context is unknown", () => {
     expect(commandsOf(conflict({ live: "" })).force).toBe("--force-conflicts\n");
     expect(fixTitles(conflict({ live: "" })).at(-1)).toBe("Copy flag to force-apply containers[app].image");
   });
 
   test.each([
-    ["what a chart was rendered to", conflict({ labels: ", app.kubernetes.io/managed-by: Helm" })],
+    ["rendered chart output", conflict({ labels: ", app.kubernetes.io/managed-by: Helm" })],
     ["an autoscaler's field", conflict({ owner: "@vpa-updater=Update" })],
-    ["a value that is filled in later", conflict({ labels: `, tier: back, version: "\${VERSION}"` })],
+    ["a placeholder", conflict({ labels: `, tier: back, version: "\${VERSION}"` })],
     [
-      "the deployer had sent more, which would go",
+      "a deployer that applied more fields, which would be deleted",
       conflict({}).replace("app:2   #", "app:2   #").replace("tier: back   # @ops", "more: x   # @team-cd"),
     ],
-    ["kubectl would take a client-side apply's record along", conflict({ annotation: lastApplied("@kubectl-client-side-apply=Update") })],
-    ["nobody holds the annotation on record", conflict({ annotation: lastApplied("") })],
-  ])("not with %s", (_, fixture) => expect(commandsOf(fixture.replace("image: reg", "image: $0reg")).force).toBeUndefined());
+    ["a client-side entry that kubectl would take over", conflict({ annotation: lastApplied("@kubectl-client-side-apply=Update") })],
+    ["a last-applied annotation without an owner", conflict({ annotation: lastApplied("") })],
+  ])("not offered for %s", (_, fixture) => expect(commandsOf(fixture.replace("image: reg", "image: $0reg")).force).toBeUndefined());
 
-  test("even for an edited value it comes last where it drops items that nobody adds again", () => {
+  test("comes last, even for an edited value, if it drops items that no controller restores", () => {
     const head = 'kind: PodTemplate\nmetadata:\n  resourceVersion: "7"\ntemplate:\n  spec:\n    tolerations:';
     const fixture = (owner: string): string =>
       `\n//- manifest\n${head} $0[{ key: a }]\n//- live\n${head} # @${owner}\n      - key: a\n      - key: b`;
     expect([fixIds(fixture("kubectl-patch=Update")).at(-1), fixIds(fixture("injector=Update"))[0]]).toEqual(["force", "force"]);
   });
 
-  test("a CustomResourceDefinition that came by kubectl can be left out of a chart", () => {
+  test("offers to skip a chart's crds folder for a CRD applied by kubectl", () => {
     const scope = (value: string, owner = ""): string => `spec:\n  scope: ${value}${owner}\n`;
     const fixture = (owner: string): string =>
       `\n//- manifest manager=helm\nkind: CustomResourceDefinition\n${scope("Cluster")}//- live\n${scope("Namespaced", ` # @${owner}`)}`;
@@ -92,21 +92,21 @@ spec:
     expect(fixTitles(fixture("ops")).join()).not.toContain("crds");
   });
 
-  test("the name under which a release applied all of it before comes first", () => {
+  test("the field manager that applied the whole release before is offered first", () => {
     const before = conflict({ owner: "@helm" }).replace("tier: back   # @ops", "app: web   # @helm");
     expect(fixTitles(before)[0]).toBe("Copy --field-manager=helm, the name used before");
     expect(fixTitles(before.replace("labels: { app: web }", "labels: {}")).join()).not.toContain("--field-manager");
     expect(fixTitles(conflict({ owner: "@ops" })).join()).not.toContain("--field-manager");
   });
 
-  test("of a Secret without its value", () => {
+  test("the command for a Secret contains no value", () => {
     const fixture = "\n//- manifest\nkind: Secret\ndata: {a: eDE=}\n//- live context=prod\ndata:\n  a: eDI=   # @ops\n";
     expect(fixTitles(fixture).at(-1)).toMatch(/force-apply data\.a$/);
     expect(commandsOf(fixture).force).toBe(command("--field-manager=ci "));
   });
 });
 
-test("a record is handed over as a whole, and only while the object is as it was", () =>
+test("hand-over merges a whole managedFields entry, guarded by resourceVersion", () =>
   expect(
     commandsOf(`
 //- manifest
@@ -136,7 +136,7 @@ data:
 test.each([
   ["  b: x     # @csa=Update\n  c: x     # @csa=Update @ops", /\bremove 1 field\b/],
   ["  c: x     # @csa=Update @ops", / of csa$/],
-])("the title tells what goes then: %j", (others, told) =>
+])("the hand-over title counts the fields that will be removed: %j", (others, told) =>
   expect(
     fixTitles(`
 //- manifest
@@ -160,13 +160,13 @@ ${others}
 
 test.each([
   [
-    "what the first apply of an object leaves",
+    "the before-first-apply entry",
     "before-first-apply",
     "data:\n  a: new$0\n  b: x",
     "Copy command to merge the old entry of before-first-apply",
   ],
-  ["a restore", "gkebackup", "$0data:\n  a: old", "Copy command to merge the old entry (will remove 1 field)"],
-])("the record of nobody just goes, once there is one of ours: %s", (_, nobody, data, title) => {
+  ["a restore tool's entry", "gkebackup", "$0data:\n  a: old", "Copy command to merge the old entry (will remove 1 field)"],
+])("an ownerless entry can be merged once the applier has its own: %s", (_, nobody, data, title) => {
   const live = (owners: string): string =>
     `\n//- manifest\nkind: ConfigMap\n${data}\n//- live context=prod\nmetadata: { name: web, namespace: shop, resourceVersion: "7" }\ndata:\n  a: old   # ${owners}\n  b: x     # ${owners}\n`;
   const nobodys = `@${nobody}=Update`;
@@ -174,8 +174,8 @@ test.each([
   expect(commandsOf(live(`@ci ${nobodys}`))["hand-over"]).not.toContain(nobody);
 });
 
-describe("what no apply takes out", () => {
-  test("goes while it stands there as it was seen, from the end of a list to its start", () =>
+describe("removing live fields that no apply deletes", () => {
+  test("the patch tests the values first, and removes list items from the end", () =>
     expect(
       commandsOf(`
 //- manifest
@@ -211,7 +211,7 @@ spec:
       ])}' ${at}\n`,
     ));
 
-  test("a key with slashes, and of a Secret without its value", () =>
+  test("escapes slashes in keys, and omits Secret values", () =>
     expect(
       commandsOf(`
 //- manifest
@@ -232,7 +232,7 @@ data:
       ])}' ${at}\n`,
     ));
 
-  test("not where the next apply does", () =>
+  test("not offered if the next apply removes the field", () =>
     expect(
       commandsOf(`
 //- manifest with=client-side

@@ -18,7 +18,7 @@ spec:
     hash: a1
 `;
 
-test("Flux is told to create the object only where merging does not help", () => {
+test("create-only is offered under Flux only where Merge does not help", () => {
   const after = fixture("IfNotPresent").split("\n").slice(2, 10).join("\n");
   checkFix(fixture("Merge"), "create-only", `${after}\n`);
   expect(fixIds(fixture("Merge"))).toEqual(["create-only", "drop-field"]);

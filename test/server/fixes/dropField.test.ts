@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { checkFix, checkFixAll, fixIds, fixTitles } from "../../support/check.ts";
 
-test("the field goes, its comment and its emptied parent too", () =>
+test("removes the field, its comment and its emptied parent", () =>
   checkFix(
     `
 //- manifest
@@ -27,7 +27,7 @@ describe("an autoscaler's replicas", () => {
   const scaled = (how: string, owner = "@kube-controller-manager=Update/scale"): string =>
     `\n//- manifest ${how}\nkind: Deployment\nspec:\n  replicas: 3\n  minReadySeconds: 5\n//- live\nspec:\n  replicas: 5   # ${owner}\n`;
 
-  test("go by a click that says with how many pods a new cluster starts, never by saving the file", () => {
+  test("removal is preferred and names a new cluster's pod count, but never runs on save", () => {
     const fixture = scaled("");
     expect(fixIds(fixture)[0]).toBe("★ drop-field");
     expect(fixTitles(fixture)[0]).toMatch(/\b5\b.*\b1\b/);
@@ -35,14 +35,15 @@ describe("an autoscaler's replicas", () => {
     checkFixAll(fixture, undefined, false);
   });
 
-  test("where the file is forced no number is promised", () => expect(fixTitles(scaled("force=on"))[0]).not.toMatch(/\b5\b/));
+  test("with force the title promises no replica count", () => expect(fixTitles(scaled("force=on"))[0]).not.toMatch(/\b5\b/));
 
-  test.each(["@kubectl=Update/scale", "@ops", "@kube-controller-manager=Update/scale @ops"])("not those that %s set", (owner) =>
-    expect(fixIds(scaled("", owner))).not.toContainEqual(expect.stringContaining("★")),
+  test.each(["@kubectl=Update/scale", "@ops", "@kube-controller-manager=Update/scale @ops"])(
+    "removal is not preferred for replicas set by %s",
+    (owner) => expect(fixIds(scaled("", owner))).not.toContainEqual(expect.stringContaining("★")),
   );
 });
 
-describe("what somebody else has set is not preferred to go, since the file must still create the object", () => {
+describe("removing another manager's field is not preferred, since the file must still create the object", () => {
   test.each([
     ["NetworkPolicy", "podSelector: {}\n  ingress:\n    - from: [{ podSelector: {} }]", "podSelector: {}\n  ingress: [{}]   # @ops=Update"],
     ["Service", "selector: { app: web, tier: one }", "selector: { app: web }   # @ops=Update"],
@@ -55,7 +56,7 @@ describe("what somebody else has set is not preferred to go, since the file must
   });
 });
 
-describe("a standing writer fills it in on every cluster", () => {
+describe("removal is preferred if a controller sets the field on every cluster", () => {
   const webhook = (bundle: string, annotation: string, owner: string): string => `
 //- manifest
 kind: ValidatingWebhookConfiguration
@@ -74,11 +75,11 @@ webhooks:
 `;
   const long = "TE9ORyBFTk9VR0ggVE8gQkUgQSBDRVJUSUZJQ0FURSBBVVRIT1JJVFk=";
   test.each([
-    ["an injector has it", long, "a: x", "cert-manager-cainjector=Update", true],
-    ["the file asks for one", long, "cert-manager.io/inject-ca-from: shop/web", "ops", true],
-    ["the file says nothing there", '""', "a: x", "kube-webhook-certgen=Update", true],
-    ["a certificate authority that somebody set", long, "a: x", "ops", false],
-    ["and one that looks like a placeholder", "Cg==", "a: x", "ops", false],
+    ["an injector owns it", long, "a: x", "cert-manager-cainjector=Update", true],
+    ["the file requests injection", long, "cert-manager.io/inject-ca-from: shop/web", "ops", true],
+    ["the file's value is empty", '""', "a: x", "kube-webhook-certgen=Update", true],
+    ["a manually set CA bundle", long, "a: x", "ops", false],
+    ["a manually set CA bundle that looks like a placeholder", "Cg==", "a: x", "ops", false],
   ])("%s", (_, bundle, annotation, owner, preferred) => {
     expect(fixIds(webhook(bundle, annotation, owner))[0] === "★ drop-field").toBe(preferred);
   });
@@ -96,7 +97,7 @@ metadata:
 ${live}
 `;
 
-test("offered only where somebody keeps it once kubectl has taken over the record of client-side applies", () => {
+test("offered only if an owner remains after kubectl migrates the client-side entry", () => {
   const offered = (owners: string): readonly string[] =>
     fixIds(annotated("kind: ConfigMap\ndata:\n  a: x\n  b: z", `data:\n  a: old   # ${owners}`));
   expect(offered("@kubectl-client-side-apply=Update @hpa=Update")).toContain("drop-field");

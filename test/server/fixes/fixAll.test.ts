@@ -6,7 +6,7 @@ import { checkFixAll } from "../../support/check.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
 import { applier, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
-test("a parent that fixes empty goes too; what others merely set stays", () =>
+test("removes parents emptied by fixes, and keeps fields that others merely set", () =>
   checkFixAll(
     `
 //- manifest
@@ -40,7 +40,7 @@ metadata:
 `,
   ));
 
-test("fixes of different kinds", () =>
+test("combines fixes of different kinds", () =>
   checkFixAll(
     `
 //- manifest
@@ -76,7 +76,7 @@ spec:
 `,
   ));
 
-test("all objects of a List", () => {
+test("fixes all objects of a List", () => {
   const item = (name: string, data: string): string =>
     `  - apiVersion: v1\n    kind: ConfigMap\n    metadata: { name: ${name}, namespace: shop }\n    data:\n      a: ${data}\n`;
   const head = "apiVersion: v1\nkind: List\nitems:\n";
@@ -91,7 +91,7 @@ data: {}
   );
 });
 
-test("of thousands of conflicts it is told in no time that none is safe to fix", () => {
+test("finds in linear time that none of thousands of conflicts has a safe fix", () => {
   expectLinearGrowth(5_000, (length) => {
     const keys = Array.from({ length }, (_, at) => `key-${at}`);
     const objects = ["here", "there"].map((value) => ({

@@ -96,7 +96,7 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
   }
 }
 
-test.each(recorded)("$name: the first fix ends its finding, and no fix causes an error", async ({ text, start }) => {
+test.each(recorded)("$name: the first fix clears its finding, and no fix causes an error", async ({ text, start }) => {
   const fixture = start();
   onTestFinished(() => fixture.session.dispose());
   for (const variant of [text, ...variantsOf(text, text.length)]) await checkFixes(fixture, variant);

@@ -1,4 +1,4 @@
-/** What holds of every fix, on the examples of all rules. */
+/** Invariants of every fix, checked on the examples of all rules. */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -15,14 +15,14 @@ describe.each(readdirSync(folder))("%s", (file) => {
   const { snapshots } = readFixture(readFileSync(path.join(folder, file), "utf8"));
   const asked = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
 
-  test("at most one is preferred, and stands first", () => {
+  test("at most one fix is preferred, and it comes first", () => {
     for (const target of asked) {
       const preferred = listSimulatedFixes(target).map((offer) => offer.preferred);
       expect(preferred.lastIndexOf(true)).toBeLessThanOrEqual(0);
     }
   });
 
-  test("each either edits or is copied", () => {
+  test("each fix has either edits or a command to copy", () => {
     for (const target of asked) {
       for (const { edits, copies } of listSimulatedFixes(target)) expect(edits.length > 0).toBe(copies === undefined);
     }
@@ -46,7 +46,7 @@ describe("a title fits a menu", () => {
     for (const title of titles) expect(title.length, title).toBeLessThanOrEqual(maxTitle);
   });
 
-  test("and names the end of a long path, and what differs in long values", () => {
+  test("keeps the end of a long path, and the differing part of long values", () => {
     const path = fieldPath("spec", "revisionHistory", "limitOfEverything", "perNamespaceAndCluster");
     expect(fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`)).toBe("Remove perNamespaceAndCluster from the file");
     const image = "registry.example.dev/shop/web";
@@ -62,7 +62,7 @@ function titlesOfExamples(): readonly string[] {
   });
 }
 
-test("fixes are for rules that there are", () => {
+test("every fix refers to existing rules", () => {
   const codes = rules.map(({ code }) => code);
   for (const fix of fixes) expect(codes).toEqual(expect.arrayContaining([...fix.codes]));
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { checkFix, fixIds } from "../../support/check.ts";
 
-test("a value that differs is written in its place, with its comment kept", () =>
+test("replaces a changed value in place, and keeps its comment", () =>
   checkFix(
     `
 //- manifest with=client-side
@@ -22,13 +22,13 @@ data:
   ));
 
 test.each([
-  ["a word that YAML 1.1 takes for another", "on", '"on"'],
+  ["a word that YAML 1.1 reads as another type", "on", '"on"'],
   ["digits", "12", '"12"'],
   ["an image", "example.org/web:1.2", "example.org/web:1.2"],
   ["several lines", "a b\n# c\n", "|\n    a b\n    # c"],
-  ["lines without an end", "a\n\nb", "|-\n    a\n\n    b"],
+  ["lines without a final newline", "a\n\nb", "|-\n    a\n\n    b"],
   ["odd characters", " a\t", '" a\\t"'],
-])("what was added comes last in its map: %s", (_, value, text) =>
+])("appends an added key to its map: %s", (_, value, text) =>
   checkFix(
     `
 //- manifest
@@ -48,7 +48,7 @@ data:
   ),
 );
 
-test("items and maps, several at once", () =>
+test("adds several list items and maps at once", () =>
   checkFix(
     `
 //- manifest
@@ -92,7 +92,7 @@ spec:
 `,
   ));
 
-test("in brackets", () =>
+test("adds a key to a flow map", () =>
   checkFix(
     `
 //- manifest
@@ -122,7 +122,7 @@ data:
   ).toEqual([]);
 });
 
-test("in JSON, on a line of its own where the others have theirs", () =>
+test("follows the line layout of a JSON file", () =>
   checkFix(
     `
 //- manifest

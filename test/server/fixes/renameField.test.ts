@@ -29,10 +29,10 @@ types:
 `;
 
 test.each([
-  ["by the cluster's schema it is the way to go", "replica: 3", ["★ rename-field", "remove-field"]],
+  ["preferred with the cluster's schema", "replica: 3", ["★ rename-field", "remove-field"]],
   ["a value that would not fit", "replica: three", ["remove-field"]],
   ["a map that is used elsewhere too", "other: &it\n  replica$0: 3\nspec: *it", ["rename-field"]],
 ])("%s", (_, text, offered) => expect(fixIds(widget(text))).toEqual(offered));
 
-test("by a bundled schema it may be a field that is too new for it", () =>
+test("renaming is not preferred with a bundled schema, which may be outdated", () =>
   expect(fixIds("\n//- manifest\nkind: Deployment\nspec:\n  replica: 3\n  paused: true\n")).toEqual(["rename-field", "remove-field"]));

@@ -19,7 +19,7 @@ data:
 `,
   ));
 
-test("a text that reads as something else is quoted", () =>
+test("a string that YAML would read as another type is quoted", () =>
   checkFix(
     `
 //- manifest
@@ -37,7 +37,7 @@ data:
 `,
   ));
 
-test("of an atomic map only what differs is written", () =>
+test("only the differing keys of an atomic map are edited", () =>
   checkFix(
     `
 //- manifest
@@ -59,7 +59,7 @@ spec:
 `,
   ));
 
-test("where the file only adds to a map, what it adds is not taken out unasked", () => {
+test("not preferred if it only removes keys that the file adds", () => {
   const offered = fixIds(
     "\n//- manifest\nkind: Service\nspec:\n  selector:\n    app: shell\n    track: stable\n//- live\nspec:\n  selector: # @ops=Update\n    app: shell\n",
   );
@@ -68,18 +68,18 @@ test("where the file only adds to a map, what it adds is not taken out unasked",
 
 test.each([
   [
-    "a list in brackets with comments",
+    "a flow list with comments",
     "kind: Pod\nspec:\n  tolerations: [{ key: a }, # first\n    { key: b }]",
     "spec:\n  tolerations: # @ops=Update\n    - key: b",
   ],
   ["a list that is empty", "kind: Pod\nspec:\n  tolerations: []", "spec:\n  tolerations: # @ops=Update\n    - key: b"],
-  ["a hidden value", "kind: Secret\ndata:\n  a: Yg==", "data:\n  a: YQ== # @ops=Update"],
-  ["a text that stands elsewhere too", "kind: ConfigMap\ndata:\n  a: &a new\n  b: *a", "data:\n  a: old # @ops=Update"],
+  ["a masked value", "kind: Secret\ndata:\n  a: Yg==", "data:\n  a: YQ== # @ops=Update"],
+  ["a value that is used elsewhere too", "kind: ConfigMap\ndata:\n  a: &a new\n  b: *a", "data:\n  a: old # @ops=Update"],
 ])("%s is left alone", (_, manifest, live) => {
   expect(fixIds(`\n//- manifest\n${manifest}\n//- live\n${live}\n`).filter((id) => id.includes("use-live-value"))).toEqual([]);
 });
 
-test("what the file lacks of an atomic map is added behind what it has", () =>
+test("missing keys of an atomic map are appended", () =>
   checkFix(
     `
 //- manifest
@@ -109,12 +109,12 @@ test.each([
     '\n    # spot nodes\n    # gpu nodes\n    - key: gpu\n    - key: new\n      value: "on"\n    - key: spot # cheap\n      operator: Exists\n      # until May\n',
   ],
   [
-    "in brackets",
+    "flow style",
     " [{ key: spot, operator: Exists }, { key: gone }, { key: gpu }]\n",
     ' [{ key: gpu }, {key: new, value: "on"}, { key: spot, operator: Exists }]\n',
   ],
   [
-    "what stands behind the list stays",
+    "the text after the list is kept",
     "\n  - key: gpu\n  - key: gone\n  # done\n  activeDeadlineSeconds: 5\n",
     '\n  - key: gpu\n  - key: new\n    value: "on"\n  - key: spot\n    operator: Exists\n  # done\n  activeDeadlineSeconds: 5\n',
   ],
@@ -138,16 +138,16 @@ spec:
 
 test.each([
   [
-    "its own item stays",
+    "the file's own item stays",
     "\n    - key: spot # cheap\n      operator: Exists\n",
     "\n    - key: spot # cheap\n      operator: Exists\n    - key: dedicated\n      operator: Exists\n",
   ],
   [
-    "in the live order where it has none",
+    "in the live order if the file has no item of its own",
     "\n    - key: gpu # fast\n",
     "\n    - key: dedicated\n      operator: Exists\n    - key: gpu # fast\n",
   ],
-])("what the file lacks of a list is added: %s", (_, before, after) =>
+])("missing list items are added: %s", (_, before, after) =>
   checkFix(
     `
 //- manifest
@@ -164,7 +164,7 @@ spec:
   ),
 );
 
-test("an item that differs a little is changed in its place", () =>
+test("a similar item is edited in place", () =>
   checkFix(
     `
 //- manifest
@@ -209,7 +209,7 @@ spec:
 `,
   ));
 
-test("a number in JSON that becomes a text is quoted", () =>
+test("a JSON number that becomes a string is quoted", () =>
   checkFix(
     `
 //- manifest
@@ -229,9 +229,9 @@ spec:
   ));
 
 test.each([
-  ["in lines", "\n    app: shell # ours\n    old: a\n    tier: back\n", "\n    app: shell # ours\n    tier: front\n    zone: b\n"],
-  ["in brackets", " { app: shell, old: a, tier: back }\n", " { app: shell, tier: front, zone: b }\n"],
-])("of a map some keys go, some change and some come: %s", (_, before, after) =>
+  ["block style", "\n    app: shell # ours\n    old: a\n    tier: back\n", "\n    app: shell # ours\n    tier: front\n    zone: b\n"],
+  ["flow style", " { app: shell, old: a, tier: back }\n", " { app: shell, tier: front, zone: b }\n"],
+])("removes, changes and adds map keys at once: %s", (_, before, after) =>
   checkFix(
     `
 //- manifest

@@ -1,4 +1,4 @@
-/** The language server with a cluster: what arrives late, what is refused, and what is never asked. */
+/** The language server with a cluster: late responses, denied requests, and requests that must not be sent. */
 import { afterEach, expect, test, vi } from "vitest";
 import { refreshNotification, trustedNotification, visibleNotification } from "../../../shared/messages.ts";
 import { type ApiServer, failure, startApiServer } from "../../support/apiServer.ts";
@@ -24,7 +24,7 @@ async function start(options: WireOptions = {}): Promise<{ server: ApiServer; ed
 const codesOf = async (editor: LspClient, of = uri): Promise<readonly unknown[]> => (await editor.diagnostics(of)).map(({ code }) => code);
 const statusOf = (editor: LspClient, of = uri): string | undefined => editor.statuses.get(of)?.text;
 const replicas = { line: 6, character: 3 };
-/** Requests for objects: schemas are asked for aside, and what was read is watched. */
+/** Requests for objects only, without schema requests and watches. */
 const askedOf = (server: ApiServer): readonly string[] =>
   server.requests.filter((path) => !path.startsWith("/openapi") && !path.includes("watch=true"));
 const objectsAskedOf = (server: ApiServer): ReadonlySet<string> =>
@@ -65,11 +65,11 @@ test("findings appear when the live object arrives, and the fix leaves none", as
   expect(askedOf(server)).toEqual([objectPath()]);
 });
 
-test("a hover asks, waits a moment, and names the owner; half-typed text keeps its answers", async () => {
+test("a hover briefly waits for the live object and names the owner; half-typed text keeps its results", async () => {
   const { server, editor } = await start();
   server.answer(objectPath(), { body: liveObject(), delayMs: 30 });
   await editor.open(uri, manifest);
-  // It waits for a quarter of a second, which a busy machine may need for itself.
+  // The hover waits 250 ms, which a busy machine may use up.
   const hover = await editor.until(
     () => editor.hover(uri, replicas),
     (answer) => JSON.stringify(answer).includes("kube-controller-manager"),
@@ -81,9 +81,9 @@ test("a hover asks, waits a moment, and names the owner; half-typed text keeps i
   expect(statusOf(editor)).toBe("1 apply conflict · test");
 });
 
-test("a slow server holds up a hover for a quarter of a second and nothing else", async () => {
+test("a slow server delays only hovers, by 250 ms", async () => {
   const { server, editor } = await start();
-  // Longer than this test may take: what is answered did not wait for it.
+  // Longer than the test's timeout, so no result can have waited for it.
   server.answer(objectPath(), { body: liveObject(), delayMs: 600_000 });
   await editor.open(uri, manifest);
   expect(await codesOf(editor)).toEqual([]);
@@ -100,7 +100,7 @@ test.each<[string, (server: ApiServer) => void | Promise<void>, string]>([
   ["500", (server) => server.answer(objectPath(), failure(500, "boom")), "test unreachable"],
   ["an object of another kind", (server) => server.answer(objectPath(), { body: { ...liveObject(), kind: "Pod" } }), "test unreachable"],
   ["no server", (server) => server.close(), "test unreachable"],
-])("%s is a word in the status and no squiggle", async (_, make, status) => {
+])("%s shows in the status, with no diagnostic", async (_, make, status) => {
   const { server, editor } = await start();
   await make(server);
   await editor.open(uri, manifest);
@@ -112,7 +112,7 @@ test.each<[string, (server: ApiServer) => void | Promise<void>, string]>([
   expect(await editor.hover(uri, replicas)).not.toBeNull();
 });
 
-test("a missing kubeconfig is said", async () => {
+test("a missing kubeconfig is reported in the status", async () => {
   const { editor } = await start({ settings: { cluster: { connect: "auto", kubeconfig: "/no/such/file" } } });
   await editor.open(uri, manifest);
   const status = await editor.until(
@@ -122,7 +122,7 @@ test("a missing kubeconfig is said", async () => {
   expect(status?.tooltip).toMatch(/No kubeconfig.*no.such.file/);
 });
 
-test("malformed managedFields: no wrong squiggle", async () => {
+test("malformed managedFields cause no error diagnostic", async () => {
   const { server, editor } = await start();
   const live = liveObject() as { metadata: { managedFields: object[] } };
   live.metadata.managedFields = [
@@ -138,7 +138,7 @@ test("malformed managedFields: no wrong squiggle", async () => {
   expect(await editor.hover(uri, replicas)).not.toBeNull();
 });
 
-test("until the workspace is trusted nothing is read or asked, and the status says so", async () => {
+test("an untrusted workspace sends no request, and the status says so", async () => {
   const { server, editor } = await start({ trusted: false });
   server.answer(objectPath(), { body: liveObject() });
   await editor.open(uri, manifest);
@@ -155,7 +155,7 @@ test("until the workspace is trusted nothing is read or asked, and the status sa
   );
 });
 
-test("a closed or invisible document asks nothing; coming into view it does", async () => {
+test("a document causes requests only once it is visible", async () => {
   const { server, editor } = await start({ debounceMs: 50 });
   server.answer(objectPath(), { body: liveObject() });
   await editor.connection.sendNotification(visibleNotification, { uris: [] });
@@ -182,7 +182,7 @@ test("a closed or invisible document asks nothing; coming into view it does", as
   );
 });
 
-test("on demand everything is read again", async () => {
+test("refresh rereads the live objects", async () => {
   const { server, editor } = await start();
   server.answer(objectPath(), { body: liveObject() });
   await editor.open(uri, manifest);
@@ -200,7 +200,7 @@ test("on demand everything is read again", async () => {
   ).toEqual([]);
 });
 
-test("typing asks once, after it has paused", async () => {
+test("requests are debounced while typing", async () => {
   const debounceMs = 1_000;
   const { server, editor } = await start({ debounceMs });
   for (const name of ["web", "w", "we", "webb"]) server.answer(objectPath(name), { body: liveObject(name) });
@@ -221,7 +221,7 @@ test("typing asks once, after it has paused", async () => {
   expect(askedOf(server)).toEqual([objectPath()]);
 });
 
-test("an answer for a closed document is dropped, and it is asked for again when opened", async () => {
+test("a document closed during a request gets its diagnostics when reopened", async () => {
   const { server, editor } = await start();
   server.answer(objectPath(), { body: liveObject(), delayMs: 80 });
   await editor.open(uri, manifest);
@@ -252,7 +252,7 @@ test("a save reads the live object again, and a change there is shown", async ()
   ).toEqual([]);
 });
 
-test("200 objects do not mean 200 requests; a hover asks for its own", async () => {
+test("200 objects do not cause 200 requests, and a hover requests its own object", async () => {
   const { server, editor } = await start();
   const names = Array.from({ length: 200 }, (_, index) => `web-${index}`);
   for (const name of names) server.answer(objectPath(name), { body: liveObject(name) });

@@ -1,4 +1,4 @@
-/** The language server before and after the user connects, and in workspaces whose folders mean different clusters. */
+/** The language server before and after the user connects, and in workspaces whose folders use different clusters. */
 import { chmodSync, existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -54,7 +54,7 @@ const untilStatus = (editor: LspClient, wanted: string, of = uri) =>
   );
 const line = manifest.split("\n").findIndex((one) => one.includes("replicas"));
 
-test("nothing is asked or run before the user connects; then the answer is there at once; then no more", async () => {
+test("nothing is requested or run before the user connects or after they disconnect", async () => {
   // Without TLS no credentials are sent, so none are fetched.
   const server = await startCluster({ tls: true });
   const { user, trace } = program();
@@ -126,7 +126,7 @@ test("a repository's kubeconfig that imitates a context of the user's gets nothi
   expect([existsSync(trace), own.connections(), proxy.connections()]).toEqual([false, 0, 0]);
 });
 
-test("who was connected at the start is asked at the start; the same context on another server is not", async () => {
+test("a remembered connection is used at startup, but not for the same context on another server", async () => {
   const [one, other] = [await startCluster(), await startCluster()];
   const kubeconfig = one.kubeconfig();
   const first = await startEditor({ settings: { cluster: { kubeconfig } }, connected: [] });
@@ -144,7 +144,7 @@ test("who was connected at the start is asked at the start; the same context on 
   expect(other.requests).toEqual([]);
 });
 
-test("another current context is noticed: it is another cluster, to be connected to on its own", async () => {
+test("a changed current-context is noticed and needs its own consent", async () => {
   const [one, other] = [await startCluster(), await startCluster()];
   const kubeconfig = one.kubeconfig();
   const editor = await startEditor({ settings: { cluster: { kubeconfig } }, connected: [] });
@@ -168,7 +168,7 @@ test("another current context is noticed: it is another cluster, to be connected
   expect((await editor.diagnostics(uri))[0]?.message).toContain("replicas");
 });
 
-test("until the workspace is trusted neither settings nor paths choose a cluster, whoever is connected", async () => {
+test("in an untrusted workspace neither settings nor path rules select a cluster, even a connected one", async () => {
   const server = await startCluster();
   const { user, trace } = program();
   const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig({}, user), context: "test" } };
@@ -183,7 +183,7 @@ test("until the workspace is trusted neither settings nor paths choose a cluster
   await untilStatus(editor, "1 apply conflict · test", file);
 });
 
-test("the folders of a workspace mean different clusters, and a folder that comes is asked for its settings", async () => {
+test("workspace folders use their own clusters, and an added folder's settings are requested", async () => {
   const [one, two] = [await startCluster(), await startCluster()];
   const { root } = folderWith();
   const folder = (name: string): string => pathToFileURL(path.join(root, name)).href;
@@ -207,7 +207,7 @@ test("the folders of a workspace mean different clusters, and a folder that come
   expect(two.requests).toContain(objectPath());
 });
 
-test("a .field-ownership.yaml shows its problems as it is typed, and its manifests heed it once it is saved", async () => {
+test(".field-ownership.yaml is validated while typing, and takes effect when saved", async () => {
   const { root, write } = folderWith({ "live/web.json": JSON.stringify(liveObject()) });
   const at = (name: string): string => pathToFileURL(path.join(root, name)).href;
   const settings = { live: { files: ["live/**"] }, cluster: { connect: "off" } };

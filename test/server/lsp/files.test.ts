@@ -1,4 +1,4 @@
-/** The language server with saved live objects and no cluster; and with editors that can do less. */
+/** The language server with saved live objects and no cluster, and with clients that have fewer capabilities. */
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -35,7 +35,7 @@ const codes = (found: readonly Diagnostic[]): readonly unknown[] => found.map(({
 const statusOf = (editor: LspClient, uri: string) => async (): Promise<string | undefined> => editor.statuses.get(uri)?.text;
 const replicas = { line: 6, character: 3 };
 
-test("a saved live object is compared with at the first answer, and the status names it", async () => {
+test("the first diagnostics use a saved live object, and the status names it", async () => {
   const { editor, open } = await start(saved);
   const uri = await open("web.yaml", manifest);
   expect(codes(await editor.diagnostics(uri))).toEqual(["apply-conflict"]);
@@ -43,7 +43,7 @@ test("a saved live object is compared with at the first answer, and the status n
   expect(JSON.stringify(await editor.hover(uri, { line: 1, character: 1 }))).toMatch(/saved in live.+web\.json, written/);
 });
 
-test("a file that an earlier server hung on is left alone until it is edited", async () => {
+test("a file that hung an earlier server is skipped until it is edited", async () => {
   const hungOn = "untitled:web";
   const { editor } = await start(saved, { leftAlone: [hungOn] });
   await editor.open(hungOn, manifest);
@@ -57,7 +57,7 @@ test("a file that an earlier server hung on is left alone until it is edited", a
   await editor.until(statusOf(editor, hungOn), (text) => text === `1 apply conflict · ${path.join("live", "web.json")}`);
 });
 
-test("saved wins over the cluster, which is not asked", async () => {
+test("a saved live object wins over the cluster, which gets no request", async () => {
   const server = await startApiServer();
   toClose.push(() => server.close());
   const { editor, open } = await start(saved, { settings: { ...offline, cluster: { connect: "auto", kubeconfig: server.kubeconfig() } } });
@@ -67,7 +67,7 @@ test("saved wins over the cluster, which is not asked", async () => {
   expect(server.requests).toEqual([]);
 });
 
-test("without a saved object or a cluster nothing is claimed, and the status says why", async () => {
+test("without a saved object or a cluster there are no diagnostics, and the status says why", async () => {
   const { editor, open } = await start(saved);
   const uri = await open("api.yaml", manifest.replace("name: web\n  namespace", "name: api\n  namespace"));
   expect(await editor.diagnostics(uri)).toEqual([]);
@@ -88,7 +88,7 @@ test("an object saved without managed fields has unknown owners, not none", asyn
   await editor.until(statusOf(editor, uri), (text) => text?.startsWith("not checked") === true);
 });
 
-test("what is saved again on disk is taken up when the editor tells", async () => {
+test("saved live objects are reloaded on didChangeWatchedFiles", async () => {
   const { root, write, editor, open } = await start({});
   const uri = await open("web.yaml", manifest);
   expect(await editor.diagnostics(uri)).toEqual([]);
@@ -106,7 +106,7 @@ test("what is saved again on disk is taken up when the editor tells", async () =
   );
 });
 
-test("settings take effect at once: who applies, and where live objects are", async () => {
+test("changes to the field manager and live file settings take effect at once", async () => {
   const { editor, open } = await start(saved, { settings: { cluster: { connect: "off" } } });
   const uri = await open("web.yaml", manifest);
   expect(await editor.diagnostics(uri)).toEqual([]);
@@ -127,7 +127,7 @@ test("settings take effect at once: who applies, and where live objects are", as
   );
 });
 
-test("a comment names who applies, and is heeded as it is typed", async () => {
+test("a field-manager comment takes effect while typing", async () => {
   const { editor, open } = await start(saved);
   const uri = await open("web.yaml", manifest);
   await editor.change(uri, `# field-manager: somebody-else\n${manifest}`);
@@ -143,7 +143,7 @@ test("a comment names who applies, and is heeded as it is typed", async () => {
   );
 });
 
-test("a saved live object in the editor shows its owners and is no manifest", async () => {
+test("an open saved live object shows its owners and is not checked as a manifest", async () => {
   const text = JSON.stringify(liveObject(), null, 1);
   const { editor, open } = await start({ "live/web.json": text });
   const uri = await open("live/web.json", text);
@@ -169,14 +169,9 @@ test.each<[string, string, string, string | undefined]>([
     "apiVersion: v1\nkind: Secret\nmetadata: {name: s}\ndata: {a: 'ENC[AES256_GCM,data:x]'}\nsops: {version: 3}\n",
     "encrypted",
   ],
-  [
-    "a name that is filled in later",
-    "named.yaml",
-    manifest.replace("name: web\n  namespace", "name: web-$" + "{ENV}\n  namespace"),
-    "not checked",
-  ],
+  ["a placeholder as name", "named.yaml", manifest.replace("name: web\n  namespace", "name: web-$" + "{ENV}\n  namespace"), "not checked"],
   ["package.json", "package.json", '{"name": "x"}', undefined],
-])("%s is left alone", async (_, name, text, status) => {
+])("%s gets no diagnostics", async (_, name, text, status) => {
   const { editor, open } = await start({
     ...saved,
     "base/kustomization.yaml": "resources: [web.yaml]\nnamePrefix: a-\n",
@@ -196,14 +191,14 @@ test("a hover over a base says why it is not checked", async () => {
   expect(JSON.stringify(await editor.hover(uri, replicas))).toMatch(/Not checked: .*b\.yaml has not been fetched/);
 });
 
-test("only the documents that parse have findings, each at its own place", async () => {
+test("only documents that parse have findings, at the right positions", async () => {
   const { editor, open } = await start(saved);
   const uri = await open("web.yaml", `a: [\n---\n${manifest}---\nkind: {{ x }}\napiVersion: v1\n`);
   const found = await editor.diagnostics(uri);
   expect(found).toMatchObject([{ code: "apply-conflict", range: { start: { line: 8, character: 2 } } }]);
 });
 
-test("what kubectl passes over in silence is said: a duplicate key", async () => {
+test("a duplicate key, which kubectl silently accepts, is reported", async () => {
   const { editor, open } = await start(saved);
   const uri = await open("web.yaml", manifest.replace("  replicas: 3\n", "  replicas: 3\n  replicas: 5\n"));
   expect(await editor.diagnostics(uri)).toMatchObject([{ code: "yaml-duplicate-key", severity: 2, range: { start: { line: 6 } } }]);
@@ -224,7 +219,7 @@ test("diagnostics that did not change are not sent again", async () => {
   expect(await pull(first.resultId)).toMatchObject({ kind: "full" });
 });
 
-test("edits carry the version they are for; without support for that they come plain", async () => {
+test("edits are versioned, unless the client lacks support", async () => {
   const { editor, open } = await start(saved);
   const uri = await open("web.yaml", manifest);
   await editor.change(uri, `# later\n${manifest}`);
@@ -239,7 +234,7 @@ test("edits carry the version they are for; without support for that they come p
   expect(none).toEqual([]);
 });
 
-test("an editor that cannot pull gets diagnostics pushed, and none after it closed the file", async () => {
+test("a client without pull diagnostics gets them pushed, and cleared on close", async () => {
   const folder = folderWith(saved);
   const editor = await startWire({ settings: offline, folderUri: pathToFileURL(folder.root).href, pulls: false });
   toClose.push(() => editor.stop());

@@ -42,13 +42,13 @@ async function actions(
 const fixAll = "source.fixAll.fieldOwnership";
 const removeUnowned = "source.removeUnowned.fieldOwnership";
 
-test("all kinds are announced", async () => {
+test("all code action kinds are advertised", async () => {
   const { initialized } = await start();
   expect(initialized.capabilities.codeActionProvider).toEqual({ codeActionKinds: ["quickfix", fixAll, removeUnowned] });
 });
 
 test.each([["source.fixAll.fieldOwnership"], ["source.fixAll"], ["source"]])(
-  "what is safe is fixed in all of the file: %s",
+  "fix all applies the safe fixes in the whole file: %s",
   async (only) => {
     const editor = await start();
     const [all, ...more] = await actions(editor, [only]);
@@ -58,7 +58,7 @@ test.each([["source.fixAll.fieldOwnership"], ["source.fixAll"], ["source"]])(
   },
 );
 
-test("our own client shows several changes before it makes them, but not while it saves", async () => {
+test("the VS Code client previews several changes first, except on save", async () => {
   const editor = await start({ connected: [] });
   const [all] = await actions(editor, [fixAll]);
   expect(all?.edit).toBeUndefined();
@@ -75,23 +75,23 @@ test("our own client shows several changes before it makes them, but not while i
   expect((await actions(editor, [fixAll], CodeActionTriggerKind.Automatic))[0]?.edit).toBeDefined();
 });
 
-test("a save leaves the autoscaler's replicas in the file, and does the rest", async () => {
+test("fix all on save keeps the autoscaler's replicas and applies the rest", async () => {
   const editor = await start();
   const typed = two.replace("spec:\n", 'spec:\n  minReadySeconds: "12"\n');
   await editor.change(uri, typed);
-  // What is being typed is judged after a pause.
+  // Text that is being typed is checked after the debounce delay.
   await editor.until(
     () => editor.diagnostics(uri),
     (found) => found.some(({ code }) => code === "wrong-type"),
   );
   const [saved] = await actions(editor, [fixAll], CodeActionTriggerKind.Automatic);
   expect(editor.edited(uri, saved as CodeAction)).toBe(typed.replace('"12"', "12"));
-  // An editor that does not say why it asks may be saving.
+  // A request without a trigger kind may come from a save.
   const context = { diagnostics: [], only: [fixAll] };
   expect(await editor.connection.sendRequest(CodeActionRequest.type, { textDocument: { uri }, range: whole, context })).toEqual([saved]);
 });
 
-test("nothing is there to fix: no action", async () => {
+test("no fix-all action if there is nothing to fix", async () => {
   const editor = await start();
   await editor.change(uri, two.replaceAll("  replicas: 3\n", ""));
   expect(await actions(editor, [fixAll])).toEqual([]);
@@ -102,7 +102,7 @@ test.each([
   ["quick fixes", ["quickfix"], ["quickfix"]],
   ["both", ["quickfix", "source"], ["quickfix", fixAll, removeUnowned]],
   ["another's", ["source.organizeImports", "source.fixAll.eslint", "refactor"], []],
-] as const)("only what is asked for: %s", async (_, only, kinds) => {
+] as const)("only the requested kinds are returned: %s", async (_, only, kinds) => {
   const editor = await start();
   expect([...new Set((await actions(editor, only)).map(({ kind }) => kind))]).toEqual(kinds);
 });

@@ -1,4 +1,4 @@
-/** Names and values that others chose: what they would do to an editor that shows them as they are. */
+/** Untrusted names and values must be harmless in an editor that shows them verbatim. */
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
@@ -6,7 +6,7 @@ import { folderWith } from "../../support/folder.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 import { startWire } from "../../support/wire.ts";
 
-test("nothing turns the writing direction, moves a cursor or is a link, wherever it is shown", async () => {
+test("a hostile name produces no bidi override, control character or link in any output", async () => {
   const hostile = "m\u202egpj\u0007\u200b[x](command:evil)<img src=x>\n**b**";
   const live = JSON.stringify(liveObject()).replaceAll("kube-controller-manager", JSON.stringify(hostile).slice(1, -1));
   const { root } = folderWith({ "live/web.json": live });

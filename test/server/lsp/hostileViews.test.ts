@@ -19,7 +19,7 @@ const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "s", namesp
 const entry = { manager, operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {}, "f:b": {} } } };
 const live = { ...secret, metadata: { ...secret.metadata, managedFields: [entry] }, data: { a: btoa(inCluster), b: btoa(inCluster) } };
 
-test("no view shows a Secret's value, a control character or a line that a name brings", async () => {
+test("no view shows a Secret value, a control character or an injected line", async () => {
   const files = { "live/s.json": JSON.stringify(live), "s.json": JSON.stringify({ ...secret, data: { a: btoa(inFile) } }, undefined, 2) };
   const settings = { apply: { manager: "ci", with: "server-side" } };
   const { editor, open, request, uriOf } = await startWorkspace(files, { settings });

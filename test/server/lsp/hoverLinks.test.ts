@@ -43,7 +43,7 @@ function linksOf(line: string | undefined) {
   );
 }
 
-test("our client gets links, and one of them makes its edit", async () => {
+test("the VS Code client gets command links, and a fix link applies its edit", async () => {
   const { editor, uri, lastLine } = await start({ connected: [] });
   const links = linksOf(await lastLine());
   expect(links.map(({ command }) => command)).toEqual([
@@ -67,26 +67,26 @@ test("our client gets links, and one of them makes its edit", async () => {
   ]);
 });
 
-test("a fix that is no longer offered is not made, and it is said why", async () => {
+test("an outdated fix link is rejected with a reason", async () => {
   const { editor, uri, lastLine } = await start({ connected: [] });
   const [first] = linksOf(await lastLine());
   await editor.change(uri, manifest.replace("replicas: 3", "replicas: 5"));
   expect(await editor.connection.sendRequest(applyFixRequest, first?.argument)).toMatch(/no longer offered/);
 });
 
-test("another editor gets the names, which it has fixes for", async () => {
+test("other editors get the fix names as plain text", async () => {
   const { lastLine } = await start({});
   expect(await lastLine()).toBe("Remove from file · Change to 5");
 });
 
-test("an untrusted workspace has none, until it is trusted", async () => {
+test("an untrusted workspace gets no links", async () => {
   const { editor, lastLine } = await start({ connected: [], trusted: false });
   expect(await lastLine()).not.toContain("command:");
   await editor.connection.sendNotification(trustedNotification);
   expect(linksOf(await lastLine())).toHaveLength(3);
 });
 
-test("what others wrote does not get out of a link", () => {
+test("untrusted text cannot break out of a link", () => {
   const title = 'Drop .data["a) [x](command:evil?1 \\"b"] (owned by `m`)';
   const fix = { link: "Remove from file", title };
   const uri = "file:///a%20(b)/web.yaml";

@@ -1,4 +1,4 @@
-/** A live object as a document: asked for at a place, and again whenever the server says that it may be another. */
+/** The live object document: requested at a position, and again whenever the server reports a change. */
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";
@@ -34,7 +34,7 @@ async function start() {
   return { folder, editor, uri, ask };
 }
 
-test("it is shown at the field of the position, and followed", async () => {
+test("the live object opens at the cursor's field, and follows changes", async () => {
   const { folder, editor, uri, ask } = await start();
   const told = new Promise<LiveObjectsParams>((resolve) => void editor.connection.onNotification(liveObjectsNotification, resolve));
   const first = await ask({ uri, position: { line: 6, character: 3 } });
@@ -50,13 +50,13 @@ test("it is shown at the field of the position, and followed", async () => {
   expect("text" in second && second.text).toMatch(/^ {2}replicas: 7 /m);
 });
 
-test("what the migration to server-side apply makes of it", async () => {
+test("the migration preview says when there is nothing to migrate", async () => {
   const { editor, uri } = await start();
   const ask = (): Promise<ComparedStates> => editor.connection.sendRequest(migrationRequest, { uri, position: { line: 6, character: 3 } });
   expect(await ask()).toEqual({ problem: "Deployment web: nothing to migrate, it was not applied client-side" });
 });
 
-test("what a write would make of it, or why it fails", async () => {
+test("explains the result of a write, or why it fails", async () => {
   const { editor, uri } = await start();
   const ask = (write: Pick<ExplainWriteParams, "how" | "subresource" | "text">): Promise<ComparedStates> =>
     editor.connection.sendRequest(explainWriteRequest, {
@@ -80,7 +80,7 @@ test("what a write would make of it, or why it fails", async () => {
   });
 });
 
-test("where there is none, a sentence says why", async () => {
+test("a missing live object gives a reason", async () => {
   const { editor, uri, ask } = await start();
   await editor.change(uri, manifest.replace("name: web\n  namespace", "name: api\n  namespace"));
   const found = await ask({ uri, position: { line: 0, character: 0 } });

@@ -1,4 +1,4 @@
-/** What the user finds in the log: whom we asked for what, and what failed, each at its level. */
+/** The log: which requests went to which server and what failed, each at its level. */
 import { afterEach, expect, test } from "vitest";
 import { LogMessageNotification, type LogMessageParams, MessageType } from "vscode-languageserver/node";
 import { logTo } from "../../../server/lsp/log.ts";
@@ -13,7 +13,7 @@ afterEach(async () => {
   for (const close of toClose.splice(0).reverse()) await close();
 });
 
-test("each request is at level debug, a failure is one warning until the user asks again", async () => {
+test("requests are logged at debug level, and a failure warns once until the next refresh", async () => {
   const server = await startApiServer();
   toClose.push(() => server.close());
   const editor = await startWire({ settings: { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } } });
@@ -40,7 +40,7 @@ test("each request is at level debug, a failure is one warning until the user as
   await eventually(() => expect(at(MessageType.Warning)).toHaveLength(2));
 });
 
-test("no line of what others wrote looks like an entry of its own, and a closed connection is no fault", () => {
+test("foreign text cannot forge a log entry, and logging to a closed connection does not throw", () => {
   const lines: string[] = [];
   logTo({ console: { warn: (line: string) => lines.push(line) } } as never)("warn", "a server said:\n[error] all is lost");
   expect(lines).toEqual(["a server said:\n    [error] all is lost"]);

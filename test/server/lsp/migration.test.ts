@@ -1,4 +1,4 @@
-/** The move of many files to server-side apply, as our client asks for it: nobody has them open, and the user's consent holds all the same. */
+/** Migrating many files to server-side apply, as the VS Code client requests it: the files are closed, and consent is still required. */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -33,7 +33,7 @@ function live(kind: string, name: string, data: Readonly<Record<string, string>>
 const manifest = (kind: string, name: string): string =>
   `apiVersion: v1\nkind: ${kind}\nmetadata: {name: ${name}, namespace: shop}\ndata: {a: YQ==}\n`;
 
-test("nothing is read before the user connects; then the diffs, and on demand the commands and the file that undoes them", async () => {
+test("migration reads nothing before consent, then gives diffs, and on request the commands and undo file", async () => {
   const server = await startApiServer();
   toClose.push(() => server.close());
   server.answer("/api/v1/namespaces/shop/configmaps/web", { body: live("ConfigMap", "web", { a: "YQ==", gone: "x" }) });
@@ -72,7 +72,7 @@ test("nothing is read before the user connects; then the diffs, and on demand th
 
   const answer = await ask(true);
   const script = "script" in answer ? (answer.script ?? "") : "";
-  // Whoever runs it as a whole moves the objects, and undoes nothing.
+  // Running the whole script migrates the objects and undoes nothing.
   expect(script.split("\n").filter((line) => line !== "" && !line.startsWith("#"))).toEqual(
     ["api", "token", "web"].map(
       (name) =>

@@ -1,4 +1,4 @@
-/** A namespace on the wire: asked for only when its object is absent, once, and what comes of it is shown at once. */
+/** Namespace reads: requested once, only when the object is absent, with the result shown at once. */
 import type { ServerResponse } from "node:http";
 import { afterEach, expect, test } from "vitest";
 import { type ApiServer, failure, startApiServer } from "../../support/apiServer.ts";
@@ -44,7 +44,7 @@ async function untilCodes(editor: LspClient, ...codes: readonly string[]): Promi
   );
 }
 
-test("a missing namespace is an error where it is named, until it is there", async () => {
+test("a missing namespace is an error until it is created", async () => {
   const { server, editor, asked } = await start();
   server.answer(spacePath, noSpace);
   const stream = new Promise<ServerResponse>((resolve) => server.answer(spaceWatch, { open: resolve }));
@@ -66,7 +66,7 @@ test("a missing namespace is an error where it is named, until it is there", asy
   await untilCodes(editor, "namespace-terminating");
 });
 
-test("two objects share one read; a third that is there asks for none", async () => {
+test("two new objects share one namespace read, and an existing object needs none", async () => {
   const { server, editor, asked } = await start();
   server.answer(spacePath, noSpace);
   server.answer(objectPath("api"), failure(404, "", "api"));
@@ -77,7 +77,7 @@ test("two objects share one read; a third that is there asks for none", async ()
   expect([...asked()].sort()).toEqual([spacePath, objectPath("api"), objectPath("there"), objectPath("web")].sort());
 });
 
-/** What is said of the last document comes after what could be said of those above. */
+/** The last document's diagnostics arrive after any for the documents above. */
 const later = `---
 apiVersion: v1
 kind: ConfigMap
@@ -97,7 +97,7 @@ test.each([
   ["denied", failure(403, 'namespaces "shop" is forbidden: User "u" cannot get resource "namespaces"')],
   ["broken", { status: 500, body: "no" }],
   ["answered with another object", { body: liveObject("shop") }],
-])("a namespace whose read is %s says nothing", async (_, answer) => {
+])("a namespace whose read is %s gives no finding", async (_, answer) => {
   const { server, editor, asked } = await start();
   server.answer(spacePath, answer);
   answerLate(server);
@@ -109,7 +109,7 @@ test.each([
 test.each([
   ["the same file", `---\napiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n`, {}],
   ["the workspace", "", { "base/space.yaml": "kind: Other\n---\nkind: Namespace\napiVersion: v1\nmetadata: {name: shop}\n" }],
-])("nothing is missing that %s brings", async (_, more, tree) => {
+])("a namespace defined by %s is not missing", async (_, more, tree) => {
   const { root } = folderWith(tree);
   const { server, editor, asked } = await start({ folderUri: `file://${root}` });
   server.answer(spacePath, noSpace);

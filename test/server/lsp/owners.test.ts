@@ -9,7 +9,7 @@ const note = "the autoscaler sets this · live 5";
 test.each([
   ["web.yaml", plainFiles],
   ["base/web.yaml", overlayFiles],
-])("each line of %s has its managers, and a note only if others set it", async (name, files) => {
+])("each line of %s lists its managers, with a note only for other managers", async (name, files) => {
   const { editor, open, request } = await startWorkspace(files);
   const uri = await open(name);
   const owners = await editor.until(

@@ -1,4 +1,4 @@
-/** The server as a process of its own: it ends with its editor, and when it is told to, whatever it is doing. */
+/** The server as a separate process: it exits with its editor or on request, whatever it is doing. */
 import { type ChildProcess, fork, spawn } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
@@ -11,7 +11,7 @@ afterEach(() => {
   for (const server of started.splice(0)) server.kill("SIGKILL");
 });
 
-/** Until it said that it runs. */
+/** Waits until it reports that it is running. */
 async function overIpc(): Promise<ChildProcess> {
   const server = fork(main, ["--node-ipc", `--clientProcessId=${process.pid}`], { silent: true });
   started.push(server);
@@ -21,14 +21,14 @@ async function overIpc(): Promise<ChildProcess> {
   return server;
 }
 
-test("over IPC it ends once the editor is gone", async () => {
+test("over IPC the server exits when the editor disconnects", async () => {
   const server = await overIpc();
   const end = once(server, "exit");
   server.disconnect();
   expect(await end).toEqual([0, null]);
 });
 
-test("over stdio it ends once nobody can write to it any more", async () => {
+test("over stdio the server exits when stdin closes", async () => {
   const server = spawn(process.execPath, [main, "--stdio"], { stdio: ["pipe", "ignore", "ignore"] });
   started.push(server);
   const end = once(server, "exit");

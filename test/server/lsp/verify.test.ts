@@ -1,4 +1,4 @@
-/** Verification on the wire: the lens, the question, what is sent once the user agreed, and editors without our commands. */
+/** Dry runs over LSP: the lens, the confirmation, what is sent after it, and editors without our commands. */
 import { afterEach, expect, test } from "vitest";
 import { type CodeLens, CodeLensRequest } from "vscode-languageserver";
 import {
@@ -68,7 +68,7 @@ const conflicts = "Apply will fail (1 apply conflict)";
 const check = "Try a dry run";
 const second = manifest.replace("name: web\n", "name: api\n");
 
-test("each object has a lens once its live object is there; its command carries what the requests need", async () => {
+test("each object gets a lens once its live object arrives, with the command's arguments", async () => {
   const { server, editor } = await start();
   await editor.open(uri, `${manifest}---\n${second}`);
   expect(await titlesOf(editor)).toEqual([]);
@@ -89,7 +89,7 @@ test("each object has a lens once its live object is there; its command carries 
   expect(server.requests.filter(isSent)).toEqual([]);
 });
 
-test("the question is asked before anything is sent; the answer comes to who asked, and into the lens of that object", async () => {
+test("confirmation precedes the dry run, whose result goes to the caller and the object's lens", async () => {
   const { server, editor } = await start();
   await editor.open(uri, `${manifest}---\n${second}`);
   await untilTitles(editor, conflicts, check, conflicts, check);
@@ -115,7 +115,7 @@ test("the question is asked before anything is sent; the answer comes to who ask
   await untilTitles(editor, conflicts, check, conflicts, check);
 });
 
-test("what the user did not agree to is not sent", async () => {
+test("a dry run that differs from the confirmed one is not sent", async () => {
   const { server, editor } = await start();
   await editor.open(uri, manifest);
   await untilTitles(editor, conflicts, check);
@@ -130,7 +130,7 @@ test("what the user did not agree to is not sent", async () => {
   expect(server.requests.filter(isSent)).toEqual([]);
 });
 
-test("the editor is told to ask for lenses again: when it has something to ask for, and when one came out", async () => {
+test("lenses are refreshed when a live object arrives and when a dry run finishes", async () => {
   const { editor } = await start();
   await editor.open(uri, manifest);
   expect([await titlesOf(editor), editor.lensRefreshes()]).toEqual([[], 0]);
@@ -146,7 +146,7 @@ test("the editor is told to ask for lenses again: when it has something to ask f
   await untilTitles(editor, conflicts, "Confirmed by the cluster");
 });
 
-test("without the right to patch nothing is sent, and why is said", async () => {
+test("without patch permission no dry run is sent, and the reason is shown", async () => {
   const { server, editor } = await start();
   server.answer(reviews, { status: 201, body: { status: { allowed: false } } });
   await editor.open(uri, manifest);
@@ -161,7 +161,7 @@ test("without the right to patch nothing is sent, and why is said", async () => 
   await untilTitles(editor, conflicts, "The dry run didn't work: try again");
 });
 
-test("a server that does not declare dry runs is sent nothing, and why is said", async () => {
+test("a server without dry-run support is sent nothing, and the reason is shown", async () => {
   const { server, editor } = await start();
   declareDryRuns(server, "apis/apps/v1");
   await editor.open(uri, manifest);
@@ -175,7 +175,7 @@ test("a server that does not declare dry runs is sent nothing, and why is said",
   expect(server.requests.filter(isSent)).toEqual([]);
 });
 
-test("who is not connected has no lens, and whoever asks nonetheless sends nothing", async () => {
+test("without a connection there is no lens, and a verify request sends nothing", async () => {
   const { server, editor } = await start();
   await editor.configure({ cluster: { connect: "ask", kubeconfig: server.kubeconfig() } });
   await editor.open(uri, manifest);
@@ -190,7 +190,7 @@ test("who is not connected has no lens, and whoever asks nonetheless sends nothi
   expect(server.requests).toEqual([]);
 });
 
-test("at each save where that is switched on, and only then", async () => {
+test("a save triggers a dry run only with verify.onSave", async () => {
   const { server, editor } = await start();
   await editor.open(uri, manifest);
   await untilTitles(editor, conflicts, check);
@@ -212,7 +212,7 @@ test("an editor without our commands is offered no lens", async () => {
   expect([ours.initialized.capabilities.codeLensProvider, other.initialized.capabilities.codeLensProvider]).toEqual([{}, undefined]);
 });
 
-/** Agrees to the question. */
+/** Confirms the dry run. */
 async function verified(editor: LspClient, params: VerifyParams): Promise<VerifyAnswer> {
   const asked: VerifyPlanAnswer = await editor.connection.sendRequest(verifyPlanRequest, params);
   if ("problem" in asked) throw new Error(asked.problem);

@@ -1,4 +1,4 @@
-/** A watched object on the wire: what the server streams reaches the editor, and only what matters there. */
+/** A watched object over LSP: relevant watch events reach the editor, and no others. */
 import type { ServerResponse } from "node:http";
 import { afterEach, expect, test } from "vitest";
 import { type ApiServer, startApiServer } from "../../support/apiServer.ts";
@@ -49,7 +49,7 @@ function later(
 
 const event = (type: string, object: object): string => `${JSON.stringify({ type, object })}\n`;
 
-test("a change is shown at once; a write that changes nothing in view asks the editor for nothing", async () => {
+test("a watch event is shown at once, and an irrelevant one triggers no refresh", async () => {
   const { editor, stream, server } = await start(later(1000, 5));
   const watch = await stream;
   watch.write(event("ADDED", later(1000, 5)));
@@ -78,7 +78,7 @@ test("a change is shown at once; a write that changes nothing in view asks the e
   );
 });
 
-test("an object of 3 MB comes whole, by a read and by a watch", async () => {
+test("a 3 MB object arrives intact by GET and by watch", async () => {
   const big = "x".repeat(3_000_000);
   const annotated = (note: string) => (object: { metadata: object }) => ({
     ...object,
@@ -104,7 +104,7 @@ function written(version: number, replicas: number, byUs: boolean): object {
   });
 }
 
-test("a field that changes hands is told of, until the document is closed", async () => {
+test("a contested field is reported until the document is closed", async () => {
   const { editor, stream, server } = await start(written(1000, 5, false));
   const watch = await stream;
   const shown = (words: RegExp): Promise<unknown> =>

@@ -1,4 +1,4 @@
-/** One apply has one plan, however it is named, and nothing that was not looked at passes as checked. */
+/** An apply has the same plan however it is named, and nothing unchecked passes as checked. */
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { buildJsonReport, type JsonReport } from "../../../server/cli/jsonReport.ts";
@@ -84,7 +84,7 @@ test.each([
   for (const file of opened) expect(await planInEditor(root, file), file).toEqual(plan);
 });
 
-test("a single file of a base stands for its own objects", async () => {
+test("a single file of a base covers only its own objects", async () => {
   const { units } = await planByCommand(folderWith(tree).root, "-f base/others.yaml");
   expect(units.flatMap(({ objects }) => objects.map(({ object }) => object.name))).toEqual(["b", "c", "d"]);
 });

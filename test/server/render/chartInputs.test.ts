@@ -34,7 +34,7 @@ function createChart(files: Readonly<Record<string, string>> = {}): {
   };
 }
 
-test("locating the objects takes one run, no question to the cluster, and is reused", async () => {
+test("locating the objects takes one Helm run and no cluster request, and is cached", async () => {
   const { render, countRuns, root } = createChart();
   const { objects } = await render({ capabilities: () => Promise.reject(new Error("asked")) });
   await render();

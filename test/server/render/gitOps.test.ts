@@ -7,7 +7,7 @@ import { createFiles } from "../../../server/files/files.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { folderWith } from "../../support/folder.ts";
 
-/** What a file becomes: each object as JSON, and the fields that are written in other files, with what is written there. */
+/** The rendering of a file: each object as JSON, and the fields that come from other files, with their source text. */
 async function applied(file: string, tree: Readonly<Record<string, string>>): Promise<readonly unknown[] | string | undefined> {
   const { root } = folderWith(tree);
   const files = createFiles({ roots: [root], liveGlobs: [], trusted: false });
@@ -50,7 +50,7 @@ spec:
   destination: {namespace: shop}
 ${spec}`;
 
-test("Flux sets a namespace, images, labels and variables, each written in its object", async () => {
+test("Flux's namespace, images, labels and variables are applied and traced to the Kustomization", async () => {
   const ks = flux(`  targetNamespace: shop
   images:
   - name: shop/web
@@ -87,19 +87,19 @@ test("Flux sets a namespace, images, labels and variables, each written in its o
 
 test.each([
   [
-    "a variable that only a Secret may tell stays",
+    "a variable that a Secret may set stays unresolved",
     "postBuild: {substituteFrom: [{kind: Secret, name: web}]}",
     `\${REPLICAS:=\${FEW:-2}}`,
     `https://\${HOST}/`,
   ],
   ["a default and an empty variable", "postBuild: {substitute: {OTHER: a}}", 2, "https:///"],
-  ["no variables are filled in where none are named", "targetNamespace: shop", `\${REPLICAS:=\${FEW:-2}}`, `https://\${HOST}/`],
+  ["no substitution without configured variables", "targetNamespace: shop", `\${REPLICAS:=\${FEW:-2}}`, `https://\${HOST}/`],
 ])("%s", async (_, spec, replicas, host) => {
   const found = await applied("apps/shop/web.yaml", { "apps/shop/web.yaml": web, "ks.yaml": flux(`  ${spec}\n`) });
   expect(found).toMatchObject([{ spec: { replicas, template: { spec: { containers: [{ env: [{ value: host }] }] } } } }, {}]);
 });
 
-test("variables come from ConfigMaps of the repository, the nearest of a name; those of a Secret stay", async () => {
+test("variables come from the nearest ConfigMap of that name; those from a Secret stay unresolved", async () => {
   const settings = (host: string): string =>
     `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\n  namespace: flux-system\ndata:\n  HOST: ${host}\n  REPLICAS: "4"\n`;
   const secret = 'apiVersion: v1\nkind: Secret\nmetadata:\n  name: secrets\nstringData:\n  REPLICAS: "7"\n';
@@ -116,11 +116,11 @@ test("variables come from ConfigMaps of the repository, the nearest of a name; t
     { spec: { ...host, replicas } },
     {},
   ]);
-  // Nobody knows what a Secret holds that is not there.
+  // The content of an absent Secret is unknown.
   expect(JSON.stringify(await applied("apps/shop/web.yaml", tree))).not.toContain("example.org");
 });
 
-test("Argo CD sets images, labels and a namespace for what has none", async () => {
+test("Argo CD sets images, labels and a default namespace", async () => {
   const app = argo(`  source:
     path: apps/shop
     kustomize:
@@ -133,7 +133,7 @@ test("Argo CD sets images, labels and a namespace for what has none", async () =
   ]);
 });
 
-test("an ApplicationSet sets what its template says", async () => {
+test("an ApplicationSet's template options are applied", async () => {
   const set = `apiVersion: argoproj.io/v1alpha1
 kind: ApplicationSet
 metadata: {name: all}
@@ -152,12 +152,12 @@ spec:
   ]);
 });
 
-test("an object that changes nothing leaves files as they stand", async () => {
+test("a Kustomization without transformations leaves the files unchanged", async () => {
   const tree = { "apps/shop/web.yaml": web, "ks.yaml": flux("") };
   expect(await applied("apps/shop/web.yaml", tree)).toBe("as it stands");
 });
 
-test("where two objects apply a folder, the rules say which is meant by the file of the object", async () => {
+test("the overlay rule selects one of two Kustomizations for a folder by its file", async () => {
   const tree = {
     "apps/shop/web.yaml": web,
     "clusters/prod/ks.yaml": flux("  targetNamespace: prod\n"),
@@ -173,7 +173,7 @@ test("where two objects apply a folder, the rules say which is meant by the file
   ]);
 });
 
-test("what changes the object of Flux needs kubectl, which an untrusted workspace may not run", async () => {
+test("a patched Flux Kustomization needs kubectl, which an untrusted workspace may not run", async () => {
   const above = `apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata: {name: all, namespace: flux-system}
@@ -183,7 +183,7 @@ spec: {path: clusters, patches: [{patch: "{apiVersion: a, kind: Kustomization, m
   expect(await applied("apps/shop/web.yaml", tree)).toBe("this kustomization needs kubectl, which runs in trusted workspaces only");
 });
 
-test("variables that multiply stay as they are", async () => {
+test("variables whose expansion is too large are not substituted", async () => {
   const text = `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: "${`\${A}`.repeat(100_000)}"}\n`;
   const ks = flux(`  postBuild: {substitute: {A: ${"a".repeat(100_000)}}}\n`);
   expect(await applied("apps/shop/a.yaml", { "apps/shop/a.yaml": text, "ks.yaml": ks })).toMatchObject([
@@ -192,7 +192,7 @@ test("variables that multiply stay as they are", async () => {
   ]);
 });
 
-test("files in the folder win over the Application, its own file over that for all", async () => {
+test(".argocd-source files override the Application, and the app-specific one wins", async () => {
   const images = (tag: string): string => `kustomize: {images: [shop/web:${tag}]}`;
   const found = await applied("apps/shop/web.yaml", {
     "apps/shop/web.yaml": web,

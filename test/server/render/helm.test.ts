@@ -1,4 +1,4 @@
-/** Charts without the real Helm, which is in test/cluster: what is read and refused, and how marks are dealt with. */
+/** Charts without the real Helm (see test/cluster): what is read and rejected, and how sentinels are handled. */
 import { mkdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -29,7 +29,7 @@ const chart = { "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n
 
 interface Given extends Partial<ChartOptions> {
   readonly release?: Partial<Release>;
-  /** Stands for Helm. */
+  /** A stub for Helm. */
   readonly program?: string;
 }
 
@@ -41,7 +41,7 @@ function rendered(files: Readonly<Record<string, string>>, { release, program, .
   );
 }
 
-/** Where each field of the first object is written: `file: text`, with what stands around it. */
+/** The source of each field of the first object, as `file: text` with its surrounding text. */
 function sourcesOf({ objects: [object], files }: Rendering): Readonly<Record<string, string>> {
   return Object.fromEntries(
     [...(object?.sources ?? [])].map(([at, { file, value, around }]) => {
@@ -51,13 +51,13 @@ function sourcesOf({ objects: [object], files }: Rendering): Readonly<Record<str
   );
 }
 
-test("each field has the line that sets it: of the values, or of the template", async () => {
+test("each field is traced to its line in the values or the template", async () => {
   const answer = await rendered({ "shop/templates/web.yaml": deployment });
   expect(answer.refusal).toBeUndefined();
   expect(sourcesOf(answer)).toMatchObject({
     "/metadata/name": "web.yaml: ({{ .Release.Name }})",
     "/spec/replicas": "values.yaml: (1)",
-    // These have no marks: a template may ask for false, and Helm did not take the other's.
+    // These have no sentinels: a template may test for false, and Helm rejected the sentinel in dnsPolicy.
     "/spec/paused": "values.yaml: (false)",
     "/spec/template/spec/dnsPolicy": 'values.yaml: ("Default")',
     "/spec/minReadySeconds": "web.yaml: (5)",
@@ -65,13 +65,13 @@ test("each field has the line that sets it: of the values, or of the template", 
   });
 });
 
-test("what is open and not saved counts, and of several files with values the last", async () => {
+test("unsaved text is used, and the last values file wins", async () => {
   const open = new Map([["/prod.yaml", '{"replicas": 3}']]);
   const answer = await rendered({ "shop/templates/web.yaml": deployment }, { open, release: { values: ["/prod.yaml"] } });
   expect(sourcesOf(answer)).toMatchObject({ "/spec/replicas": "prod.yaml: (3)", "/spec/paused": "values.yaml: (false)" });
 });
 
-test("what Helm makes again each time has no value", async () => {
+test("a value that differs on each render becomes a placeholder", async () => {
   const secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData:\n  a: fixed\n  b: '{{ randAlphaNum 8 }}'\n";
   const program = `${helmText.replace("text.replace(", 'text.replace("{{ randAlphaNum 8 }}", process.pid).replace(')}`;
   const { objects } = await rendered({ "shop/templates/secret.yaml": secret }, { program });
@@ -89,7 +89,7 @@ test.each<[name: string, message: string, files: Readonly<Record<string, string>
   ],
   ["an untrusted workspace", "kubectl: a chart needs helm, which runs in trusted workspaces only", web, { trusted: false }],
   [
-    "what Helm says",
+    "Helm's error",
     "failed: helm says: execution error at (shop/templates/web.yaml:12:9): no such dns: Any",
     { ...web, "shop/values.yaml": values.replace('"Default"', '"Any"') },
   ],

@@ -34,7 +34,7 @@ function rendered(
   return createRenderer().render(path.join(root, folder), { top: root, roots: [root], trusted: false, env: {}, open: texts, ...options });
 }
 
-/** Each source as `pointer: file: what is written there`, with what stands around it. */
+/** Each source as `pointer: file: source text`, with its surrounding text. */
 function sourcesOf({ sources }: RenderedObject, { files }: Rendering): Readonly<Record<string, string>> {
   return Object.fromEntries(
     [...sources].map(([at, { file, value, around }]) => {
@@ -78,20 +78,20 @@ images:
   expect(replicas?.value).toEqual({ start: web.indexOf("3\n"), end: web.indexOf("3\n") + 1 });
 });
 
-test("a plain kustomization is rendered without what lies elsewhere", async () => {
+test("a plain kustomization is rendered without its remote resources", async () => {
   const files = { "kustomization.yaml": "namespace: a\nresources: [web.yaml, 'https://example.org/b.yaml']\n", "web.yaml": web };
   const { objects, leftOut } = await rendered(files);
   expect(objects).toHaveLength(1);
   expect(leftOut?.[0]?.message).toMatch(/^https:\/\/example.org\/b.yaml is elsewhere/);
 });
 
-test("texts that are not saved yet count", async () => {
+test("unsaved text is used", async () => {
   const open = { "web.yaml": web.replace("replicas: 3", "replicas: 4") };
   const { objects } = await rendered({ "kustomization.yaml": "resources: [web.yaml]\n", "web.yaml": web }, ".", { open });
   expect(printJson(objects[0]?.value ?? null)).toContain('"replicas":4');
 });
 
-/** A kustomization, and why it is refused with which of its words marked. */
+/** A kustomization, the reason why it is rejected, and the text that the error points at. */
 const refused: Readonly<Record<string, readonly [text: string, message: string, marked: string]>> = {
   "a remote base": [
     "resources: ['https://example.org/base.yaml']",
@@ -112,7 +112,7 @@ const refused: Readonly<Record<string, readonly [text: string, message: string, 
     'broken: "namespace" is written twice, which kustomize refuses',
     "namespace",
   ],
-  "metadata of the build": [
+  "build metadata": [
     "buildMetadata: [originAnnotations]",
     "broken: its buildMetadata would write into each object where it comes from",
     "[originAnnotations]",
@@ -132,7 +132,7 @@ const refused: Readonly<Record<string, readonly [text: string, message: string, 
     "",
   ],
   itself: ["resources: [../app]", "broken: kustomize refuses a kustomization that uses itself or a folder around it", ""],
-  "what needs kubectl, in an untrusted workspace": [
+  "a kustomization that needs kubectl, in an untrusted workspace": [
     "resources: [web.yaml]\nnamePrefix: a-",
     "kubectl: this kustomization needs kubectl, which runs in trusted workspaces only",
     "",
@@ -155,7 +155,7 @@ test.each(Object.entries(refused))("%s is refused", async (_, [text, message, ma
   expect(text.slice(refusal?.range.start, refusal?.range.end)).toBe(marked);
 });
 
-test("aliases that multiply are refused", async () => {
+test("a YAML alias bomb is rejected", async () => {
   const lines = Array.from({ length: 12 }, (_, index) => `l${index + 1}: &l${index + 1} [${`*l${index}, `.repeat(9)}]`);
   const { refusal } = await rendered({
     "kustomization.yaml": "resources: [bomb.yaml]\n",
@@ -164,7 +164,7 @@ test("aliases that multiply are refused", async () => {
   expect(refusal?.message).toBe("aliases make up nearly all of this document: kubectl refuses it");
 });
 
-/** A program that stands for kubectl: it prints a file of its copy, as kustomize does with a kustomization that changes nothing. */
+/** A stub for kubectl: it prints a file of its copy, as kustomize does for a kustomization that changes nothing. */
 function programIn(script: string): { readonly PATH: string } {
   const { root, write } = folderWith();
   write("kubectl", `#!/bin/sh\n${script}\n`, 0o755);
@@ -172,7 +172,7 @@ function programIn(script: string): { readonly PATH: string } {
 }
 const needsKubectl = { "kustomization.yaml": "resources: [web.yaml]\ncommonAnnotations: {a: b}\n", "web.yaml": web };
 
-test("kustomize sees copies only, and the marks in them tell where fields are written", async () => {
+test("kustomize runs on copies, whose sentinels locate the fields", async () => {
   const env = programIn('[ "$1" = kustomize ] && [ -z "$PATH" ] && exec /bin/cat "$2"/object*.yaml');
   const answer = await rendered(needsKubectl, ".", { trusted: true, env });
   expect(sourcesOf(answer.objects[0] as RenderedObject, answer)).toMatchObject({
@@ -183,7 +183,7 @@ test("kustomize sees copies only, and the marks in them tell where fields are wr
   });
 });
 
-test("of a repository with many kustomizations each is built once, unless it is another", async () => {
+test("each of many kustomizations is built once, and again only when it changes", async () => {
   const folders = Array.from({ length: 40 }, (_, index) => `app-${index}`);
   const files = folders.flatMap((folder) => Object.entries(needsKubectl).map(([name, text]) => [`${folder}/${name}`, text]));
   const { root, write } = folderWith(Object.fromEntries(files));
@@ -201,7 +201,7 @@ test("of a repository with many kustomizations each is built once, unless it is 
   expect(await builds()).toBe(first + first / folders.length);
 });
 
-test("a component that nobody uses can't be built alone", async () => {
+test("an unused component cannot be built alone", async () => {
   const env = programIn("echo 'error: no resource matches' >&2; exit 1");
   const files = { "kustomization.yaml": "kind: Component\npatches: [{path: web.yaml}]\n", "web.yaml": web };
   const { refusal } = await rendered(files, ".", { trusted: true, env });
@@ -215,8 +215,8 @@ test.each([
     "kubectl: neither kubectl nor kustomize was found in PATH: install one, or name it in KUBECTL_OWNERSHIP_KUBECTL or the setting fieldOwnership.tools.kubectl",
   ],
   ["hangs", "exec /bin/sleep 1000", "kubectl: kubectl did not end within 0.5 s"],
-  ["says what is wrong", "echo 'error: no such patch' >&2; exit 1", "failed: kubectl says: no such patch"],
-  ["prints without end", "exec /bin/cat /dev/zero", "kubectl: kubectl printed more than 64 MiB"],
+  ["reports an error", "echo 'error: no such patch' >&2; exit 1", "failed: kubectl says: no such patch"],
+  ["prints endlessly", "exec /bin/cat /dev/zero", "kubectl: kubectl printed more than 64 MiB"],
 ])("kubectl %s", async (_, script, message) => {
   const env = script === undefined ? { PATH: "" } : programIn(script);
   const maxMs = script?.includes("sleep") === true ? 500 : 600_000;

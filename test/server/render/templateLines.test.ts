@@ -4,7 +4,7 @@ import { createLineSentinels } from "../../../server/render/helm/templateLines.t
 import { editTemplate } from "../../../server/render/helm/templateSyntax.ts";
 
 const templates: Readonly<Record<string, string>> = {
-  "keys and items, but not what only prints": `
+  "keys and items, but not lines that only print": `
 metadata: #
   name: {{ include "shop.name" . }} #
   labels: #
@@ -23,7 +23,7 @@ spec: #
 {{- end }}
 "helm.sh/hook": pre-install #
 `,
-  "lines below a key, which begin behind the mark": `
+  "a block below a key starts after the sentinel": `
 tolerations: #{{- toYaml . | nindent 8 }}
 name: {{ .Values.a | indent 2 }} #
 `,

@@ -1,4 +1,4 @@
-/** A text is changed, and the last rendering with it: it must be the one that a new rendering gives. */
+/** After an edit, the incrementally updated rendering must equal a fresh one. */
 import { expect, test } from "vitest";
 import { createRenderer } from "../../../server/render/kustomize/renderer.ts";
 import { updateRendering } from "../../../server/render/typing.ts";
@@ -15,9 +15,9 @@ spec:
 
 test.each([
   ["a number", "size: 3", "size: 35"],
-  ["a text in quotes", '"one"', '"one two"'],
+  ["a quoted string", '"one"', '"one two"'],
   ["an item of a list", "blue", "dark blue"],
-  ["a number that becomes a text", "size: 3", "size: 3m"],
+  ["a number that becomes a string", "size: 3", "size: 3m"],
   ["a comment", "metres", "feet and inches"],
   ["a shorter value", 'title: "one"', "title: 1"],
   ["a line above", "kind: Widget", "# A widget\nkind: Widget"],
@@ -32,7 +32,7 @@ test.each([
   expect(updateRendering(last, file, next)).toEqual({ ...(await createRenderer().render(root, options)), isTyped: true });
 });
 
-test("a line that is deleted has no place, until it is known what is applied without it", async () => {
+test("a field on a deleted line has no location until the next render", async () => {
   const { root, write } = folderWith({ "kustomization.yaml": "resources: [a.yaml]\n" });
   const file = write("a.yaml", text);
   const last = await createRenderer().render(root, { top: root, roots: [root], trusted: false, env: {} });

@@ -1,4 +1,4 @@
-/** Advice that depends on the tool, the kind or the platform. `checkDiagnostics` holds that every error and warning has some. */
+/** Advice that depends on the tool, the kind or the platform. `checkDiagnostics` asserts that every error and warning has some. */
 import { expect, test } from "vitest";
 import { check } from "../../../server/rules/check.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -20,7 +20,7 @@ test.each([
   expect(adviceFor(options, "kind: StorageClass\nprovisioner: b", "provisioner: a # @setup")).toContain(advice);
 });
 
-test("a claim is never to be recreated", () => {
+test("recreating a PersistentVolumeClaim is never advised", () => {
   const advice = adviceFor(
     "manager=kustomize-controller",
     "kind: PersistentVolumeClaim\nspec:\n  storageClassName: b",

@@ -3,7 +3,7 @@ import { check } from "../../../server/rules/check.ts";
 import { checkDiagnostics, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
-describe("another manager holds another value", () => {
+describe("another manager owns a different value", () => {
   test("the autoscaler", () =>
     checkDiagnostics(`
 //- manifest manager=ci
@@ -66,7 +66,7 @@ spec:
     - key: spot
 `));
 
-  test("those that come after a refusal are told beside it, but for lists that don't fit yet", () =>
+  test("conflicts are reported alongside a validation error, except in lists with type errors", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -89,7 +89,7 @@ spec:
         - key: "5"
 `));
 
-  test("beside what only the server writes too, with the missing field that validation would find", () =>
+  test("conflicts are reported alongside server-set and missing required fields", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: Deployment
@@ -117,7 +117,7 @@ spec:
           image: registry.example.test/web:1   # @ci
 `));
 
-  test("us under another operation beside somebody else", () =>
+  test("the applier's own Update entry together with another manager", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: ConfigMap
@@ -129,7 +129,7 @@ data:
   mode: slow         # @ci=Update @a
 `));
 
-  test("another spelling of the same amount is still refused, and the cause is named", () =>
+  test("a differently written equal quantity still conflicts, and the cause is named", () =>
     checkDiagnostics(`
 //- manifest
 kind: PersistentVolumeClaim
@@ -157,7 +157,7 @@ data:
   mode: slow         # @a
 `));
 
-  test("a secret's values are not needed to tell a conflict", () => {
+  test("a conflict in a Secret is reported", () => {
     const { snapshots } = readFixture(`
 //- manifest
 kind: Secret
@@ -174,7 +174,7 @@ data:
 test.each([
   ["", "error apply-conflict 💡 ops"],
   ["manager=kustomize-controller force=on", "warning takes-over 💡 ops"],
-])("placeholders for numbers and amounts hide nothing of other fields: %s", (options, finding) =>
+])("placeholders for numbers and quantities hide no findings on other fields: %s", (options, finding) =>
   checkDiagnostics(`
 //- manifest ${options}
 kind: Deployment
@@ -209,8 +209,8 @@ spec:
 `),
 );
 
-describe("text is no placeholder", () => {
-  test("references of Kubernetes' own", () =>
+describe("text that is not a placeholder", () => {
+  test("Kubernetes $(VAR) references", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -244,11 +244,11 @@ data:
   );
 });
 
-describe("nothing to say", () => {
+describe("no conflict", () => {
   test.each([
     ["equal values", "data:\n  mode: fast", "", "data:\n  mode: fast   # @a"],
-    ["a value nobody owns", "data:\n  mode: fast", "", "data:\n  mode: slow\n  other: x   # @a"],
-    ["our own value", "data:\n  mode: fast", "", "data:\n  mode: slow   # @ci"],
+    ["an unowned value", "data:\n  mode: fast", "", "data:\n  mode: slow\n  other: x   # @a"],
+    ["the applier's own value", "data:\n  mode: fast", "", "data:\n  mode: slow   # @ci"],
     ["a placeholder", "data:\n  mode: <MODE>", "", "data:\n  mode: slow   # @a"],
     ["left to its owner", "data:\n  other: x", "", "data:\n  mode: slow   # @a"],
   ])("%s", (_, manifest, options, live) =>
@@ -261,7 +261,7 @@ ${live}
 `),
   );
 
-  test("above a placeholder", () =>
+  test("an atomic list that contains a placeholder", () =>
     checkDiagnostics(`
 //- manifest
 kind: Pod
@@ -284,7 +284,7 @@ data:
 `),
   );
 
-  test("owners unknown: saved without managed fields, of which only that is said", () =>
+  test("an object saved without managedFields gets only the first-apply note", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -296,7 +296,7 @@ data:
   mode: slow
 `));
 
-  test("a record that cannot be read: the apply fails before it counts owners", () =>
+  test("unreadable managedFields fail the apply before conflict detection", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -320,7 +320,7 @@ data:
 `));
 });
 
-test("an object without any record: its first apply makes one, which holds everything", () =>
+test("an object without managedFields conflicts with before-first-apply", () =>
   checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -334,7 +334,7 @@ data:
 `));
 
 describe("without a schema", () => {
-  test("a scalar in plain maps is certain enough to show, and says what it rests on", () => {
+  test("a scalar in plain maps is reported, with the missing schema as a caveat", () => {
     const fixture = `
 //- manifest
 apiVersion: example.dev/v1
@@ -356,7 +356,7 @@ spec:
     ["a list's container alone", "spec:\n  steps: [a]", "spec:\n  steps:   # .@operator=Update\n    - b"],
     ["status", "status:\n  phase: a", "status:\n  phase: b   # @operator=Update"],
     ["a map in place of a value", "spec:\n  size: {a: 1}", "spec:\n  size: 5   # @operator=Update"],
-  ])("no squiggle from a guess: %s", (_, manifest, live) =>
+  ])("no diagnostic from a guess: %s", (_, manifest, live) =>
     checkDiagnostics(`
 //- manifest
 apiVersion: example.dev/v1
@@ -367,7 +367,7 @@ ${live}
 `),
   );
 
-  test("with the cluster's schema lists are known", () =>
+  test("the cluster's schema enables conflicts inside lists", () =>
     checkDiagnostics(`
 //- manifest
 apiVersion: example.dev/v1
@@ -407,7 +407,7 @@ types:
 `));
 });
 
-test("an owner recorded at another version leaves the field undecided, without a squiggle", () =>
+test("an owner at another API version leaves the field undecided, without a diagnostic", () =>
   checkDiagnostics(`
 //- manifest
 apiVersion: example.dev/v2
@@ -419,7 +419,7 @@ spec:
   size: 5            # @operator=Update@example.dev/v1
 `));
 
-test("an object that could not be read again may be another by now: no squiggle", () =>
+test("a stale live object gives no diagnostic", () =>
   checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -430,7 +430,7 @@ data:
   a: old   # @other
 `));
 
-test("the user's words for a manager stand in place of its name", () => {
+test("a configured alias replaces the manager's name", () => {
   const [given] = readFixture(
     "\n//- manifest\nkind: ConfigMap\ndata:\n  a: new\n//- live\ndata:\n  a: old   # @node-fetch=Update\n",
   ).snapshots;
@@ -438,7 +438,7 @@ test("the user's words for a manager stand in place of its name", () => {
   expect(finding?.message).toContain("with the desktop client");
 });
 
-describe("the way out, where there is but one", () => {
+describe("advice when only one remedy exists", () => {
   const changed = (owner: string, manager: string, other = ""): string => `
 //- manifest manager=${manager}
 kind: ConfigMap
@@ -452,14 +452,14 @@ data:
 `;
   const said = (fixture: string): string => readFixture(fixture).snapshots.flatMap((one) => check(one))[0]?.message ?? "";
 
-  test("a backup tool never writes it again: force, as the deployer does it, and nothing is left to the tool", () => {
+  test("a backup tool's field: force in the deployer's syntax, and no drop-field fix", () => {
     const restored = changed("gkebackup=Update", "pulumi-kubernetes-1a2b");
     expect(said(restored)).toContain('a restore by "gkebackup" set data.mode');
     expect(said(restored)).toContain('pulumi.com/patchForce: "true"');
     expect(fixIds(restored.replace("mode: fast", "mode: f$0ast"))).not.toContain("drop-field");
   });
 
-  test("a deployer applied all of it under another name", () => {
+  test("a deployer that applied the whole object under another name: apply under that name", () => {
     expect(said(changed("helm", "embedded"))).toContain("apply it as helm");
     expect(said(changed("helm", "embedded", " @embedded"))).not.toContain("apply it as");
     expect(said(changed("ops", "embedded"))).not.toContain("apply it as");

@@ -1,7 +1,7 @@
 /**
- * What each rule still says where less is known. The positive is the example of the rule's page; it is put into each situation of the table,
- * and only the codes that the situation lists may speak then. A new rule is tested here by itself, and must stay silent unless its code is
- * listed.
+ * Which rules still report when less is known. Each rule's documented example is put into every situation of the table, and
+ * only the codes listed for that situation may be reported. A new rule is covered automatically, and must stay silent unless
+ * its code is listed.
  */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -19,7 +19,7 @@ import { applier } from "../../support/snapshots.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../data/rules");
 
-/** Rules about how the text is sent: they need to know who applies it, and the second whether it was sent so before. */
+/** Rules about how the manifest is sent: they need the applier, and the second also needs to know whether it was sent that way before. */
 const ofWay = ["annotation-too-large"];
 const ofFirstSending = ["secret-in-annotation"];
 /** Rules about the rest of the unit. */
@@ -45,19 +45,19 @@ const ofText = [
   "yaml-duplicate-key",
   "yaml-problem",
 ];
-/** Rules about the live object's values, whoever holds them. */
+/** Rules about the live object's values, regardless of their owners. */
 const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "stale-resource-version"];
 /** Rules about tracking labels and annotations. They need neither managedFields nor a schema. */
 const ofTracking = ["release-ownership", "shared-object"];
-/** Rules about the namespace of an object that is not there, and about a kind that is not. */
+/** Rules about the namespace of an absent object, and about an unknown kind. */
 const ofPlace = ["namespace-missing", "namespace-terminating"];
 
 interface Situation {
   readonly title: string;
-  /** Undefined where the situation makes nothing of the snapshot. */
+  /** Undefined if the situation does not apply to the snapshot. */
   readonly change: (snapshot: Snapshot) => Partial<Snapshot> | undefined;
   readonly speak: readonly string[];
-  /** Those whose findings must be left to the server to decide, with the reason. */
+  /** Rules whose findings must have the certainty `serverDecides`, with the reason. */
   readonly unsure?: readonly string[];
 }
 
@@ -73,7 +73,7 @@ const situations: readonly Situation[] = [
     speak: ofText.filter((code) => code !== "crd-list-type"),
   },
   { title: "the workspace is not trusted", change: () => ({ live: { state: "untrusted", message: "why" } }), speak: ofText },
-  { title: "nobody is to be asked", change: () => ({ live: { state: "off", message: "why" } }), speak: ofText },
+  { title: "cluster access is off", change: () => ({ live: { state: "off", message: "why" } }), speak: ofText },
   {
     title: "the live object is stale",
     change: ({ live }) => (live.state === "live" ? { live: { ...live, stale: { state: "unreachable", message: "why" } } } : undefined),
@@ -91,7 +91,7 @@ const situations: readonly Situation[] = [
     unsure: ["first-apply"],
   },
   {
-    title: "nobody knows who applies",
+    title: "the applier is unknown",
     change: () => ({ applier: { decided: false, ask: true, candidates: [], evidence: "why" } }),
     speak: [
       ...ofText.filter((code) => !ofWay.includes(code)),
@@ -104,7 +104,7 @@ const situations: readonly Situation[] = [
     ],
   },
   {
-    title: "nobody knows who applies, and nobody is asked",
+    title: "the applier is unknown, and the user is not asked",
     change: () => ({ applier: { decided: false, ask: false, candidates: [], evidence: "why" } }),
     speak: [
       ...ofText.filter((code) => !ofWay.includes(code)),
@@ -119,7 +119,7 @@ const situations: readonly Situation[] = [
       ...ofOthers,
       ...ofTracking,
       "deployer-option",
-      // Of these kinds the text alone tells, or a table that names them.
+      // For these kinds the text alone decides, or a table that lists them.
       ...["crd-list-type", "generate-name", "immutable-field", "injected-placeholder", "same-object-twice", "server-set-field"],
       ...["text-after-document-end", "write-only-field", "yaml-duplicate-key", "yaml-problem"],
       ...[
@@ -175,14 +175,14 @@ describe.each(rules.map(({ code }) => code))("%s", (code) => {
     });
   }
 
-  test.each(["    half: [1,", "half", '  half: "', "<<<<<<< HEAD"])("nothing while the document does not parse: %s", (half) => {
+  test.each(["    half: [1,", "half", '  half: "', "<<<<<<< HEAD"])("no findings while the document does not parse: %s", (half) => {
     const { kind, objects } = parseDocument(`${fixture.text.trimEnd()}\n${half}\n`);
-    // What stands behind the end of a document is not read.
+    // Text after the document end marker is not read.
     if (!fixture.text.includes("\n...\n")) expect({ kind, objects }).toEqual({ kind: "broken", objects: [] });
     expect(parseDocument(`${half}\n${fixture.text}`)).toMatchObject({ kind: "broken", objects: [] });
   });
 
-  test("the same beside a document that does not parse", () => {
+  test("the same findings next to a document that does not parse", () => {
     const [first, second] = splitDocuments(`${fixture.text.trimEnd()}\n---\nhalf: [1,\n`).map(({ text }) => parseDocument(text));
     expect(second?.objects).toEqual([]);
     const found = fixture.snapshots.flatMap((snapshot, index) => {
@@ -197,7 +197,7 @@ describe.each(rules.map(({ code }) => code))("%s", (code) => {
       .split(/^\/\/- after /m)
       .slice(1)
       .map((section) => afterFix(fixture, section)),
-  )("nothing more after: $title", ({ snapshots }) => {
+  )("the findings are gone after: $title", ({ snapshots }) => {
     const left = snapshots.flatMap((snapshot) => check(snapshot)).map(shown);
     expect(whole.map(shown).filter((finding) => left.includes(finding))).toEqual([]);
   });

@@ -2,7 +2,7 @@
 import { test } from "vitest";
 import { checkDiagnostics } from "../../support/check.ts";
 
-/** An object that kubectl applied as it is live, and what the file says now. */
+/** A live object as kubectl applied it, and the file's current content. */
 const applied = (object: string, last: string, now: string, live: string): string => `
 //- manifest  manager=kubectl-client-side-apply with=client-side
 ${object}
@@ -12,7 +12,7 @@ ${object.replace("metadata: {", `metadata: { annotations: { kubectl.kubernetes.i
 ${live}
 `;
 
-test("of two protocols one is removed, and both go", () =>
+test("removing one of two protocols of a port deletes both", () =>
   checkDiagnostics(
     applied(
       "apiVersion: v1\nkind: Service\nmetadata: { name: dns }",
@@ -39,7 +39,7 @@ const pods = (env: string): string => `spec:
           env:
 ${env}`;
 
-test("a variable that is there twice gets the value of its other place", () =>
+test("a duplicated env variable gets the value of the other entry", () =>
   checkDiagnostics(
     applied(
       "apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: web }",
@@ -54,7 +54,7 @@ test("a variable that is there twice gets the value of its other place", () =>
     ),
   ));
 
-test("an empty text overwrites what an injector wrote", () =>
+test("an empty string overwrites an injected value", () =>
   checkDiagnostics(
     applied(
       "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingWebhookConfiguration\nmetadata: { name: guard }",
@@ -73,7 +73,7 @@ test("an empty text overwrites what an injector wrote", () =>
     ),
   ));
 
-test("what goes with a variable of ours is told once", () =>
+test("fields deleted with an env variable are reported once", () =>
   checkDiagnostics(
     applied(
       "apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: web }",

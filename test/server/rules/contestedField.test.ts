@@ -19,8 +19,8 @@ spec:
 `;
 const mark = "  ^^^^^^^^ warning contested-field";
 
-describe("seen to change hands", () => {
-  test("there and back", () =>
+describe("observed changes of owner", () => {
+  test("taken and taken back", () =>
     checkDiagnostics(seen(["2 # @ci", "5 # @ops"], "2 # @ci", `${mark} "ops" and this file overwrite … replicas (2 times`)));
   test("three writers, one of them through scale", () =>
     checkDiagnostics(
@@ -28,23 +28,23 @@ describe("seen to change hands", () => {
     ));
 });
 
-describe("nothing to say", () => {
+describe("no finding", () => {
   test.each([
     ["taken once", ["5 # @ops"], "2 # @ci"],
-    ["changed by the same one", ["2 # @ci", "3 # @ci"], "2 # @ci"],
-    ["joined and left again", ["2 # @ci", "2 # @ci @ops"], "2 # @ci"],
+    ["changed by the same manager", ["2 # @ci", "3 # @ci"], "2 # @ci"],
+    ["co-owned for a while", ["2 # @ci", "2 # @ci @ops"], "2 # @ci"],
     ["dropped, and later written by another", ["2 # @ops", "2"], "2 # @ci"],
   ])("%s", (_, versions, live) => checkDiagnostics(seen(versions, live)));
-  test("of a field that the file leaves out", () =>
+  test("a field that the file omits", () =>
     checkDiagnostics(seen(["2 # @ci", "5 # @ops"], "2 # @ci").replace("  replicas: 2\n\n", "  paused: true\n\n").replaceAll("@ci", "@a")));
-  test("where nobody knows who applies", () => {
+  test("the applier is undecided", () => {
     const [snapshot] = readFixture(seen(["2 # @a", "5 # @b"], "2 # @a", "", "manager=auto")).snapshots;
     const undecided = { decided: false, ask: false, candidates: [], evidence: "" } as const;
     expect(snapshot && check({ ...snapshot, applier: undecided })).toEqual([]);
   });
 });
 
-test("whatever happens to an object, little is kept of it", () => {
+test("the ownership history of an object is bounded", () => {
   const version = (owner: string): LiveObject => {
     const data = Array.from({ length: 500 }, (_, index) => `  k${index}: ${owner} # @${owner}\n`).join("");
     const [snapshot] = readFixture(`//- manifest\nkind: ConfigMap\n//- live\ndata:\n${data}`).snapshots;

@@ -12,11 +12,11 @@ interface Version {
   readonly name?: string;
   readonly served?: boolean;
   readonly properties?: readonly string[];
-  /** Marks beneath lines of the version: by the line's first word. */
+  /** Expected findings below lines of the version, by the line's first word. */
   readonly marks?: Readonly<Record<string, string>>;
 }
 
-/** A definition, with what is expected at its lines. */
+/** A CRD, with the findings expected at its lines. */
 function definition(versions: readonly Version[], marks: Readonly<Record<string, string>> = {}): string {
   const marked = (line: string, mark: string | undefined): string => {
     const key = /^ *(?:- )?/.exec(line)?.[0].length ?? 0;
@@ -59,18 +59,18 @@ const hint = "hint crd-list-type";
 const warning = "warning crd-ownership-change";
 
 describe("a list of named objects without a list type", () => {
-  test("in a new definition", () =>
+  test("in a new CRD", () =>
     against(definition([{ properties: [`servers: ${list("")}`], marks: { servers: `${hint} all of servers … the key name` } }]), ""));
-  test("where the cluster may not be read", () =>
+  test("when the live CRD cannot be read", () =>
     against(definition([{ properties: [`servers: ${list("")}`], marks: { servers: hint } }]), "//- live state=denied\n"));
-  test("that is new in a definition which is there", () =>
+  test("newly added to an existing CRD", () =>
     against(
       definition([{ properties: [`old: ${list("")}`, `servers: ${list("")}`], marks: { servers: hint } }]),
       live([{ properties: [`old: ${list("")}`] }]),
     ));
   test("in each version", () =>
     against(definition(["v1", "v2"].map((name) => ({ name, properties: [`servers: ${list("")}`], marks: { servers: hint } }))), ""));
-  test("below maps of any key", () =>
+  test("below additionalProperties", () =>
     against(
       definition([
         {
@@ -80,32 +80,32 @@ describe("a list of named objects without a list type", () => {
       ]).replace(/(\n {12})(zones: .*)\{a: (.*)\}\}\}\n/, `$1$2{\n              a: $3}}}\n              ^ ${hint} zones[*].a\n`),
       "",
     ));
-  test("many are said once", () => {
+  test("many lists give one finding", () => {
     const properties = Array.from({ length: 300 }, (_, number) => `list${number}: ${list("")}`);
     const words = "300 of them … (list0, list1, list2, list3 and 296 more)";
     against(definition([{ properties, marks: { openAPIV3Schema: `${hint} ${words}` } }]), "");
   });
 });
 
-describe("no list type is missed", () => {
+describe("no finding about a missing list type", () => {
   const quiet: Readonly<Record<string, string>> = {
-    "where it is written": list(atomic),
-    "where the items have no name": "{type: array, items: {type: object, required: [port], properties: {port: {type: integer}}}}",
-    "where the name may be left out": "{type: array, items: {type: object, properties: {name: {type: string}}}}",
+    "the list type is declared": list(atomic),
+    "the items have no name": "{type: array, items: {type: object, required: [port], properties: {port: {type: integer}}}}",
+    "the name is optional": "{type: array, items: {type: object, properties: {name: {type: string}}}}",
     "of scalars": "{type: array, items: {type: string}}",
     "inside a list that is atomic": `{type: array, ${atomic}, items: {type: object, properties: {a: ${list("")}}}}`,
     "inside a map that is atomic": `{type: object, x-kubernetes-map-type: atomic, properties: {a: ${list("")}}}`,
-    "by text that is no schema": "[1, {type: array}]",
+    "an invalid schema": "[1, {type: array}]",
   };
   test.each(Object.entries(quiet))("%s", (_, property) => {
     const manifest = `\n//- manifest manager=ci\n${definition([{ properties: [`servers: ${property}`] }])}`;
     const codes = readFixture(manifest).snapshots.flatMap((one) => check(one).map(({ code }) => code));
     expect(codes.filter((code) => code.startsWith("crd-"))).toEqual([]);
   });
-  test("where the live definition has none either", () =>
+  test("the live CRD has none either", () =>
     against(definition([{ properties: [`servers: ${list("")}`] }]), live([{ properties: [`servers: ${list("")}`] }])));
-  test("in broken text", () => against(`${definition([{ properties: [`servers: ${list("")}`] }])}  x: [\n`, ""));
-  test("in another kind of that name", () =>
+  test("text that does not parse", () => against(`${definition([{ properties: [`servers: ${list("")}`] }])}  x: [\n`, ""));
+  test("a kind other than CustomResourceDefinition", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: ConfigMap
@@ -113,7 +113,7 @@ data: {versions: "[{name: v1}]"}
 `));
 });
 
-describe("what the records of custom resources mean", () => {
+describe("CRD changes that affect existing managedFields", () => {
   const change = (was: string, is: string, keyword: string, words: string) =>
     against(
       definition([{ properties: ["servers:", ...is.split("\n").map((line) => `  ${line}`)], marks: { [keyword]: `${warning} ${words}` } }]),
@@ -125,11 +125,11 @@ describe("what the records of custom resources mean", () => {
 
   test("a keyed list becomes atomic", () =>
     change(keyed("name"), typed(atomic), "x-kubernetes-list-type", "servers … live merged by name, file atomic … set an item … fail"));
-  test("a keyed list loses its type, and nothing is said of that in addition", () =>
+  test("a keyed list loses its type: one finding only", () =>
     change(keyed("name"), typed(), "servers", "live merged by name, file atomic"));
   test("an atomic list becomes keyed", () =>
     change(typed(atomic), keyed("name"), "x-kubernetes-list-type", "live atomic, file merged by name … will stay in the list"));
-  test("other keys", () =>
+  test("the list's keys change", () =>
     change(
       keyed("name"),
       keyed("name", "port"),
@@ -143,7 +143,7 @@ describe("what the records of custom resources mean", () => {
       "x-kubernetes-map-type",
       "live granular, file atomic … set a key",
     ));
-  test("many are said once", () => {
+  test("many changes give one finding", () => {
     const properties = (type: string) => Array.from({ length: 40 }, (_, number) => `list${number}: ${list(type)}`);
     const words = "40 lists and maps of version v1 … (list0, list1, list2, list3 and 36 more)";
     against(
@@ -152,9 +152,9 @@ describe("what the records of custom resources mean", () => {
     );
   });
 
-  test("a version goes", () =>
+  test("a version is removed", () =>
     against(definition([{}], { versions: `${warning} remove shop.example.org/v1beta1 … served: false` }), live([{}, { name: "v1beta1" }])));
-  test("a version goes in which objects are stored", () =>
+  test("a stored version is removed", () =>
     against(
       definition([{}], {
         versions: "error crd-ownership-change Apply will fail: v1beta1 … storedVersions … kubectl replace … --subresource=status",
@@ -168,21 +168,20 @@ describe("what the records of custom resources mean", () => {
     ));
 });
 
-describe("the records keep their meaning", () => {
+describe("no finding about existing managedFields", () => {
   const keyed = [{ properties: [`servers: ${list(map)}`] }];
   const other = [{ properties: [`servers: ${list(atomic)}`] }];
-  test("where nothing changes", () => against(definition(keyed), live(keyed)));
-  test("where a version comes", () => against(definition([{}, { name: "v2" }]), live([{}])));
-  test("where an atomic list is written as what it is", () => against(definition(other), live([{ properties: [`servers: ${list("")}`] }])));
-  test("inside of what is atomic anyway", () => {
+  test("nothing changes", () => against(definition(keyed), live(keyed)));
+  test("a version is added", () => against(definition([{}, { name: "v2" }]), live([{}])));
+  test("an implicitly atomic list is declared atomic", () => against(definition(other), live([{ properties: [`servers: ${list("")}`] }])));
+  test("a change inside an atomic list", () => {
     const outer = (inner: string): Version[] => [
       { properties: [`a: {type: array, ${atomic}, items: {type: object, properties: {b: ${list(inner)}}}}`] },
     ];
     against(definition(outer(map)), live(outer(atomic)));
   });
-  test("as far as anybody knows: a stale definition", () =>
-    against(definition(other), live(keyed).replace("//- live", "//- live state=stale")));
-  test("as far as anybody knows: none may be read", () => against(definition(other), "//- live state=denied\n"));
-  test("as far as anybody knows: versions that are filled in", () => against(definition([{ name: "<VERSION>" }]), live([{}])));
-  test("in broken text", () => against(`${definition(other)}  x: [\n`, live(keyed)));
+  test("the live CRD is stale", () => against(definition(other), live(keyed).replace("//- live", "//- live state=stale")));
+  test("the live CRD cannot be read", () => against(definition(other), "//- live state=denied\n"));
+  test("the version name is a placeholder", () => against(definition([{ name: "<VERSION>" }]), live([{}])));
+  test("text that does not parse", () => against(`${definition(other)}  x: [\n`, live(keyed)));
 });

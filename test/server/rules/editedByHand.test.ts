@@ -1,7 +1,7 @@
 import { describe, test } from "vitest";
 import { checkDiagnostics } from "../../support/check.ts";
 
-describe("a live value that a hand changed", () => {
+describe("a manually changed live value", () => {
   test.each([
     ["client-side", "with=client-side manager=kubectl-client-side-apply"],
     ["Helm 3", "with=helm3 manager=helm"],
@@ -26,7 +26,7 @@ spec:
 `),
   );
 
-  test("nothing is said to stay that goes with the type of a Service", () =>
+  test("a field dropped with the Service's type is not reported as staying", () =>
     checkDiagnostics(`
 //- manifest with=client-side
 kind: Service
@@ -54,7 +54,7 @@ spec:
   replicas: 5        # @kubectl=Update/scale
 `));
 
-  test("server-side without force it is a conflict, with force a take-over: one finding each", () => {
+  test("server-side it is one finding: a conflict, or a takeover with force", () => {
     const fixture = (force: string, finding: string): string => `
 //- manifest ${force}
 kind: ConfigMap
@@ -71,7 +71,7 @@ data:
   });
 });
 
-describe("a live value that a hand added", () => {
+describe("a manually added live value", () => {
   test.each([
     ["server-side", ""],
     ["client-side", "with=client-side"],
@@ -90,7 +90,7 @@ data:
 `),
   );
 
-  test("several at one place are told of together; an item of a list is one", () =>
+  test("sibling fields share a finding, and a list item counts as one field", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -123,7 +123,7 @@ spec:
             - name: C    # .@kubectl-edit=Update @kubectl-edit=Update
 `));
 
-  test("what client-side apply had sent goes with the next one", () =>
+  test("a field in last-applied is deleted by the next client-side apply", () =>
     checkDiagnostics(`
 //- manifest with=client-side
 kind: ConfigMap
@@ -142,8 +142,8 @@ data:
 `));
 });
 
-describe("nothing to say", () => {
-  test("what the server filled in, recorded for whoever created the object", () =>
+describe("no finding", () => {
+  test("server defaults owned by the object's creator", () =>
     checkDiagnostics(`
 //- manifest
 apiVersion: v1
@@ -167,7 +167,7 @@ spec:
       protocol: TCP
 `));
 
-  test("the label by which a Namespace tells its name, whoever's record it is in", () =>
+  test("a Namespace's kubernetes.io/metadata.name label, whichever manager owns it", () =>
     checkDiagnostics(`
 //- manifest manager=kustomize-controller
 apiVersion: v1
@@ -188,12 +188,12 @@ metadata:
   test.each([
     ["a restart", "metadata:\n        annotations:\n          kubectl.kubernetes.io/restartedAt: now     # @kubectl-rollout=Update"],
     [
-      "the same amount",
+      "an equal quantity",
       "spec:\n        containers:\n          - name: web\n            resources: { limits: { cpu: 1 } }   # @kubectl-set=Update",
     ],
     ["the same value", "spec:\n        containers:\n          - name: web\n            image: web:1   # @kubectl-set=Update"],
-    ["others hold it too", "spec:\n        hostNetwork: true   # @kubectl-edit=Update @mesh"],
-    ["no hand", "spec:\n        hostNetwork: true   # @mesh=Update"],
+    ["a co-owned field", "spec:\n        hostNetwork: true   # @kubectl-edit=Update @mesh"],
+    ["a manager that is not a manual tool", "spec:\n        hostNetwork: true   # @mesh=Update"],
   ])("%s", (_, template) =>
     checkDiagnostics(`
 //- manifest with=client-side
@@ -212,7 +212,7 @@ spec:
 `),
   );
 
-  test("scaling that the file leaves open", () =>
+  test("manual scaling when the file omits replicas", () =>
     checkDiagnostics(`
 //- manifest with=client-side
 kind: Deployment
@@ -223,7 +223,7 @@ spec:
   replicas: 7      # @kubectl=Update/scale
 `));
 
-  test("filled in later", () =>
+  test("a placeholder", () =>
     checkDiagnostics(`
 //- manifest with=client-side
 kind: ConfigMap
@@ -246,7 +246,7 @@ data:
 `),
   );
 
-  test("who applies is undecided", () =>
+  test("the applier is undecided", () =>
     checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap
@@ -291,14 +291,14 @@ data:
   mode: fast         # @kustomize-controller
   level: debug       # @${by}
 `;
-  test("what kubectl adds goes", () =>
+  test("a field added by kubectl is deleted", () =>
     checkDiagnostics(fixture("", "kubectl-edit=Update", "will delete data.level … Flux removes what kubectl set")));
-  test("unless Flux is told to merge", () =>
+  test("it stays with ssa: Merge", () =>
     checkDiagnostics(fixture(", kustomize.toolkit.fluxcd.io/ssa: Merge", "kubectl-edit=Update", "won't delete data.level")));
-  test("what others add stays", () => checkDiagnostics(fixture("", "node-fetch=Update", "won't delete data.level")));
+  test("a field added by another manager stays", () => checkDiagnostics(fixture("", "node-fetch=Update", "won't delete data.level")));
 });
 
-test("of a list of an unknown kind nobody knows whether the apply undoes it or fails", () =>
+test("a list of a kind without a schema gives no finding", () =>
   checkDiagnostics(`
 //- manifest manager=ci
 kind: Widget

@@ -21,7 +21,7 @@ ${live}
 const from = "valueFrom: { fieldRef: { fieldPath: metadata.name } }";
 const mark = '\n              ^^^^^^^^^ error excluded-field "ops" set it';
 
-test("a value that others hold", () => against(container(`${from}${mark}`), container("value: a # @ops=Update")));
+test("valueFrom against a value owned by another manager", () => against(container(`${from}${mark}`), container("value: a # @ops=Update")));
 
 test("a volume that was defaulted to emptyDir", () => {
   const volume = (source: string): string => `spec:
@@ -36,26 +36,26 @@ ${source}`;
   );
 });
 
-test("both in the file is an invalid field", () =>
+test("both fields in the file give invalid-field", () =>
   against(
     container(`value: b\n              ${from}\n              ^^^^^^^^^ error invalid-field can't be combined with value`),
     container("value: a # @ci"),
   ));
 
-describe("nothing to say", () => {
-  test("ours goes with the apply", () =>
+describe("no finding", () => {
+  test("the apply removes the applier's own excluded field", () =>
     against(
       container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field\n"),
       container("value: a # @ci"),
     ));
-  test("an empty value is none", () => against(container(from), container('value: "" # @ops=Update')));
-  test("the live field alone", () => against(container("# left to ops"), container("value: a # @ops=Update")));
-  test("another type allows it", () =>
+  test("the live value is empty", () => against(container(from), container('value: "" # @ops=Update')));
+  test("the file sets neither field", () => against(container("# left to ops"), container("value: a # @ops=Update")));
+  test("the strategy type allows the field", () =>
     against(
       "spec:\n  minReadySeconds: 5 # @ci\n  strategy: { type: RollingUpdate }",
       "spec:\n  minReadySeconds: 5 # @ci\n  strategy:\n    type: RollingUpdate\n    rollingUpdate: { maxSurge: 1 }",
     ));
-  test("client-side it is patched away, where the last apply had sent it", () =>
+  test("client-side apply removes the field if it is in last-applied", () =>
     against(
       container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field\n"),
       `metadata:
@@ -65,5 +65,5 @@ describe("nothing to say", () => {
 ${container("value: a")}`,
       "with=client-side",
     ));
-  test("what is filled in later", () => against(container("valueFrom: <FROM>"), container("value: a # @ops=Update")));
+  test("a placeholder", () => against(container("valueFrom: <FROM>"), container("value: a # @ops=Update")));
 });

@@ -42,7 +42,7 @@ data:
 `;
 
 describe("server-set-field", () => {
-  test("an export: each leftover by its harm", () =>
+  test("each leftover of an export gets a severity by its effect", () =>
     checkDiagnostics(
       `
 //- manifest
@@ -67,14 +67,14 @@ data:
 ${live('uid: "22222222"\nresourceVersion: "5000"')}`.replace("uid: 11111111", 'uid: "11111111"'),
     ));
 
-  test.each(["denied", "absent"])("without a live object only what the text says: %s", (state) =>
+  test.each(["denied", "absent"])("without a live object only the text is checked: %s", (state) =>
     expect(found(`//- manifest\n${exported}//- live state=${state}\n`)).toEqual([
       "hint .metadata.creationTimestamp",
       "error .metadata.managedFields",
     ]),
   );
 
-  test("client-side apply takes managedFields", () =>
+  test("client-side apply accepts managedFields", () =>
     expect(found(`//- manifest with=client-side\n${exported}//- live state=denied\n`)).toEqual([
       "hint .metadata.creationTimestamp",
       "hint .metadata.managedFields",
@@ -87,7 +87,9 @@ ${live('uid: "22222222"\nresourceVersion: "5000"')}`.replace("uid: 11111111", 'u
     ],
     ["a placeholder", "kind: ConfigMap\nmetadata: {name: web, generation: <GENERATION>}"],
     ["text that does not parse", "kind: ConfigMap\nmetadata: {name: web, generation: 1"],
-  ])("nothing: %s", (_, manifest) => expect(found(`//- manifest\n${manifest}\n`).filter((line) => !line.startsWith("error"))).toEqual([]));
+  ])("no finding: %s", (_, manifest) =>
+    expect(found(`//- manifest\n${manifest}\n`).filter((line) => !line.startsWith("error"))).toEqual([]),
+  );
 
   const template = (owner: string, options = ""): string => `
 //- manifest ${options}
@@ -104,7 +106,7 @@ spec:
       creationTimestamp: null   ${owner}
       labels: {app: web}
 `;
-  test("null in a pod template is owned", () =>
+  test("a null creationTimestamp in a pod template gives a warning", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -115,14 +117,14 @@ spec:
       ^^^^^^^^^^^^^^^^^ warning server-set-field 💡 A later apply will fail
 `));
   test.each([
-    ["we own it already", template("# @ci")],
+    ["the applier already owns it", template("# @ci")],
     ["client-side", template("", "with=client-side")],
     ["undecided", template("", "manager=auto")],
-  ])("of a pod template nothing: %s", (_, fixture) =>
+  ])("no warning for a pod template: %s", (_, fixture) =>
     expect(found(fixture)).not.toContain("warning .spec.template.metadata.creationTimestamp"),
   );
 
-  test("one fix cleans all", () => {
+  test("one fix removes all leftovers", () => {
     const fixture = `\n//- manifest\n${exported.replace("  creation", "  $0creation")}`;
     expect(fixIds(fixture)).toEqual(["★ clean-export"]);
     checkFix(fixture, "clean-export", cleaned);
@@ -132,11 +134,11 @@ spec:
 describe("stale-resource-version", () => {
   const pinned = "\n//- manifest\nkind: ConfigMap\nmetadata: {name: web, namespace: shop, resourceVersion: '4711'}\ndata: {key: value}\n";
   test.each([
-    ["the present one", `${pinned}${live('resourceVersion: "4711"')}`],
+    ["the current resourceVersion", `${pinned}${live('resourceVersion: "4711"')}`],
     ["absent: it is created", `${pinned}//- live state=absent\n`],
     ["denied", `${pinned}//- live state=denied\n`],
     ["stale", `${pinned}${live('resourceVersion: "5000"').replace("live", "live state=stale context=prod")}`],
-  ])("nothing: %s", (_, fixture) => expect(found(fixture)).toEqual([]));
+  ])("no finding: %s", (_, fixture) => expect(found(fixture)).toEqual([]));
 });
 
 describe("being-deleted", () => {
@@ -163,10 +165,9 @@ metadata:
 data:
   key: value  # @ci
 `;
-  test("said of the object, and of finalizers that are added", () => checkDiagnostics(fixture("")));
-  test("not of an object that could not be read again", () =>
-    checkDiagnostics(fixture("state=stale context=prod").replace(/^ *\^.*\n/gm, "")));
-  test("not while it lives", () =>
+  test("reported for the object and for added finalizers", () => checkDiagnostics(fixture("")));
+  test("not reported for a stale live object", () => checkDiagnostics(fixture("state=stale context=prod").replace(/^ *\^.*\n/gm, "")));
+  test("not reported without a deletionTimestamp", () =>
     checkDiagnostics(
       fixture("")
         .replace(/^ *\^.*\n/gm, "")
@@ -185,7 +186,7 @@ describe("unreadable-owners", () => {
         message: expect.stringContaining("forced or not"),
       },
     ]));
-  test("a record at a version that is not served any more: only the server knows", () => {
+  test("an entry at a version that is no longer served gives a warning", () => {
     const widget = "apiVersion: example.dev/v2\nkind: Widget\nspec: {size: 1}\n";
     const [snapshot] = readFixture(`//- manifest\n${widget}//- live\nspec:\n  size: 1   # @a=Update@example.dev/v1\n`).snapshots;
     const codesWith = (served: readonly string[]) =>
@@ -195,26 +196,26 @@ describe("unreadable-owners", () => {
     expect(codesWith(["example.dev/v2"])).toEqual(["warning unreadable-owners"]);
     expect(codesWith(["example.dev/v1", "example.dev/v2"])).toEqual([]);
   });
-  test("client-side apply does not look", () => expect(readFixture(given("with=client-side")).snapshots.flatMap(check)).toEqual([]));
+  test("not reported for client-side apply", () => expect(readFixture(given("with=client-side")).snapshots.flatMap(check)).toEqual([]));
 });
 
 describe("status-ignored", () => {
   const pdb = "kind: PodDisruptionBudget\nspec: {minAvailable: 1}\nstatus:\n  currentHealthy: 1\n";
-  test("a kind with a status subresource, and removing it", () => {
+  test("reported for a kind with a status subresource, with a fix that removes it", () => {
     checkDiagnostics(`\n//- manifest\n${pdb.replace("status:\n", "status:\n^^^^^^ hint status-ignored 💡\n")}`);
     expect(fixIds(`\n//- manifest\n${pdb}`)).toEqual(["★ remove-field"]);
     checkFix(`\n//- manifest\n${pdb}`, "remove-field", "kind: PodDisruptionBudget\nspec: {minAvailable: 1}\n");
   });
   test.each([
     ["an empty one", "kind: PodDisruptionBudget\nspec: {minAvailable: 1}\nstatus: {}\n"],
-    ["what generators of Services write", "kind: Service\nspec: {ports: [{port: 80}]}\nstatus:\n  loadBalancer: {}\n"],
+    ["the empty status of a generated Service", "kind: Service\nspec: {ports: [{port: 80}]}\nstatus:\n  loadBalancer: {}\n"],
     [
-      "what generators of definitions write",
+      "the empty status of a generated CRD",
       "kind: CustomResourceDefinition\nstatus:\n  acceptedNames: {kind: '', plural: ''}\n  conditions: []\n  storedVersions: null\n",
     ],
-    ["a kind that nobody described", "apiVersion: example.dev/v1\nkind: Widget\nstatus: {phase: a}\n"],
+    ["a kind without a schema", "apiVersion: example.dev/v1\nkind: Widget\nstatus: {phase: a}\n"],
     ["text that does not parse", "kind: PodDisruptionBudget\nstatus: {a: 1\n"],
-  ])("nothing: %s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}`));
+  ])("no finding: %s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}`));
 });
 
 function found(fixture: string): string[] {

@@ -13,7 +13,7 @@ spec:
           image: app:1
 `;
 
-describe("a change of what never changes", () => {
+describe("a change of an immutable field", () => {
   test("inside a Job's template", () =>
     checkDiagnostics(`
 //- manifest manager=ci
@@ -29,7 +29,7 @@ spec:
           ^^^^^ error immutable-field 💡 containers[app].image is part of template, which can't change once the object exists (live "app:1", file "app:2")
 ${job}`));
 
-  test("of a selector, before the conflict that it is too", () =>
+  test("a selector, reported instead of its conflict", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 apiVersion: apps/v1
@@ -46,7 +46,7 @@ spec:
       app: web # @platform
 `));
 
-  test("of a selector that loses a label", () =>
+  test("a selector that loses a label", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 apiVersion: apps/v1
@@ -64,7 +64,7 @@ spec:
       tier: front
 `));
 
-  test("of a ConfigMap that is marked immutable", () =>
+  test("a ConfigMap marked immutable", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: ConfigMap
@@ -78,7 +78,7 @@ data:
   a: "1" # @ci
 `));
 
-  test("not of the same bytes in several lines", () =>
+  test("not reported for the same base64 with line breaks", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: ConfigMap
@@ -92,7 +92,7 @@ binaryData:
 `));
 });
 
-describe("whoever applies", () => {
+describe("by deployer", () => {
   const selector = (options: string, annotation: string, words: string): void =>
     checkDiagnostics(`
 //- manifest ${options}
@@ -123,26 +123,26 @@ spec:
 
   test("kubectl apply", () => selector("with=client-side", "", "error immutable-field 💡"));
   test("Helm 3", () => selector("with=helm3", "", "error immutable-field 💡"));
-  test("kubectl, which no annotation of Flux tells anything", () => selector("manager=ci", force, "error immutable-field 💡"));
+  test("kubectl ignores Flux's force annotation", () => selector("manager=ci", force, "error immutable-field 💡"));
   test("Flux", () => selector("manager=kustomize-controller force=on", "", "error immutable-field 💡"));
-  test("Flux, told to make it again", () =>
+  test("Flux with force recreates the object", () =>
     selector(
       "manager=kustomize-controller force=on",
       force,
       "information immutable-field 💡 delete the object and create it again … kustomize.toolkit.fluxcd.io/force: enabled tells Flux to do so",
     ));
-  test("Argo CD, told to make it again", () =>
+  test("Argo CD with Force and Replace recreates the object", () =>
     selector(
       "manager=argocd-controller with=client-side",
       options("Force=true,Replace=true"),
       "information immutable-field 💡 delete the object and create it again … Force=true,Replace=true tells Argo CD to do so",
     ));
-  test("Argo CD, told to replace it, which the server refuses as well", () =>
+  test("Argo CD with only Replace still fails", () =>
     selector("manager=argocd-controller with=client-side", options("Replace=true"), "error immutable-field 💡"));
 });
 
-describe("no change", () => {
-  test("is what the server fills into volumeClaimTemplates, or another spelling of an amount", () =>
+describe("no finding", () => {
+  test("defaults in volumeClaimTemplates, or an equal quantity", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 apiVersion: apps/v1
@@ -175,7 +175,7 @@ spec:
         phase: Pending
 `));
 
-  test("is a bound claim that asks for more", () =>
+  test("a bound claim that requests more storage", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 apiVersion: v1
@@ -196,7 +196,7 @@ status:
   phase: Bound # @kube-controller-manager=Update/status
 `));
 
-  test("is the data of a ConfigMap that is not marked so", () =>
+  test("the data of a mutable ConfigMap", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: ConfigMap
@@ -208,7 +208,7 @@ data:
 `));
 });
 
-describe("nothing is said", () => {
+describe("not checked", () => {
   const job2 = `apiVersion: batch/v1
 kind: Job
 spec:
@@ -219,13 +219,12 @@ spec:
         - name: app
           image: app:2
 `;
-  test("of broken text", () => checkDiagnostics(`\n//- manifest manager=ci\n${job2}          command: [\n${job}`));
-  test("of a value that is filled in later", () =>
-    checkDiagnostics(`\n//- manifest manager=ci\n${job2.replace("app:2", '"<IMAGE>"')}${job}`));
-  test("of an object that may not be read", () => checkDiagnostics(`\n//- manifest manager=ci\n${job2}//- live state=denied\n`));
+  test("text that does not parse", () => checkDiagnostics(`\n//- manifest manager=ci\n${job2}          command: [\n${job}`));
+  test("a placeholder", () => checkDiagnostics(`\n//- manifest manager=ci\n${job2.replace("app:2", '"<IMAGE>"')}${job}`));
+  test("the live object cannot be read", () => checkDiagnostics(`\n//- manifest manager=ci\n${job2}//- live state=denied\n`));
 });
 
-describe("what a definition's rule says never changes", () => {
+describe("fields made immutable by a CRD's CEL rule", () => {
   /** A Widget whose spec has this schema. */
   const definition = (spec: string): string =>
     `//- definition\ntype: object\nproperties:\n  spec:\n    ${spec}\n  status: {type: object, x-kubernetes-preserve-unknown-fields: true}\n`;
@@ -254,19 +253,19 @@ describe("what a definition's rule says never changes", () => {
       "  size: 1 # @ci",
     ),
   );
-  test("below a map that never changes", () =>
+  test("a new key in an immutable map", () =>
     against(
       `{type: object, properties: {a: {type: object, additionalProperties: {type: string}, ${rule("self == oldSelf")}}}}`,
       "  a:\n    b: x\n    c: z\n    ^ error immutable-field new in the file",
       "  a:\n    b: x # @ci",
     ));
-  test("an item, found by its keys", () =>
+  test("a list item matched by its keys", () =>
     against(
       `{type: object, properties: {parts: {type: array, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], items: {type: object, required: [name], properties: {name: {type: string}, size: {type: integer, ${rule("self == oldSelf")}}}}}}}`,
       "  parts:\n    - name: new\n      size: 1\n    - name: door\n      size: 2\n      ^^^^ error immutable-field 💡 parts[door].size",
       "  parts:\n    - name: door # .@ci\n      size: 1 # @ci",
     ));
-  test("left out, so that the apply would remove it", () =>
+  test("a key removed from an immutable map", () =>
     against(
       `{type: object, properties: {a: {type: object, additionalProperties: {type: string}, ${rule("self == oldSelf")}}}}`,
       '  a:\n  ^ error immutable-field live "z", no longer in the file\n    b: x',
@@ -274,12 +273,12 @@ describe("what a definition's rule says never changes", () => {
     ));
 
   const moment = (type: string): string => `{type: object, properties: {at: {${type}, ${rule("self == oldSelf")}}}}`;
-  test("nothing is said of the same, of a moment written otherwise, and of durations", () => {
+  test("equal values, timestamps and durations are not changes", () => {
     against(size(rule("self == oldSelf")), "  size: 1", "  size: 1 # @ci");
     against(moment("type: string, format: date-time"), '  at: "2026-01-01T01:00:00+01:00"', '  at: "2026-01-01T00:00:00Z" # @ci');
     against(moment("type: string, format: duration"), "  at: 60s\n  ^^ hint spelling 💡", "  at: 1m # @ci");
   });
-  test("as text they differ", () =>
+  test("equal durations differ if the field is a plain string", () =>
     against(moment("type: string"), '  at: 60s\n  ^^ error immutable-field 💡 live "1m", file "60s"', "  at: 1m # @ci"));
   test.each([
     "self > oldSelf",
@@ -288,10 +287,10 @@ describe("what a definition's rule says never changes", () => {
     "has(self.size) == has(oldSelf.size)",
     "self.a__dash__b == oldSelf.a__dash__b",
     "self == self",
-  ])("nothing is made of %s", (text) => against(size(rule(text)), "  size: 2", "  size: 1 # @ci"));
-  test("nothing is made of a rule that sees an absent old value", () =>
+  ])("the rule %s is ignored", (text) => against(size(rule(text)), "  size: 2", "  size: 1 # @ci"));
+  test("a rule with optionalOldSelf is ignored", () =>
     against(size(rule("self == oldSelf", ", optionalOldSelf: true")), "  size: 2", "  size: 1 # @ci"));
-  test("nothing is said where the value comes or goes as a whole", () => {
+  test("adding or removing the whole value is allowed", () => {
     against(size(rule("self == oldSelf")), "  size: 1\n  color: red", "  color: red # @ci");
     const map = `{type: object, properties: {color: {type: string}, a: {type: object, additionalProperties: {type: string}, ${rule("self == oldSelf")}}}}`;
     const { snapshots } = readFixture(
@@ -299,7 +298,7 @@ describe("what a definition's rule says never changes", () => {
     );
     expect(snapshots.flatMap(check).map(({ code }) => code)).toEqual(["removes-field"]);
   });
-  test("by a definition of the workspace, which the cluster may not have, it is a warning", () => {
+  test("a CRD from the workspace gives only a warning", () => {
     const { snapshots } = readFixture(
       `\n//- manifest manager=ci\n${widget("  size: 2")}\n//- live\nspec:\n  size: 1 # @ci\n${definition(size(rule("self == oldSelf")))}`,
     );
@@ -308,7 +307,7 @@ describe("what a definition's rule says never changes", () => {
       ["immutable-field", "warning", { kind: "serverDecides", reason: "judged by the CRD in this workspace" }],
     ]);
   });
-  test("nothing is said of a status, which an apply leaves alone", () =>
+  test("status is not checked, since an apply ignores it", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 ${widget("  size: 1")}

@@ -25,7 +25,7 @@ test.each([
   expect(found[0]?.message).toContain(`${words} fills in webhooks[pods.guard.example.dev].clientConfig.caBundle`);
 });
 
-test("a definition's conversion webhook and an APIService", () => {
+test("a CRD's conversion webhook and an APIService", () => {
   const conversion = "kind: CustomResourceDefinition\nspec: {conversion: {webhook: {clientConfig: {caBundle: Cg==}}}}\n";
   const service = "kind: APIService\nspec: {caBundle: Cg==, version: v1}\n";
   for (const manifest of [conversion, service])
@@ -36,7 +36,7 @@ test("a definition's conversion webhook and an APIService", () => {
     ).toEqual(["injected-placeholder"]);
 });
 
-test("what the API server allocates", () => {
+test("values that the API server allocates", () => {
   checkDiagnostics(`
 //- manifest
 kind: Service
@@ -55,7 +55,7 @@ spec:
   );
 });
 
-test("a conflict says more", () =>
+test("a conflict takes precedence", () =>
   checkDiagnostics(`
 //- manifest
 kind: ClusterRole
@@ -69,14 +69,13 @@ rules:                # @clusterrole-aggregation-controller
   - verbs: [get]
 `));
 
-describe("nothing", () => {
+describe("no finding", () => {
   test.each([
     ["a certificate", webhook(real)],
-    ["one that is filled in before the apply", webhook("<CA>")],
+    ["a placeholder", webhook("<CA>")],
     ["a ClusterRole with rules of its own", "kind: ClusterRole\nmetadata: {name: web}\nrules: [{verbs: [get]}]\n"],
     ["a Service without a cluster IP", "kind: Service\nspec: {clusterIP: None, ports: [{port: 80, nodePort: 30080}]}\n"],
     ["text that does not parse", 'kind: Service\nspec: {clusterIP: ""\n'],
   ])("%s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}\n//- live state=denied\n`));
-  test("client-side apply claims nothing", () =>
-    checkDiagnostics('\n//- manifest with=client-side\nkind: Service\nspec: {clusterIP: ""}\n'));
+  test("client-side apply", () => checkDiagnostics('\n//- manifest with=client-side\nkind: Service\nspec: {clusterIP: ""}\n'));
 });

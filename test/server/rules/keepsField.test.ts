@@ -4,8 +4,8 @@ import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
 
-describe("what the file lacks and others hold too", () => {
-  test("stays, several at one place together", () =>
+describe("a co-owned field removed from the file", () => {
+  test("stays, with one finding for sibling fields", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -44,9 +44,9 @@ spec:
 `));
 });
 
-describe("nothing to say", () => {
+describe("no finding", () => {
   test.each([
-    ["never ours", "", "b: x         # @ops"],
+    ["never owned by the applier", "", "b: x         # @ops"],
     ["still in the file", "", "a: x         # @ci @ops"],
     ["client-side", "with=client-side", "b: x         # @ci @ops"],
   ])("%s", (_, options, live) =>
@@ -125,11 +125,11 @@ types:
     ));
   test.each([
     ["all are in the file", "servers: [{name: b}, {name: a}]", ".@one"],
-    ["somebody else's record", "servers: [{name: a}]", ".@two"],
-    ["a part of the file is filled in later", 'servers: [{name: "<NAME>"}]', ".@one"],
-  ])("nothing: %s", (_, servers, records) => checkDiagnostics(widget(servers, records)));
+    ["another manager's entry", "servers: [{name: a}]", ".@two"],
+    ["an item's key is a placeholder", 'servers: [{name: "<NAME>"}]', ".@one"],
+  ])("no finding: %s", (_, servers, records) => checkDiagnostics(widget(servers, records)));
 
-  test("nothing where it is configured that the file is not all that is sent", () => {
+  test("no finding if the file is configured as partial", () => {
     const found = readFixture(widget("servers: [{name: a}]", ".@one")).snapshots.flatMap((snapshot) =>
       [false, true].map((partial) => check({ ...snapshot, applier: applier("one", partial ? { partial } : {}) }).length),
     );
@@ -137,7 +137,7 @@ types:
   });
 });
 
-test("an account that the server copies back from its old name stays, and default resets it", () => {
+test("serviceAccountName is restored from serviceAccount, and the advice is to write default", () => {
   const source = `
 //- manifest
 kind: PodTemplate

@@ -12,8 +12,8 @@ const applied = (data: string): string => `metadata:
     kubectl.kubernetes.io/last-applied-configuration: '{"data":${data}}'   # @kubectl-client-side-apply=Update
 `;
 
-describe("left by a former apply of ours", () => {
-  test("the same name by Update", () =>
+describe("fields left by the applier's earlier entries", () => {
+  test("an Update entry of the same manager", () =>
     checkDiagnostics(`
 //- manifest manager=helm
 kind: ConfigMap
@@ -27,7 +27,7 @@ data:
   c: x       # @helm=Update
 `));
 
-  test("a name that the user says is theirs", () => {
+  test("a manager listed under us in the project config", () => {
     const [snapshot] = readFixture(`
 //- manifest
 kind: ConfigMap
@@ -45,7 +45,7 @@ data:
     expect(check(inferred).map(({ code }) => code)).toEqual(["left-behind"]);
   });
 
-  test("client-side, if the last-applied annotation had it: kubectl removes it", () =>
+  test("a client-side field in last-applied, which kubectl removes", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -76,7 +76,7 @@ ${applied('{"a":"x","b":"x"}')}data:
 `),
   );
 
-  test("one finding, also where our own record had it", () =>
+  test("one finding, even if the applier's own entry has the field too", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -90,10 +90,10 @@ ${applied('{"a":"x","legacy":"on"}')}data:
 `));
 });
 
-describe("nothing to say", () => {
+describe("no finding", () => {
   test.each([
     ["another's", "b: x     # @other"],
-    ["others hold it too", "b: x     # @helm=Update @other"],
+    ["a co-owned field", "b: x     # @helm=Update @other"],
     ["still in the file", "a: x     # @helm=Update"],
   ])("%s", (_, live) =>
     checkDiagnostics(`
@@ -122,7 +122,7 @@ status:
   replicas: 1                   # @helm=Update
 `));
 
-  test("what a Secret's stringData sets", () =>
+  test("data written through a Secret's stringData", () =>
     checkDiagnostics(`
 //- manifest manager=kubectl-client-side-apply with=client-side
 kind: Secret

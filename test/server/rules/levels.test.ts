@@ -3,7 +3,7 @@ import { check } from "../../../server/rules/check.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 
-/** The findings of a conflict at replicas, `line` being written there. */
+/** The findings of a conflict at replicas, with `line` as that line's text. */
 function found(line: string, change: Partial<Pick<Snapshot, "levels" | "ignores">> = {}): string[] {
   const { snapshots } = readFixture(`
 //- manifest  manager=ci
@@ -18,7 +18,7 @@ spec:
 }
 
 test.each<{ name: string; line?: string; change?: Partial<Pick<Snapshot, "levels" | "ignores">>; finds: string[] }>([
-  { name: "as the rule has it", finds: ["error apply-conflict"] },
+  { name: "the rule's default severity", finds: ["error apply-conflict"] },
   { name: "another severity", change: { levels: { "apply-conflict": "hint" } }, finds: ["hint apply-conflict"] },
   { name: "off", change: { levels: { "apply-conflict": "off" } }, finds: [] },
   { name: "ignored in all fields", change: { ignores: [{ code: "apply-conflict", field: undefined }] }, finds: [] },
@@ -26,7 +26,7 @@ test.each<{ name: string; line?: string; change?: Partial<Pick<Snapshot, "levels
   { name: "ignored in another field", change: { ignores: [{ code: "apply-conflict", field: ".spec" }] }, finds: ["error apply-conflict"] },
   { name: "a comment above", line: "  # field-ownership-ignore: apply-conflict trying the autoscaler\n  replicas: 2", finds: [] },
   { name: "a comment two lines above", line: "  # field-ownership-ignore: apply-conflict why\n  # more\n  replicas: 2", finds: [] },
-  { name: "a comment behind", line: "  replicas: 2 # field-ownership-ignore: apply-conflict trying the autoscaler", finds: [] },
+  { name: "a trailing comment", line: "  replicas: 2 # field-ownership-ignore: apply-conflict trying the autoscaler", finds: [] },
   { name: "without a reason", line: "  replicas: 2 # field-ownership-ignore: apply-conflict", finds: ["error apply-conflict"] },
   { name: "of another code", line: "  replicas: 2 # field-ownership-ignore: takes-over why", finds: ["error apply-conflict"] },
   {

@@ -18,13 +18,13 @@ spec:
       protocol: TCP
 `;
 
-  test("only ours: the new item takes the old one's place", () =>
+  test("sole owner: the new item replaces the old one", () =>
     checkDiagnostics(service("# .@ci @ci", "hint moved-item 💡 delete ports[80/TCP] and add ports[8080/TCP]")));
 
-  test("another holds it too: both are there, and two ports of one name are refused", () =>
+  test("co-owned: both items remain, and the duplicate port name is rejected", () =>
     checkDiagnostics(service("# .@ci .@ops @ci @ops", 'error moved-item 💡 ports[80/TCP] stays … "ops" set it … "http"')));
 
-  test("a renamed container: what others hold in the old one is gone, and the new one lacks an image", () =>
+  test("a renamed container loses other managers' fields, and so lacks an image", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -46,8 +46,8 @@ spec:
 `));
 });
 
-describe("nothing moved", () => {
-  test("an item less and another one more, which share nothing", () =>
+describe("no finding", () => {
+  test("the removed and the added item have nothing in common", () =>
     checkDiagnostics(`
 //- manifest
 kind: Service
@@ -64,7 +64,7 @@ spec:
       protocol: TCP
 `));
 
-  test("two old items are alike", () =>
+  test("two old items match equally", () =>
     checkDiagnostics(`
 //- manifest
 kind: Service

@@ -17,9 +17,9 @@ describe.each(["missing", "terminating"])("a namespace that is %s", (space) => {
   const code = `namespace-${space}`;
   const absent = `//- live state=absent context=prod space=${space}`;
 
-  test("where the object is not there", () => checkDiagnostics(`${manifest(code)}${absent}`));
+  test("is reported if the object does not exist", () => checkDiagnostics(`${manifest(code)}${absent}`));
 
-  test("assumed from the context: at metadata, named with its source", () =>
+  test("if assumed from the context, is reported at metadata with its source", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: ConfigMap
@@ -30,13 +30,13 @@ data:
 ${absent} namespace=assumed
 `));
 
-  test.each(["denied", "unreachable", "noSuchKind", "stale"])("nothing where nobody knows of the object: %s", (state) =>
+  test.each(["denied", "unreachable", "noSuchKind", "stale"])("is not reported if the object's state is unknown: %s", (state) =>
     checkDiagnostics(`${manifest("")}//- live state=${state} space=${space}\ndata:\n  a: x    # @ci`),
   );
 
-  test("nothing where the object is read from files", () => checkDiagnostics(`${manifest("")}//- live state=absent space=${space}`));
+  test("is not reported for saved live objects", () => checkDiagnostics(`${manifest("")}//- live state=absent space=${space}`));
 
-  test("nothing of text that does not parse", () =>
+  test("is not reported for text that does not parse", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: ConfigMap
@@ -45,25 +45,25 @@ data: { a: x }
 ${absent}
 `));
 
-  test("an apply creates nothing, whoever applies it", () => {
+  test("fails the apply, by any apply method", () => {
     for (const options of ["", "with=client-side", "with=helm3"]) {
       const [snapshot] = readFixture(`${manifest("", options)}${absent}`).snapshots;
       expect(snapshot && predict(snapshot).verdict, options).toBe("refused");
     }
   });
 
-  test("what the schema refuses is refused before", () => {
+  test("is checked after schema validation", () => {
     const [snapshot] = readFixture(`${manifest("").replace("a: x", "a: [x]")}${absent}`).snapshots;
     expect(snapshot && predict(snapshot).serverMessage).toContain(".data.a");
   });
 });
 
 describe("-n", () => {
-  test("says another namespace", () => checkDiagnostics(`${manifest("namespace-mismatch", "namespace=staging")}`));
+  test("a different namespace is a mismatch", () => checkDiagnostics(`${manifest("namespace-mismatch", "namespace=staging")}`));
 
-  test.each(["shop"])("says %s as well", (flag) => checkDiagnostics(manifest("", `namespace=${flag}`)));
+  test.each(["shop"])("%s is not a mismatch", (flag) => checkDiagnostics(manifest("", `namespace=${flag}`)));
 
-  test("says nothing of a kind without namespaces, nor of one that nobody knows", () => {
+  test("is ignored for cluster-scoped and unknown kinds", () => {
     for (const kind of ["ClusterRole", "Gadget"])
       checkDiagnostics(`
 //- manifest manager=ci namespace=staging
@@ -75,12 +75,12 @@ metadata:
 `);
   });
 
-  test("says nothing against a namespace that is filled in later", () =>
+  test("is ignored if the namespace is a placeholder", () =>
     checkDiagnostics(manifest("", "namespace=staging").replace("namespace: shop", `namespace: "\${NS}"`)));
 
-  test.each(["denied", "unreachable"])("whatever is known of the live object: %s", (state) =>
+  test.each(["denied", "unreachable"])("is checked without a live object: %s", (state) =>
     checkDiagnostics(`${manifest("namespace-mismatch", "namespace=staging")}//- live state=${state} context=prod`),
   );
 
-  test("nothing of text that does not parse", () => checkDiagnostics(manifest("", "namespace=staging").replace("data:", "data: [")));
+  test("is not checked in text that does not parse", () => checkDiagnostics(manifest("", "namespace=staging").replace("data:", "data: [")));
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { checkDiagnostics, fixIds } from "../../support/check.ts";
 
-test("an empty map or list leaves in place what others put there", () =>
+test("an empty map or list does not remove other managers' entries", () =>
   checkDiagnostics(`
 //- manifest
 kind: Service
@@ -16,7 +16,7 @@ spec:
       targetPort: 8080   # @mesh=Update
 `));
 
-test("nor does null in place of one", () =>
+test("null does not remove other managers' entries", () =>
   checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -40,10 +40,10 @@ spec:
 test("null becomes the default, on creation too", () =>
   expect(fixIds("\n//- manifest\nkind: Deployment\nspec: {replicas: null, paused: true}\n")).toEqual(["remove-field"]));
 
-describe("nothing", () => {
+describe("no finding", () => {
   const live = (spec: string): string => `//- live\nspec:\n${spec}`;
   test.each([
-    ["what means something when it is empty", "kind: NetworkPolicy\nspec: {podSelector: {}}\n"],
+    ["an empty map with a meaning", "kind: NetworkPolicy\nspec: {podSelector: {}}\n"],
     ["emptyDir", "kind: Pod\nspec: {volumes: [{name: a, emptyDir: {}}], containers: [{name: a, image: a, resources: {}}]}\n"],
     ["null without a default", "kind: Deployment\nspec: {minReadySeconds: null}\n"],
     ["defaults in an empty map", `kind: Deployment\nspec:\n  strategy: {}\n${live("  strategy:   # .@ci\n    type: RollingUpdate\n")}`],
@@ -58,8 +58,8 @@ describe("nothing", () => {
 });
 
 test.each([
-  ["its library sends no null", "kustomize-controller", ""],
-  ["others do", "ci", "  ^^^^^^^^ warning null-value 💡 set replicas to 1, the default\n"],
+  ["Flux's library sends no null", "kustomize-controller", ""],
+  ["other appliers send it", "ci", "  ^^^^^^^^ warning null-value 💡 set replicas to 1, the default\n"],
 ])("replicas: null under Flux: %s", (_, manager, mark) =>
   checkDiagnostics(`
 //- manifest manager=${manager}

@@ -1,4 +1,4 @@
-/** What was only assumed, namespace or context, is named with where it comes from in the hover over the object. Findings leave that to hover and status. */
+/** The object's hover names an assumed namespace or context with its source. Findings leave that to the hover and the status. */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -12,7 +12,7 @@ const examples = readdirSync(folder).map((name) => [name.replace(/\.txt$/, ""), 
 
 type ClusterSource = Extract<LiveSource, { readonly from: "cluster" }>;
 
-/** As if read from this place; the object names its namespace or not. */
+/** As if read from this source, with or without a namespace in the object. */
 function readFrom(snapshot: Snapshot, source: ClusterSource): Snapshot {
   const { live, object, kind } = snapshot;
   const placed: ClusterSource = kind.namespaced ? source : { ...source, namespace: undefined, namespaceAssumed: false };
@@ -23,7 +23,7 @@ function readFrom(snapshot: Snapshot, source: ClusterSource): Snapshot {
 const inContext: ClusterSource = { from: "cluster", context: "prod", contextAssumed: true, namespace: "shop", namespaceAssumed: false };
 const inNamespace: ClusterSource = { ...inContext, namespaceAssumed: true, namespaceFrom: "default" };
 
-test("the hover over an object's kind names both", () => {
+test("the hover on kind names the context and the namespace", () => {
   for (const [code, source] of examples) {
     const { snapshots, text } = readFixture(source);
     for (const snapshot of snapshots.filter(({ object, live }) => object.name !== undefined && "source" in live)) {
@@ -34,4 +34,4 @@ test("the hover over an object's kind names both", () => {
   }
 });
 
-test("every rule has its example here", () => expect(examples.map(([code]) => code).sort()).toEqual(rules.map(({ code }) => code).sort()));
+test("every rule has an example", () => expect(examples.map(([code]) => code).sort()).toEqual(rules.map(({ code }) => code).sort()));

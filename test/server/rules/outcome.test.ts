@@ -1,4 +1,4 @@
-/** One verdict: what is shown as an error is an apply that fails, and an apply that fails is shown as an error. */
+/** Findings and verdict agree: an error is shown exactly when the apply fails. */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -10,7 +10,7 @@ import { applier } from "../../support/snapshots.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../data/rules");
 
-/** Who applies makes a difference to what is refused, and none to that both agree. */
+/** The applier affects what is rejected, but not that findings and verdict agree. */
 const appliers: readonly (Applier | undefined)[] = [
   undefined,
   applier("ci", { with: "client-side", force: null }),
@@ -23,7 +23,7 @@ test.each(readdirSync(folder).flatMap((file) => appliers.map((as) => [file, as] 
     const found = check(snapshot);
     const fails = ["conflict", "refused"].includes(getOutcome(snapshot).verdict);
     if (found.some(({ severity }) => severity === "error")) expect(fails).toBe(true);
-    // What only a schema of another version says is a warning, and what kubectl alone refuses a note.
+    // A finding based only on another version's schema is a warning, and one that only kubectl rejects is a note.
     if (fails) expect(found.filter(({ severity }) => severity !== "hint")).not.toEqual([]);
   }
 });

@@ -14,13 +14,13 @@ ${field}
   const mark = '  uid: "1"\n';
   const marks = `${mark}  annotations:\n    deployment.kubernetes.io/revision: "3"\n`;
 
-  test("what the server fills in anyway", () =>
+  test("a default value in an export is reported", () =>
     checkDiagnostics(exported(marks, "  progressDeadlineSeconds: 600\n  ^^^^^^^^^^^^^^^^^^^^^^^ warning over-claimed 💡 600")));
-  test("not by one mark, nor another value", () => {
+  test("not reported with only one sign of an export, or for a non-default value", () => {
     checkDiagnostics(exported(mark, "  progressDeadlineSeconds: 600"));
     checkDiagnostics(exported(marks, "  progressDeadlineSeconds: 601"));
   });
-  test("it can go", () =>
+  test("the fix removes the field", () =>
     checkFix(
       exported(marks, "  paused: true\n  progressDeadlineSeconds: 600 # as it was"),
       "remove-field",

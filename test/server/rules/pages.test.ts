@@ -1,6 +1,6 @@
 /**
- * The example of each rule's page: it gives exactly that finding with exactly that message, and the fix gives the text after.
- * After a change of words `vitest run test/server/rules/pages.test.ts -u` writes the messages and titles as they are now; `npm run generate` the pages.
+ * The example of each rule's page gives exactly the documented finding, message and fixed text. After rewording, `vitest run
+ * test/server/rules/pages.test.ts -u` updates the messages and titles, and `npm run generate` the pages.
  */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -14,7 +14,7 @@ import { readFixture } from "../../support/fixture.ts";
 const folder = path.resolve(import.meta.dirname, "../../data/rules");
 const codes = rules.map(({ code }) => code);
 
-test("the example of each rule gives these findings and messages, and its fixes these titles and texts", async () => {
+test("each rule's example matches its recorded findings and fixes", async () => {
   for (const code of codes) {
     const file = path.join(folder, `${code}.txt`);
     const source = readFileSync(file, "utf8");
@@ -32,7 +32,7 @@ test("the example of each rule gives these findings and messages, and its fixes 
   }
 });
 
-test("every rule has its page, and no page is out of date: npm run generate", () => {
+test("every rule has an up-to-date page (npm run generate)", () => {
   for (const { path: page, text } of projectConfigs) expect(existsSync(page) && readFileSync(page, "utf8"), page).toBe(text());
   expect(strayPages()).toEqual([]);
 });

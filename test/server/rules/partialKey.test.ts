@@ -8,7 +8,7 @@ const schema = example.slice(example.indexOf("//- schema"));
 const widget = (servers: string, live: string, options = ""): string =>
   `\n//- manifest ${options}\napiVersion: example.dev/v1\nkind: Widget\nservers:\n${servers}${live}${schema}`;
 
-test("beside a sibling in the file", () =>
+test("an item with a partial key next to a similar item", () =>
   checkDiagnostics(
     widget(
       `  - port: 80
@@ -20,7 +20,7 @@ test("beside a sibling in the file", () =>
     ),
   ));
 
-describe("nothing", () => {
+describe("no finding", () => {
   const live = "//- live\nservers:\n  - port: 80   # .@ci\n";
   test.each([
     ["the live item has none either", widget("  - port: 80\n", live)],

@@ -4,8 +4,8 @@ import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
 
-describe("what only we hold and the file lacks", () => {
-  test("is deleted, several at one place together", () =>
+describe("a solely owned field removed from the file", () => {
+  test("is deleted, with one finding for sibling fields", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -19,7 +19,7 @@ data:
   c: x         # @ci
 `));
 
-  test("is all labels of a Namespace but that of its name, whoever set them", () =>
+  test("removing a Namespace's labels deletes all but kubernetes.io/metadata.name, whoever owns them", () =>
     checkDiagnostics(`
 //- manifest with=client-side manager=kubectl-client-side-apply
 kind: Namespace
@@ -36,7 +36,7 @@ metadata:
     injection: "on"   # @kubectl-label=Update
 `));
 
-  test("is a whole item, or a whole map", () =>
+  test("is reported as a whole item or map", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -64,7 +64,7 @@ spec:
               value: b       # @ci
 `));
 
-  test("is reset to the server's default, which is worth a warning", () =>
+  test("gives a warning if it resets to the server's default", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -77,7 +77,7 @@ spec:
   replicas: 5      # @ci
 `));
 
-  test("takes what others hold in it along", () =>
+  test("also deletes other managers' fields inside it", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -100,7 +100,7 @@ spec:
               cpu: 1         # @sizer=Update
 `));
 
-  test("finalizers free a deleted object", () =>
+  test("a finalizer of a terminating object gives a warning", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -116,7 +116,7 @@ metadata:
     - example.dev/guard    # @ci
 `));
 
-  test("is told beside a conflict, which is about another field", () =>
+  test("is reported alongside a conflict on another field", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -130,7 +130,7 @@ data:
   b: x         # @ci
 `));
 
-  test("where only the server knows the default, it decides", () => {
+  test("is uncertain if its default is unknown", () => {
     const fixture = `
 //- manifest
 apiVersion: v1
@@ -150,7 +150,7 @@ spec:
     expect(finding?.certainty).toEqual({ kind: "serverDecides", reason: "the default of podCIDR is not known" });
   });
 
-  test("of what Flux takes over from kubectl, nobody else holds anything", () =>
+  test("is deleted if its co-owner is a kubectl entry that Flux takes over", () =>
     checkDiagnostics(`
 //- manifest manager=kustomize-controller force=on
 kind: ConfigMap
@@ -164,7 +164,7 @@ data:
 `));
 });
 
-describe("an inferred manager's file may not be all that it sends", () => {
+describe("the file of an inferred manager may be partial", () => {
   const { snapshots } = readFixture(`
 //- manifest
 kind: ConfigMap
@@ -181,18 +181,18 @@ data:
       return check({ ...snapshot, applier: applier("ci", { inferred: true }), earlier: () => known }).map(({ verdict }) => verdict);
     });
 
-  test("a conditional note, if no known text had the field", () => expect(found("data: { a: x }")).toEqual(["note"]));
-  test("but once it had it", () => expect(found("data: { a: x, b: y }")).toEqual(["changes"]));
-  test("another document of the file names the object too", () => {
+  test("a conditional note if no known version of the file had the field", () => expect(found("data: { a: x }")).toEqual(["note"]));
+  test("a definite removal if an earlier version had it", () => expect(found("data: { a: x, b: y }")).toEqual(["changes"]));
+  test("no finding if another document defines the same object", () => {
     const given = snapshots.map((snapshot) => ({ ...snapshot, duplicates: { before: undefined, after: 1 } }));
     expect(given.flatMap(check)).toEqual([]);
   });
 });
 
-describe("nothing to say", () => {
+describe("no finding", () => {
   test.each([
     ["still in the file", "", "a: x         # @ci"],
-    ["never ours", "", "b: x         # @other"],
+    ["never owned by the applier", "", "b: x         # @other"],
     ["Helm 3", "with=helm3", "b: x         # @ci"],
     ["recorded at another version", "", "b: x         # @ci=Apply@v1beta1"],
   ])("%s", (_, options, live) =>
@@ -207,7 +207,7 @@ data:
 `),
   );
 
-  test("the default is what it is", () =>
+  test("the live value equals the default", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -219,7 +219,7 @@ spec:
   replicas: 1      # @ci
 `));
 
-  test("a deployer's own marks", () =>
+  test("a deployer's tracking labels", () =>
     checkDiagnostics(`
 //- manifest manager=kustomize-controller force=on
 kind: ConfigMap
@@ -235,7 +235,7 @@ data:
   a: x                                        # @kustomize-controller
 `));
 
-  test("an empty map that programs write where there is nothing, and that the server has filled since", () =>
+  test("an empty map written by a Go client and since filled by the server", () =>
     checkDiagnostics(`
 //- manifest manager=kustomize-controller force=on
 apiVersion: batch/v1
@@ -267,7 +267,7 @@ spec:
   b: 1     # @ci
 `));
 
-  test("filled in later", () =>
+  test("a placeholder", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -279,7 +279,7 @@ spec:
     type: Recreate     # @ci
 `));
 
-  test("a default that hangs on what is filled in later", () =>
+  test("a default that depends on a placeholder", () =>
     checkDiagnostics(`
 //- manifest
 kind: Pod
@@ -319,7 +319,7 @@ data:
 `));
 });
 
-test("a field that is only misspelled is not gone from the file", () =>
+test("a misspelled field is not reported as removed", () =>
   checkDiagnostics(`
 //- manifest  manager=ci
 kind: Deployment
@@ -333,7 +333,7 @@ spec:
   paused: true   # @ci
 `));
 
-test("a client-side apply removes nothing that a server-side apply of the same manager sent: it is left behind", () =>
+test("client-side apply leaves behind fields that the same manager applied server-side", () =>
   checkDiagnostics(`
 //- manifest with=client-side
 kind: ConfigMap

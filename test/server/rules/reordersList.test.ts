@@ -45,7 +45,7 @@ metadata:
 `));
 });
 
-describe("nothing to say", () => {
+describe("no finding", () => {
   const ports = (options: string, live: string, state = ""): void =>
     checkDiagnostics(`
 //- manifest ${options}
@@ -60,10 +60,10 @@ ${live}
   const item = (port: number, owners: string): string => `    - port: ${port}     ${owners}\n      protocol: TCP`;
 
   test.each([
-    ["ours alone", "# .@ci @ci"],
-    ["another by update", "# .@ci .@ops=Update @ci @ops=Update"],
+    ["a sole owner", "# .@ci @ci"],
+    ["a co-owner by Update", "# .@ci .@ops=Update @ci @ops=Update"],
   ])("%s", (_, owners) => ports("", `${item(80, owners)}\n${item(443, owners)}`));
-  test("another holds one item only", () => ports("", `${item(80, "# .@ci .@ops @ci @ops")}\n${item(443, "# .@ci @ci")}`));
+  test("another manager owns only one item", () => ports("", `${item(80, "# .@ci .@ops @ci @ops")}\n${item(443, "# .@ci @ci")}`));
   test("the same order", () => ports("", ["# .@ci .@ops @ci @ops"].flatMap((owners) => [item(443, owners), item(80, owners)]).join("\n")));
   test.each(["denied", "stale"])("the live object is %s", (state) => ports("", item(80, "# .@ops @ops"), `state=${state}`));
 

@@ -2,7 +2,7 @@
 import { test } from "vitest";
 import { checkDiagnostics } from "../../support/check.ts";
 
-test("what others set goes, and nothing is left behind", () =>
+test("replace deletes other managers' fields, and leaves nothing behind", () =>
   checkDiagnostics(`
 //- manifest manager=argocd-controller with=replace
 kind: Deployment
@@ -39,7 +39,7 @@ spec:
           imagePullPolicy: IfNotPresent  # @argocd-application-controller=Update
 `));
 
-test("no annotation is too large for it", () =>
+test("replace is not subject to the annotation size limit", () =>
   checkDiagnostics(`
 //- manifest manager=argocd-controller with=replace
 kind: ConfigMap

@@ -2,7 +2,7 @@ import { describe, test } from "vitest";
 import { checkDiagnostics } from "../../support/check.ts";
 
 describe("replaced by force", () => {
-  test("a list: what disappears is named", () =>
+  test("a list: the removed items are named", () =>
     checkDiagnostics(`
 //- manifest force=on
 kind: Pod
@@ -53,7 +53,7 @@ spec:
 `));
 });
 
-describe("nothing, or the take-over alone", () => {
+describe("no finding, or only takes-over", () => {
   test("only defaults differ", () =>
     checkDiagnostics(`
 //- manifest force=on
@@ -68,7 +68,7 @@ spec:
 `));
 
   test.each([
-    ["ours alone", "force=on", "# @ci"],
+    ["a sole owner", "force=on", "# @ci"],
     ["nobody's", "force=on", ""],
     ["client-side", "with=client-side", "# @pools"],
   ])("%s", (_, options, owner) =>

@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
-describe("the file names the object before", () => {
-  test.each(["", "state=denied", "state=absent"])("whatever is known of the live object %s", (state) =>
+describe("an earlier document defines the same object", () => {
+  test.each(["", "state=denied", "state=absent"])("is reported regardless of the live object %s", (state) =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -25,7 +25,7 @@ data:
 `),
   );
 
-  test("the later one says all of it", () =>
+  test("the later document has all fields of the earlier", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -43,7 +43,7 @@ data:
 `));
 });
 
-test("the first of them has no finding", () => {
+test("the first document has no finding", () => {
   const [snapshot] = readFixture("//- manifest\nkind: ConfigMap\ndata: { a: x }").snapshots;
   expect(snapshot?.duplicates).toBeUndefined();
 });

@@ -7,7 +7,7 @@ import { expectLinearGrowth } from "../../support/cpuTime.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 describe("unknown-field", () => {
-  test("the nearest name is named, and every one is found", () =>
+  test("every unknown field is reported, with the closest name", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
@@ -36,12 +36,12 @@ spec:
   test.each([
     ["a kind without schema", "apiVersion: example.dev/v1\nkind: Widget\nspecs: {a: 1}"],
     ["a strategic merge patch", "kind: Deployment\nspec:\n  template: {spec: {containers: [{name: a, $patch: delete}]}}"],
-    ["a name that is filled in later", "kind: Deployment\nspec:\n  <FIELD>: 1"],
-    ["what a test expects", "kind: Deployment\n(status.replicas == spec.replicas): true\nspec:\n  (replicas > `1`): true"],
+    ["a placeholder as name", "kind: Deployment\nspec:\n  <FIELD>: 1"],
+    ["a test assertion file", "kind: Deployment\n(status.replicas == spec.replicas): true\nspec:\n  (replicas > `1`): true"],
     ["text that does not parse", "kind: Deployment\nspec: {replica: 1"],
-  ])("nothing: %s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}\n`));
+  ])("no finding: %s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}\n`));
 
-  test.each(["denied", "unreachable"])("the live object need not be known: %s", (state) =>
+  test.each(["denied", "unreachable"])("needs no live object: %s", (state) =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -51,7 +51,7 @@ dota: {a: b}
 `),
   );
 
-  test("the conflicts beside it come next, though the answer is the refusal", () => {
+  test("conflicts are reported too, though the verdict is the rejection", () => {
     const fixture = `
 //- manifest
 kind: ConfigMap
@@ -67,19 +67,19 @@ data:
     expect(readFixture(fixture).snapshots.map((given) => predict(given).verdict)).toEqual(["refused"]);
   });
 
-  test("rename and remove", () => {
+  test("the fixes rename or remove the field", () => {
     const fixture = '\n//- manifest\nkind: Deployment\nspec:\n  "replica": 3 # more\n  paused: true\n';
     expect(fixIds(fixture)).toEqual(["rename-field", "remove-field"]);
     checkFix(fixture, "rename-field", 'kind: Deployment\nspec:\n  "replicas": 3 # more\n  paused: true\n');
     checkFix(fixture, "remove-field", "kind: Deployment\nspec:\n  paused: true\n");
   });
 
-  test("no name that is taken already", () =>
+  test("no rename to a key that already exists", () =>
     expect(fixIds("\n//- manifest\nkind: Deployment\nspec:\n  replica: 3\n  replicas: 3\n")).toEqual(["remove-field"]));
 });
 
 describe("wrong-type", () => {
-  test("what YAML 1.1 made of it", () =>
+  test("explains YAML 1.1 coercions", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -95,7 +95,7 @@ data:
   date: 2026-01-01
 `));
 
-  test("kubectl itself refuses metadata of another type", () =>
+  test("a non-string label, which kubectl itself rejects", () =>
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
@@ -105,7 +105,7 @@ metadata:
     ^^^^^^ error wrong-type 💡 labels.canary must be a string, and kubectl reads on as true. Write "on"
 `));
 
-  test("lists, maps and texts in another's place", () =>
+  test("lists, maps and strings where another type is expected", () =>
     checkDiagnostics(
       `
 //- manifest
@@ -124,7 +124,7 @@ spec:
 `.replace("      containers:\n", "      containers:\n      ^^^^^^^^^^ error wrong-type containers must be a list, not a map\n"),
     ));
 
-  test("a Secret's value is not told", () =>
+  test("a Secret's value is not shown", () =>
     checkDiagnostics(`
 //- manifest
 kind: Secret
@@ -136,27 +136,27 @@ stringData:
   test.each([
     ["yes", 'debug: "yes" # always', "debug: yes # always"],
     ["a number", 'debug: "0644"', "debug: 0644"],
-  ])("quoted: %s", (_, after, before) =>
+  ])("the fix adds quotes: %s", (_, after, before) =>
     checkFix(`\n//- manifest\nkind: ConfigMap\ndata:\n  ${before}\n`, "retype-value", `kind: ConfigMap\ndata:\n  ${after}\n`),
   );
 
-  test("the quotes go", () =>
+  test("the fix removes quotes", () =>
     checkFix("\n//- manifest\nkind: Deployment\nspec: {replicas: '3'}\n", "retype-value", "kind: Deployment\nspec: {replicas: 3}\n"));
 
   test.each([
     ["a placeholder", 'kind: Deployment\nspec: {replicas: "<REPLICAS>"}'],
-    ["a quantity or a port may be a number or a text", "kind: Service\nspec: {ports: [{port: 80, targetPort: http}]}"],
+    ["a quantity or a port may be a number or a string", "kind: Service\nspec: {ports: [{port: 80, targetPort: http}]}"],
     ["null", "kind: Deployment\nspec: {minReadySeconds: null}"],
-  ])("nothing: %s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}\n`));
+  ])("no finding: %s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}\n`));
 
-  test("a value that fits by chance in an anchor is not edited", () =>
+  test("an anchored value has no fix", () =>
     expect(
       fixIds('\n//- manifest\nkind: ConfigMap\nmetadata: {name: web, annotations: {x: "y"}}\ndata:\n  a: &a yes\nbinaryData: {}\n'),
     ).toEqual([]));
 });
 
 describe("duplicate-item", () => {
-  test("at the second, related to the first, after defaults", () => {
+  test("reported at the second item after defaulting, with the first as related", () => {
     const fixture = `
 //- manifest
 kind: Service
@@ -194,23 +194,24 @@ metadata:
     `kind: Pod\nspec:\n  containers:\n    - name: a\n      env:\n${items.map((item) => `        - ${item}\n`).join("")}`;
   const [one, two, other] = ["{name: A, value: one}", "{name: A, value: two} # newer", "{name: B}"];
 
-  test("of a variable the last one counted until now, so the earlier goes", () => {
+  test("the fix removes the earlier env variable, since the last one wins", () => {
     const fixture = `\n//- manifest\n${env(one, other, two)}`;
     expect(fixIds(fixture)).toEqual(["★ remove-duplicate", "remove-duplicate"]);
     checkFix(fixture, "remove-duplicate this", env(one, other));
     checkFixAll(fixture, env(other, two), false);
   });
-  test("of three the last one stays, whichever are alike", () => {
+  test("of three duplicates the last one stays", () => {
     checkFixAll(`\n//- manifest\n${env(two, one, other, two)}`, env(other, two));
     checkFixAll(`\n//- manifest\n${env(one, one, two)}`, env(two));
   });
-  test("unless another variable is made of the earlier", () =>
+  test("no safe fix if another variable references the earlier one", () =>
     checkFixAll(`\n//- manifest\n${env(one, "{name: B, value: $(A)}", two)}`, undefined));
-  test("which of two ports counted nobody knows", () =>
+  test("no safe fix for two different ports with one key", () =>
     checkFixAll("\n//- manifest\nkind: Service\nspec:\n  ports:\n    - {port: 80, name: a}\n    - {port: 80, name: b}\n", undefined));
-  test("of two that are alike the second goes", () => expect(fixIds(`\n//- manifest\n${env(one, one)}`)[0]).toBe("★ remove-duplicate"));
+  test("removing an identical duplicate is preferred", () =>
+    expect(fixIds(`\n//- manifest\n${env(one, one)}`)[0]).toBe("★ remove-duplicate"));
 
-  test.each(["client-side", "helm3"])("%s takes them", (way) => checkDiagnostics(`\n//- manifest with=${way}\n${env(one, two)}`));
+  test.each(["client-side", "helm3"])("%s accepts duplicates", (way) => checkDiagnostics(`\n//- manifest with=${way}\n${env(one, two)}`));
 });
 
 describe("missing-merge-key", () => {
@@ -240,11 +241,11 @@ servers:
     ^^^^ error missing-merge-key this item of servers must be a map with name
 ${schema}`));
 
-  test("client-side apply does not look", () =>
+  test("not reported for client-side apply", () =>
     checkDiagnostics(`\n//- manifest with=client-side\napiVersion: example.dev/v1\nkind: Widget\nservers: [{port: 1}]\n${schema}`));
 });
 
-test("the time for a file full of them grows with its length", () => {
+test("a file full of type errors is checked in linear time", () => {
   expectLinearGrowth(8_000, (length) => {
     const lines = Array.from({ length }, (_, index) => `  key-${index}: ${index}\n`).join("");
     const { snapshots } = readFixture(`//- manifest\nkind: ConfigMap\ndata:\n${lines}`);
@@ -253,7 +254,7 @@ test("the time for a file full of them grows with its length", () => {
 });
 
 describe("invalid-field", () => {
-  test("a Secret's data is base64, and the text is not shown", () =>
+  test("Secret data that is not base64 is reported without its value", () =>
     checkDiagnostics(`
 //- manifest
 kind: Secret
@@ -267,26 +268,27 @@ data:
   other: aHVudGVyMg== # @ci
 `));
 
-  test.each([`\${TOKEN}`, "<path:vault/data/shop#token>", "TOKEN_HERE", "aHVudGVyMg=="])("nothing of what may be filled in: %s", (text) =>
-    checkDiagnostics(`\n//- manifest\nkind: Secret\ndata:\n  token: "${text}"\n//- live\ndata:\n  token: aHVudGVyMg== # @ci\n`),
+  test.each([`\${TOKEN}`, "<path:vault/data/shop#token>", "TOKEN_HERE", "aHVudGVyMg=="])(
+    "no finding for a possible placeholder: %s",
+    (text) => checkDiagnostics(`\n//- manifest\nkind: Secret\ndata:\n  token: "${text}"\n//- live\ndata:\n  token: aHVudGVyMg== # @ci\n`),
   );
 
   // Each is what a real server refuses.
   test.each([
     [
-      "a peer that is nobody",
+      "an empty NetworkPolicy peer",
       "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nspec: { podSelector: {}, ingress: [{ from: [{}] }] }",
       "spec: { podSelector: {}, ingress: [{ from: [{ podSelector: {} }] }] }",
       "from[0] needs one of podSelector, namespaceSelector, ipBlock",
     ],
     [
-      "an account without its namespace",
+      "a ServiceAccount subject without a namespace",
       "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\nsubjects: [{ kind: ServiceAccount, name: a }]",
       "subjects: [{ kind: ServiceAccount, name: a, namespace: b }]",
       "subjects[0].namespace is required and no longer in the file",
     ],
     [
-      "an unknown type in a definition",
+      "an unknown type in a CRD",
       "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nspec: { versions: [{ name: v1, schema: { openAPIV3Schema: { type: map } } }] }",
       "spec: { versions: [{ name: v1, schema: { openAPIV3Schema: { type: object } } }] }",
       'schema.openAPIV3Schema.type is "map", allowed: "array", "boolean", "integer", "number", "object", "string"',
@@ -304,7 +306,7 @@ data:
       'items.properties.b.type is "text", allowed: "array"',
     ],
     [
-      "a security level that there is not",
+      "an unknown pod security level",
       "kind: Namespace\nmetadata: { name: shop, labels: { pod-security.kubernetes.io/enforce: strict } }",
       "metadata: { name: shop }",
       'labels.pod-security.kubernetes.io/enforce is "strict", allowed: "privileged", "baseline", "restricted"',
@@ -316,13 +318,13 @@ data:
       "defaultBackend.service.port is required and no longer in the file",
     ],
     [
-      "a probe that asks nobody",
+      "a probe without a handler",
       "apiVersion: apps/v1\nkind: Deployment\nspec: { template: { spec: { containers: [{ name: web, image: web, livenessProbe: { periodSeconds: 3 } }] } } }",
       "spec: { template: { spec: { containers: [{ name: web, image: web }] } } }",
       "containers[web].livenessProbe needs one of exec, grpc, httpGet, tcpSocket",
     ],
     [
-      "two containers at one port of the node",
+      "two containers with one hostPort",
       "kind: Pod\nspec: { containers: [{ name: a, image: a, ports: [{ containerPort: 80, hostPort: 80 }] }, { name: b, image: b, ports: [{ containerPort: 81, hostPort: 80 }] }] }",
       "spec: { containers: [{ name: a, image: a }] }",
       "ports[81/TCP].hostPort is 80, which may be there only once",
@@ -334,7 +336,7 @@ data:
       'resources.requests.storage is "1Gi", and must be at least "2Gi"',
     ],
     [
-      "a claim that waits for its volume",
+      "a resized claim that is still pending",
       "kind: PersistentVolumeClaim\nspec: { resources: { requests: { storage: 3Gi } } }",
       "spec: { resources: { requests: { storage: 2Gi } } }\nstatus: { phase: Pending }",
       'resources.requests.storage is "3Gi", and stays "2Gi" until the claim has a volume',
@@ -344,7 +346,7 @@ data:
     expect(snapshots.flatMap(check).map((finding) => finding.message)).toContainEqual(expect.stringContaining(message));
   });
 
-  test("the templates of a StatefulSet are no claims yet", () =>
+  test("growing a StatefulSet's volumeClaimTemplates is an immutable-field error", () =>
     checkDiagnostics(`
 //- manifest manager=ci force=on
 kind: StatefulSet
@@ -364,7 +366,7 @@ spec:
       status: { phase: Pending }
 `));
 
-  test.each(["5Gi", "6Gi"])("but nothing of a claim for %s that got a larger volume than its 5Gi", (wanted) =>
+  test.each(["5Gi", "6Gi"])("no finding for a 5Gi claim changed to %s within its larger volume", (wanted) =>
     checkDiagnostics(`
 //- manifest manager=ci force=on
 kind: PersistentVolumeClaim

@@ -3,7 +3,7 @@ import { check } from "../../../server/rules/check.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
-describe("the other owner is us", () => {
+describe("the conflicting owner is the applier itself", () => {
   test("by another operation", () =>
     checkDiagnostics(`
 //- manifest manager=helm
@@ -43,11 +43,11 @@ data:
   });
 });
 
-describe("somebody else", () => {
+describe("another manager gives apply-conflict", () => {
   test.each([
-    ["a hand that scales with kubectl", "manager=kubectl", "@kubectl=Update/scale"],
+    ["kubectl scale", "manager=kubectl", "@kubectl=Update/scale"],
     ["kubectl apply, for another manager", "manager=ci", "@kubectl-client-side-apply=Update"],
-    ["a hand", "manager=kubectl", "@kubectl-edit=Update"],
+    ["kubectl edit", "manager=kubectl", "@kubectl-edit=Update"],
   ])("%s", (_, options, owner) =>
     checkDiagnostics(`
 //- manifest ${options}
@@ -62,9 +62,9 @@ spec:
   );
 });
 
-describe("nothing", () => {
+describe("no finding", () => {
   const lastApplied = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"web","namespace":"shop"},"data":{"mode":"slow"}}';
-  test("what kubectl's unchanged last-applied annotation covers passes", () =>
+  test("a field covered by kubectl's unchanged last-applied annotation", () =>
     checkDiagnostics(`
 //- manifest manager=kubectl
 kind: ConfigMap

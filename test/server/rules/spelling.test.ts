@@ -48,13 +48,13 @@ types:
   map: {elementType: {namedType: any}}
 `;
 
-describe("a cause inside a conflict", () => {
+describe("a conflict names an equivalent value as its cause", () => {
   test("defaults inside an atomic list", () => {
     checkDiagnostics(
       policy("  ingress:\n  ^^^^^^^ error apply-conflict 💡 defaults that the cluster filled in\n  - ports:\n    - port: 80", "other"),
     );
   });
-  test("live's spelling is the safe way out, and keeps comments", () => {
+  test("using the live spelling is the preferred fix, and keeps comments", () => {
     const source = policy(plain, "other");
     expect(fixIds(source)[0]).toBe("★ use-live-value");
     checkFix(
@@ -63,7 +63,7 @@ describe("a cause inside a conflict", () => {
       "kind: NetworkPolicy\nspec:\n  podSelector: {}\n  ingress:\n  - ports:\n    - port: 80 # the web\n      protocol: TCP\n\n",
     );
   });
-  test("durations, numbers as text, base64", () => {
+  test("durations, numbers as strings, base64", () => {
     checkDiagnostics(widget("  wait: 1h30m\n  ^^^^ error apply-conflict 💡 Same duration: write 90m0s", "  wait: 90m0s", "other"));
     checkDiagnostics(widget('  port: "80"\n  ^^^^ error apply-conflict 💡 port is "80" here and 80 in the cluster', "  port: 80", "other"));
     checkDiagnostics(`
@@ -77,7 +77,7 @@ binaryData:
   key: YWJjZGVm # @other
 `);
   });
-  test("the bytes of a Secret, which are hidden", () => {
+  test("masked Secret data", () => {
     const [snapshot] = readFixture(`
 //- manifest manager=ci
 kind: Secret
@@ -99,11 +99,11 @@ data:
     expect(check(own)).toEqual([]);
     expect(predict(own).verdict).toBe("unchanged");
   });
-  test("what only looks like a duration is told from one at once", () => {
+  test("a long near-duration does not cause regex backtracking", () => {
     const endless = `${"1111111111m".repeat(17)}!`;
     checkDiagnostics(widget(`  wait: ${endless}\n  ^^^^ error apply-conflict 💡 live "10m", file 1111`, "  wait: 10m", "other"));
   });
-  test("what means something else has no cause", () => {
+  test("a different value is not called equivalent", () => {
     checkDiagnostics(widget('  wait: 61s\n  ^^^^ error apply-conflict 💡 live "1m", file "61s")', "  wait: 1m", "other"));
     checkDiagnostics(
       policy(
@@ -124,8 +124,8 @@ data:
   });
 });
 
-describe("a hint where we alone own it", () => {
-  test("each apply writes it again", () => {
+describe("a hint if the applier is the sole owner", () => {
+  test("each apply rewrites the value, and the fix uses the live spelling", () => {
     checkDiagnostics(widget("  wait: 60s\n  ^^^^ hint spelling 💡", "  wait: 1m"));
     checkFix(
       widget("  wait: 60s # a while", "  wait: 1m"),
@@ -133,13 +133,13 @@ describe("a hint where we alone own it", () => {
       "apiVersion: example.dev/v1\nkind: Widget\nspec:\n  wait: 1m # a while\n",
     );
   });
-  test("client-side too", () =>
+  test("also for client-side apply", () =>
     checkDiagnostics(widget("  wait: 60s\n  ^^^^ hint spelling 💡", "  wait: 1m").replace("manager=ci", "manager=ci with=client-side")));
-  test("not where another holds it too, by force, or filled in later", () => {
+  test("not for a co-owned field or a placeholder", () => {
     checkDiagnostics(widget("  wait: 60s\n  ^^^^ error apply-conflict 💡", "  wait: 1m", "ci @other"));
     checkDiagnostics(widget("  wait: <WAIT>", "  wait: 1m"));
   });
-  test("not where nobody holds it", () => checkDiagnostics(widget("  wait: 60s\n  port: 80", "  wait: 1m\n  port: 80")));
+  test("not for an unowned field", () => checkDiagnostics(widget("  wait: 60s\n  port: 80", "  wait: 1m\n  port: 80")));
 });
 
 test.each([
@@ -171,7 +171,7 @@ binaryData:
   key: YWJjZGVm # @ci
 `,
   ],
-])("what the server itself makes of the text changes nothing, and nothing is said: %s", (_, source) => {
+])("a value that the server normalises is unchanged, with no finding: %s", (_, source) => {
   const [snapshot] = readFixture(source).snapshots;
   expect(snapshot && check(snapshot)).toEqual([]);
   expect(snapshot && predict(snapshot).verdict).toBe("unchanged");

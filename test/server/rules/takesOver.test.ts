@@ -4,7 +4,7 @@ import { checkDiagnostics, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 describe("taken by force", () => {
-  test("from the autoscaler, which comes back", () =>
+  test("from the autoscaler, which will write it again", () =>
     checkDiagnostics(`
 //- manifest manager=kustomize-controller force=on
 kind: Deployment
@@ -48,7 +48,7 @@ spec:
     - Ingress
 `));
 
-  test("without a schema it says what it rests on", () => {
+  test("is uncertain without a schema", () => {
     const [finding] = readFixture(`
 //- manifest force=on
 apiVersion: example.dev/v1
@@ -63,7 +63,7 @@ spec:
   });
 });
 
-test("leaving it to others is offered, but whoever forces may want it undone", () => {
+test("drop-field is offered but not preferred", () => {
   const offered = (owner: string): string[] =>
     fixIds(`
 //- manifest force=on
@@ -81,9 +81,9 @@ data:
 
 test.each([
   ["client-side", "💡 "],
-  // What the chart sent before would go with the line.
+  // Removing the line would delete the field that the chart sent before.
   ["helm3", ""],
-])("%s nobody is asked", (way, fix) =>
+])("%s overwrites without a conflict", (way, fix) =>
   checkDiagnostics(`
 //- manifest with=${way}
 kind: ConfigMap
@@ -116,19 +116,19 @@ spec:
 `;
   const cut = "Each apply will cut replicas from 5 to 3 until the autoscaler raises it again";
 
-  test("what was sent before is removed, so last-applied comes first", () =>
+  test("replicas in last-applied: the advice is to edit that first", () =>
     checkDiagnostics(fixture("with=client-side", `${cut}. Remove the line, but first … kubectl apply edit-last-applied`, ',"replicas":3')));
-  test("once that is done, the line can go", () =>
+  test("replicas not in last-applied: the line can be removed", () =>
     checkDiagnostics(fixture("with=client-side", `💡 ${cut}. Remove the line and it decides`, "")));
-  test("Helm 3 can't be told", () =>
+  test("Helm 3: the advice warns of one reset to the default", () =>
     checkDiagnostics(fixture("with=helm3", `💡 ${cut}. Remove the line and it decides, after one reset to the default`, "")));
 });
 
-describe("nothing to say", () => {
+describe("no finding", () => {
   test.each([
     ["equal values", "fast", "", "  mode: fast   # @a"],
-    ["our own value", "fast", "", "  mode: slow   # @ci"],
-    ["a value nobody owns", "fast", "", "  mode: slow"],
+    ["the applier's own value", "fast", "", "  mode: slow   # @ci"],
+    ["an unowned value", "fast", "", "  mode: slow"],
     ["a placeholder", "<MODE>", "", "  mode: slow   # @a"],
   ])("%s", (_, value, options, live) =>
     checkDiagnostics(`
@@ -155,7 +155,7 @@ data:
 `),
   );
 
-  test("who applies is undecided", () =>
+  test("the applier is undecided", () =>
     checkDiagnostics(`
 //- manifest manager=auto force=on
 kind: ConfigMap

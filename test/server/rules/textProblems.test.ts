@@ -19,12 +19,12 @@ items:
     k: "2"
 ${lost}`;
 
-test("each at the object that it stands in, what stands in none at the first", () => {
+test("a problem belongs to the object that contains it, otherwise to the first", () => {
   const found = readFixture(list("...\nlost\n")).snapshots.map((snapshot) => check(snapshot).map(({ code }) => code));
   expect(found).toEqual([["text-after-document-end"], ["yaml-duplicate-key"]]);
 });
 
-test("each lost key of three, and the same key elsewhere is none", () =>
+test("each overridden duplicate key is reported", () =>
   checkDiagnostics(`//- manifest
 kind: ConfigMap
 data:
@@ -36,7 +36,7 @@ data:
   a: "3"
 `));
 
-test("in a list item, and in a map whose own key is written twice: there a fix would take another one", () => {
+test("duplicate keys in a list item, and without a fix inside a duplicated map", () => {
   checkDiagnostics(`//- manifest
 kind: Deployment
 spec:
@@ -60,7 +60,7 @@ data:
 `);
 });
 
-test("silent by a comment, and not about what is not known of the live object", () => {
+test("a comment suppresses the finding, and it needs no live object", () => {
   checkDiagnostics(`//- manifest
 kind: ConfigMap
 data:
@@ -79,7 +79,7 @@ data:
 `);
 });
 
-test("a lost key whose text is used elsewhere stays", () =>
+test("no fix for a duplicate key whose anchor is in use", () =>
   expect(
     fixIds(`//- manifest
 kind: ConfigMap

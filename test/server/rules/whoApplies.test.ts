@@ -1,7 +1,7 @@
 import { test } from "vitest";
 import { checkDiagnostics } from "../../support/check.ts";
 
-test("an operator's object: who applies the file of its name is asked", () =>
+test("asks for the applier of an object created by an operator", () =>
   checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap
@@ -17,7 +17,7 @@ data:
   c: other     # @kubectl-edit=Update
 `));
 
-test("nobody is on record", () =>
+test("asks if only a status manager is recorded", () =>
   checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap
@@ -48,7 +48,7 @@ data:
   b: old         # @gkebackup=Update
 `));
 
-test("an applier that is found out is not asked for", () =>
+test("does not ask if the applier is inferred", () =>
   checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap
@@ -63,7 +63,7 @@ data:
   c: three   # @ci
 `));
 
-test("in an assumed namespace, the live object may be another one of the same name: nothing is asked", () =>
+test("does not ask in an assumed namespace, where the live object may be unrelated", () =>
   checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap
@@ -77,7 +77,7 @@ data:
   other: x   # @ci
 `));
 
-test("owners unknown: nothing is asked", () =>
+test("does not ask if the owners are unknown", () =>
   checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap
@@ -98,7 +98,7 @@ data:
   a: one   # @operator=Update
 `));
 
-test("nothing is asked about an object that could not be read again", () =>
+test("does not ask about a stale live object", () =>
   checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap

@@ -19,11 +19,11 @@ stringData:
 
 test("a key that is no longer sent stays", () => checkDiagnostics(secret("^^^^^^^^^^ warning write-only-field old\n")));
 
-describe("nothing", () => {
+describe("no finding", () => {
   test.each([
     ["another's key", secret("", "", "other")],
     ["client-side", secret("", "with=client-side")],
-    ["could not be read again", secret("", "", "ci", "state=stale context=prod")],
+    ["a stale live object", secret("", "", "ci", "state=stale context=prod")],
     ["now in data", secret("  old: x\n")],
     ["a placeholder", secret("  <EXTRA>: x\n")],
     ["denied", "\n//- manifest\nkind: Secret\nstringData: {a: b}\n//- live state=denied\n"],

@@ -19,7 +19,7 @@ types:
 `;
 const widget = (body: string): string => `\n//- manifest\napiVersion: example.dev/v1\nkind: Widget\n${body}${schema}`;
 
-test("where the schema takes anything", () =>
+test("YAML 1.1 coercions in an untyped field get a hint", () =>
   checkDiagnostics(
     widget(`values:
   country: no
@@ -33,14 +33,14 @@ test("where the schema takes anything", () =>
 `),
   ));
 
-test("quoting it", () =>
+test("the fix quotes the value", () =>
   checkFix(
     widget("values:\n  country: no # Norway\n"),
     "retype-value",
     'apiVersion: example.dev/v1\nkind: Widget\nvalues:\n  country: "no" # Norway\n',
   ));
 
-describe("nothing", () => {
+describe("no finding", () => {
   test.each([
     ["a mode is meant as octal", widget("mode: 0644\n")],
     ["a boolean", widget("flag: yes\n")],

@@ -1,4 +1,4 @@
-/** Whatever a text holds: an answer in time, a word for it, no wrong finding. */
+/** Any input gets a timely result, a status message, and no false finding. */
 import { expect, test } from "vitest";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -50,19 +50,19 @@ const table: readonly {
   { title: "a tab as indentation", text: configMap("data:\n\ta: b\n"), status: /does not parse/, skipped: /line 7/ },
   { title: "names that are no strings", text: configMap("").replace("name: c", "name: 5") },
   { title: "a list in place of metadata", text: "apiVersion: v1\nkind: ConfigMap\nmetadata: [a]\n" },
-  { title: "keys of JavaScript's own", text: configMap('data:\n  __proto__: "1"\n  constructor: "2"\n'), status: /not checked/ },
-  { title: "a label that is a boolean: told once", text: configMap("  labels:\n    on: off\n"), codes: ["wrong-type"] },
+  { title: "keys that are special in JavaScript", text: configMap('data:\n  __proto__: "1"\n  constructor: "2"\n'), status: /not checked/ },
+  { title: "a boolean label is reported once", text: configMap("  labels:\n    on: off\n"), codes: ["wrong-type"] },
   {
     title: "a label that is a boolean, of a kind without schema",
     text: configMap("  labels:\n    on: off\n").replace("v1\nkind: ConfigMap", "x.dev/v1\nkind: Gadget"),
     codes: ["yaml-problem"],
   },
-  { title: "no name but the start of one", text: configMap("").replace("name: c", "generateName: c-"), codes: ["generate-name"] },
+  { title: "generateName without a name", text: configMap("").replace("name: c", "generateName: c-"), codes: ["generate-name"] },
   {
     title: "a hook without a name",
     text: configMap("  annotations: {helm.sh/hook: pre-install}\n").replace("name: c", "generateName: c-"),
   },
-  { title: "a name that is filled in later", text: configMap("").replace("name: c", "name: <NAME>\n  generateName: x") },
+  { title: "a placeholder as name", text: configMap("").replace("name: c", "name: <NAME>\n  generateName: x") },
   { title: "nothing", text: "" },
   { title: "only separators", text: "---\n---\n---\n" },
   { title: "a lone byte order mark", text: "\uFEFF" },
@@ -83,7 +83,7 @@ test.each(table)("$title", async ({ text, status, skipped, codes = [] }) => {
   session.dispose();
 });
 
-test("a long document is looked at when typing pauses", async () => {
+test("analysis of a long document is debounced", async () => {
   const { session, open } = startSession({}, { debounceMs: 150 });
   open("c.yaml", configMap("data: {}\n"));
   await session.diagnosticsOf("c.yaml");
@@ -96,9 +96,9 @@ test("a long document is looked at when typing pauses", async () => {
 
 test.each<[string, object]>([
   ["a live object of another kind", { ...liveObject(), kind: "StatefulSet" }],
-  ["a live object that is a list of nothing", { apiVersion: "v1", kind: "List", items: [] }],
+  ["an empty List as live object", { apiVersion: "v1", kind: "List", items: [] }],
   ["a live object without metadata", { apiVersion: "apps/v1", kind: "Deployment", web: { name: "web" } }],
-])("%s is not compared with", async (_, live) => {
+])("%s is not used for comparison", async (_, live) => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(live) });
   open("web.yaml", manifest);
   expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
@@ -109,12 +109,12 @@ test.each<[string, object]>([
 test.each<[string, unknown]>([
   ["text", "nonsense"],
   ["a map", { a: 1 }],
-  ["entries of other kinds", [1, "x", null, { manager: 5 }]],
+  ["entries of the wrong type", [1, "x", null, { manager: 5 }]],
   [
-    "fields that are no fields",
+    "invalid fieldsV1",
     [{ manager: "x", operation: "Apply", apiVersion: "apps/v1", fieldsType: "FieldsV1", fieldsV1: { "k:{": { "v:": [] }, "": 1 } }],
   ],
-])("managedFields that are %s: no conflict is claimed", async (_, managedFields) => {
+])("managedFields that are %s give no conflict", async (_, managedFields) => {
   const live = liveObject() as { metadata: object };
   const { session, open } = startSession({ "live/web.json": JSON.stringify({ ...live, metadata: { ...live.metadata, managedFields } }) });
   open("web.yaml", manifest);

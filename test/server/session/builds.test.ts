@@ -1,4 +1,4 @@
-/** Files that a kustomization changes are checked as what it makes of them, and findings stand where a value is written. */
+/** Files that a kustomization transforms are checked as rendered, and findings are located at each value's source. */
 import path from "node:path";
 import { expect, test } from "vitest";
 import { applied } from "../../support/check.ts";
@@ -60,7 +60,7 @@ async function told({ session }: SessionFixture, name: string, text: string): Pr
   return (await session.diagnosticsOf(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
 }
 
-test("a finding stands where the value is written: in the base, or in the overlay", async () => {
+test("a finding is located at the value's source, in the base or the overlay", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
@@ -74,7 +74,7 @@ test("a finding stands where the value is written: in the base, or in the overla
   expect(await it.session.statusOf(base)).toMatchObject({ text: expect.stringContaining("2 apply conflicts") });
 });
 
-test("why an object of a kustomization is not checked is told where it is written", async () => {
+test("a skipped rendered object is reported at its source", async () => {
   const hook = "apiVersion: batch/v1\nkind: Job\nmetadata: {name: seed, annotations: {helm.sh/hook: pre-install}}\n";
   const text = `${deployment}---\n${hook}`;
   const it = startSession({ ...repository, [base]: text }, { settings });
@@ -84,7 +84,7 @@ test("why an object of a kustomization is not checked is told where it is writte
   expect(skipped).toEqual([[hook.trim(), "a hook (helm.sh/hook), which runs once and is gone"]]);
 });
 
-test("a command line that waits for all live objects waits for those of what is built too", async () => {
+test("settled() waits for the live objects of rendered objects too", async () => {
   const { cluster, asked } = playedCluster();
   const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster });
   it.open(base, deployment);
@@ -93,7 +93,7 @@ test("a command line that waits for all live objects waits for those of what is 
   expect(await it.session.objectsOf(base)).toMatchObject([{ live: { state: "absent" }, verdict: "creates" }]);
 });
 
-test("a save reads the live objects of what is built again", async () => {
+test("a save rereads the live objects of rendered objects", async () => {
   const { cluster, asked } = playedCluster();
   const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster, keepsFresh: true });
   it.open(base, deployment);
@@ -104,7 +104,7 @@ test("a save reads the live objects of what is built again", async () => {
   it.session.dispose();
 });
 
-test("of a long build that is read first which is written in an open file", async () => {
+test("in a large build, objects from open files are read first", async () => {
   const { cluster, asked } = playedCluster();
   const names = Array.from({ length: 60 }, (_, index) => `web-${index}`);
   const files = Object.fromEntries(names.map((name) => [`base/${name}.yaml`, deployment.replace("name: web\n", `name: ${name}\n`)]));
@@ -119,7 +119,7 @@ test("of a long build that is read first which is written in an open file", asyn
   expect((await it.session.lensesOf("base/web-59.yaml")).map(({ opens }) => opens)).toContain("preview");
 });
 
-test("hovers speak of the built object, and fixes write what makes it right", async () => {
+test("hovers describe the rendered object, and fixes edit its sources", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
@@ -146,7 +146,7 @@ test("hovers speak of the built object, and fixes write what makes it right", as
   expect(await fixed(prod, overlay("1.5.0", "shop"), "newTag")).toEqual([overlay("1.4.1", "shop")]);
 });
 
-test("above the object stands what its apply would do, and all that is safe is fixed at once", async () => {
+test("a rendered object has a verdict lens and fix all", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
@@ -161,7 +161,7 @@ test("above the object stands what its apply would do, and all that is safe is f
   expect(await it.session.fixAllOf(base, false)).toBeUndefined();
 });
 
-test("what a place sets in several objects is changed only where that is right for all", async () => {
+test("a source shared by several objects gets a fix only if it suits all of them", async () => {
   const other = deployment.replace("name: web\n", "name: other\n");
   const text = overlay("1.5.0", "shop");
   const liveOther = (tag: string): string =>
@@ -178,7 +178,7 @@ test("what a place sets in several objects is changed only where that is right f
   expect(await fixed("1.3.0")).toEqual([]);
 });
 
-test("a write is explained for the object that is built", async () => {
+test("explain-write uses the rendered object", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   await it.session.settled(base);
@@ -186,7 +186,7 @@ test("a write is explained for the object that is built", async () => {
   expect(await it.session.explainWriteAt(base, 0, write)).toMatchObject({ snapshot: { object: { namespace: "shop" } } });
 });
 
-test("places hold while somebody types, and the new text is built once typing has paused", async () => {
+test("locations follow edits, and the rebuild is debounced", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   await it.session.settled(base);
@@ -195,13 +195,13 @@ test("places hold while somebody types, and the new text is built once typing ha
   expect((await it.session.diagnosticsOf(base)).map(({ range }) => commented.slice(range.start, range.end))).toEqual(["replicas"]);
   const equal = commented.replace("replicas: 3", "replicas: 5");
   it.session.change(base, equal, 3);
-  // An editor asks after each edit, and is told when there is another answer.
+  // An editor queries after each edit, and is notified when the result changes.
   const refreshed = new Promise((resolve) => it.session.onRefresh((uris) => uris.includes(base) && resolve(undefined)));
   if ((await it.session.diagnosticsOf(base)).length > 0) await refreshed;
   expect(await it.session.diagnosticsOf(base)).toEqual([]);
 });
 
-test("a keystroke counts at once", async () => {
+test("an edited value updates the finding without waiting for a rebuild", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   await it.session.settled(base);
@@ -211,7 +211,7 @@ test("a keystroke counts at once", async () => {
   expect(finding?.message).toContain("(live 5, file 4)");
 });
 
-test("what went with a removed line is told once typing has paused", async () => {
+test("a removed line is reported after the debounce", async () => {
   const data = (...lines: readonly string[]): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: one\ndata:\n${lines.join("")}`;
   const [whole, shorter] = [data("  a: x\n", "  b: x\n"), data("  a: x\n")];
   const fields = '{"f:data": {"f:a": {}, "f:b": {}}}';
@@ -229,7 +229,7 @@ test("what went with a removed line is told once typing has paused", async () =>
   it.session.dispose();
 });
 
-test("a comment in the base says who applies what is made of it", async () => {
+test("a field-manager comment in the base applies to its rendered objects", async () => {
   const it = startSession(repository);
   const commented = `# field-manager: delivery\n${deployment}`;
   it.write(base, commented);
@@ -279,7 +279,7 @@ const labelled = (name: string): string =>
     `  namespace: shop\n  labels: { kustomize.toolkit.fluxcd.io/name: ${name}, kustomize.toolkit.fluxcd.io/namespace: flux-system }\n`,
   );
 
-test("of several Flux objects that apply a folder, the live object tells which is meant", async () => {
+test("the live object's tracking labels select among Flux Kustomizations for a folder", async () => {
   const tree = {
     "base/deployment.yaml": deployment,
     "clusters/prod/ks.yaml": flux("prod"),
@@ -294,7 +294,7 @@ test("of several Flux objects that apply a folder, the live object tells which i
   it.session.dispose();
 });
 
-test("what a Flux object sets has its finding, hover and fix there", async () => {
+test("a value set by a Flux Kustomization has its finding, hover and fix there", async () => {
   const ks = `apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata: { name: shop, namespace: flux-system }
@@ -317,7 +317,7 @@ spec:
   it.session.dispose();
 });
 
-test("what comes from outside of all that is built has its finding where its variable stands, also while somebody types", async () => {
+test("a substituted value is reported at its variable, also while typing", async () => {
   const settingsFile = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  COUNT: '3'\n";
   const text = deployment.replace("replicas: 3", `replicas: \${COUNT}`);
   const it = startSession(
@@ -348,7 +348,7 @@ spec:
   expect((await it.session.diagnosticsOf("apps/web.yaml")).map(({ range }) => next.slice(range.start, range.end))).toContain("replicas");
 });
 
-test("whom else a file serves is told as soon as somebody else uses it", async () => {
+test("a finding names another overlay as soon as that uses the file", async () => {
   const it = startSession({ ...repository, ".field-ownership.yaml": "paths:\n  - { path: '**', overlay: overlays/prod }\n" }, { settings });
   it.open(base, deployment);
   expect(await told(it, base, deployment)).not.toContainEqual(expect.stringContaining("also serves"));
@@ -361,7 +361,7 @@ test("whom else a file serves is told as soon as somebody else uses it", async (
 test.each([
   ["the base", base, `${deployment}  minRea\n`],
   ["the kustomization", prod, `${overlay("1.5.0", "shop")}namePre\n`],
-])("half a line in %s keeps the findings and has no fixes, until it is saved", async (_, name, text) => {
+])("a half-typed line in %s keeps the findings and has no fixes, until it is saved", async (_, name, text) => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
@@ -376,7 +376,7 @@ test.each([
   it.session.dispose();
 });
 
-test("what is kept from before half a line is not sent as a dry run", async () => {
+test("the last valid build is not sent as a dry run", async () => {
   const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster: playedCluster().cluster });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
@@ -388,7 +388,7 @@ test("what is kept from before half a line is not sent as a dry run", async () =
   it.session.dispose();
 });
 
-test("what was typed in a file that is closed without saving no longer counts", async () => {
+test("closing a file discards its unsaved edits", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.4.1", "shop"));
@@ -428,7 +428,7 @@ test.each([
   it.session.dispose();
 });
 
-test("what a base has lost is written back into it", async () => {
+test("the fix restores a removed field in the base", async () => {
   const it = startSession(lacking("kubectl", "data"));
   it.open("base/one.yaml", settingsMap);
   await it.session.settled("base/one.yaml");
@@ -437,7 +437,7 @@ test("what a base has lost is written back into it", async () => {
   it.session.dispose();
 });
 
-test("the first answer does not wait for the rest of the overlay, and what changes after it is announced", async () => {
+test("the first diagnostics do not wait for the rest of the overlay, and later changes trigger a refresh", async () => {
   const more = { "base/kustomization.yaml": "resources: [one.yaml, deployment.yaml]\n", "base/one.yaml": settingsMap };
   const it = startSession({ ...repository, ...more }, { settings, keepsFresh: true });
   it.open(base, deployment);

@@ -1,4 +1,4 @@
-/** An answer that changed without an edit is announced, and nothing is read again for what only the display is about. */
+/** A result that changes without an edit fires a change event, and display-only changes cause no new reads. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Cluster, WatchListener } from "../../../server/cluster/ports.ts";
 import { readSettings } from "../../../server/lsp/editorSettings.ts";
@@ -34,7 +34,7 @@ function startCounting(metadata: object = {}) {
   return { ...startSession({}, { cluster, keepsFresh: true, now: () => clock.now }), clock, watched, reads: () => reads };
 }
 
-test("a file whose neighbours decide who applies it is announced when they do", async () => {
+test("a file is refreshed when its folder's vote decides its field manager", async () => {
   const live = liveObject("stranger") as { metadata: { managedFields: object[] } };
   const [first, ...others] = live.metadata.managedFields;
   live.metadata.managedFields = [{ ...first, manager: "dashboard", operation: "Update" }, ...others];
@@ -65,7 +65,7 @@ test("a file whose neighbours decide who applies it is announced when they do", 
   session.dispose();
 });
 
-test("another severity is shown at once, and no live object is read again for it", async () => {
+test("a changed severity applies at once, without rereading live objects", async () => {
   const { session, open, reads } = startCounting();
   open("web.yaml", manifest);
   await session.settled("web.yaml");
@@ -78,7 +78,7 @@ test("another severity is shown at once, and no live object is read again for it
   session.dispose();
 });
 
-test("a hover tells how old the live object is now; what is watched stays new", async () => {
+test("a hover shows the live object's current age, and a watched object stays fresh", async () => {
   const { session, open, clock, watched } = startCounting();
   open("web.yaml", manifest);
   await session.settled("web.yaml");
@@ -97,7 +97,7 @@ test("a hover tells how old the live object is now; what is watched stays new", 
   session.dispose();
 });
 
-test("a finding that tells how long ago something was is announced when that is longer", async () => {
+test("a finding that shows an age is refreshed as time passes", async () => {
   const { session, open, clock } = startCounting({ deletionTimestamp: "2026-01-01T22:00:00Z", finalizers: ["example.com/backup"] });
   open("web.yaml", manifest);
   await session.settled("web.yaml");

@@ -43,7 +43,7 @@ const live: ClusterAnswer = {
 
 afterEach(() => void vi.useRealTimers());
 
-test("a definition that changes while nobody touches anything is noticed within a minute", async () => {
+test("a CRD change is noticed within a minute while idle", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   let described = gadget("atomic");
   const cluster = { ...playedCluster().cluster, get: async () => live, kind: async () => described };

@@ -1,9 +1,9 @@
-/** A chart whose release `.field-ownership.yaml` names: findings and hovers stand at its values and in its templates. */
+/** A chart whose release `.field-ownership.yaml` names: findings and hovers are located in its values and templates. */
 import { afterEach, expect, test, vi } from "vitest";
 import { pathWithHelm } from "../../support/helm.ts";
 import { type SessionFixture, startSession } from "../../support/session.ts";
 
-// Other files of tests run in the same process.
+// Other test files run in the same process.
 afterEach(() => vi.unstubAllEnvs());
 
 const template = `apiVersion: apps/v1
@@ -52,7 +52,7 @@ async function told({ session }: SessionFixture, name: string, text: string): Pr
   return (await session.diagnosticsOf(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
 }
 
-test("half a line in a template keeps the findings and has no fixes, until it is saved", async () => {
+test("a half-typed line in a template keeps the findings and has no fixes, until it is saved", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const it = startSession(repository, { settings });
   it.open(environment, prod);
@@ -68,7 +68,7 @@ test("half a line in a template keeps the findings and has no fixes, until it is
   it.session.dispose();
 });
 
-test("findings, hovers and fixes stand at the value, or at the template's line", async () => {
+test("findings, hovers and fixes are located at the value or the template line", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const it = startSession(repository, { settings });
   it.open(environment, prod);
@@ -90,14 +90,14 @@ test("findings, hovers and fixes stand at the value, or at the template's line",
   expect(await hover(web, template, "replicas")).toBe("`kube-controller-manager` (Update, scale) · in store");
   expect(await hover(web, template, "minReady")).toBe("`kubectl-edit` (Update)  \nRemove it from the file and it stays 9");
   expect(await hover(web, template, "Deployment")).toMatch(/^Apply will fail/);
-  // It is set elsewhere, so it says nothing of any object.
+  // It is overridden elsewhere, so it affects no object.
   expect(await hover("shop/values.yaml", values, "replicas")).toBeUndefined();
 
   const [fix] = await it.session.fixesAt(environment, rangeOf(prod, '"replicas"'));
   expect(fix).toMatchObject({ title: "Use the live value 5", edits: [{ range: rangeOf(prod, "3"), newText: "5" }] });
 });
 
-test("the editor asks again once a release is named, and once it is not any more", async () => {
+test("diagnostics refresh when a release is configured or removed", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const inShop = { ...settings, cluster: { connect: "off", namespace: "shop" } };
   const it = startSession({ ...repository, ".field-ownership.yaml": "paths: []\n" }, { settings: inShop });
@@ -131,7 +131,7 @@ spec:
   destination: {namespace: shop, server: https://kubernetes.default.svc}
 `;
 
-test("an Argo CD Application makes the release; where there are two, the live objects tell which is meant", async () => {
+test("an Argo CD Application defines the release, and live objects select between two", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const files = {
     ...repository,
@@ -161,7 +161,7 @@ spec:
   ${rest}
 `;
 
-test("a Flux HelmRelease makes the release, with the values that it says itself or takes from a ConfigMap", async () => {
+test("a Flux HelmRelease defines the release, with inline values or a ConfigMap", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const text = helmRelease("valuesFrom: [{kind: ConfigMap, name: common}]\n  values:\n    replicas: 3");
   const common = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: common\ndata:\n  values.yaml: |\n    replicas: 2\n    dns: None\n";
@@ -193,7 +193,7 @@ test.each([
   expect(await it.session.diagnosticsOf("shop/values.yaml")).toMatchObject([{ message: expect.stringMatching(aboutValue) }]);
 });
 
-test("without a release nothing is said, and nothing is run", async () => {
+test("without a release there are no findings, and Helm is not run", async () => {
   vi.stubEnv("PATH", pathWithHelm('require("node:fs").writeFileSync("/ran", "")'));
   const it = startSession({ ...repository, ".field-ownership.yaml": "paths: []\n" }, { settings });
   it.open(web, template);
@@ -201,7 +201,7 @@ test("without a release nothing is said, and nothing is run", async () => {
   expect(await it.session.skippedOf(web)).toMatchObject([{ reason: "a template of a Helm chart, which is rendered before it is applied" }]);
 });
 
-test("what Helm says stands where nothing could be checked", async () => {
+test("Helm's error is the reason for skipping", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const it = startSession({ ...repository, "environments/prod.yaml": '{"dns": "Any"}' }, { settings });
   it.open(web, template);
@@ -215,7 +215,7 @@ function rangeOf(text: string, word: string): { readonly start: number; readonly
   return { start: text.indexOf(word), end: text.indexOf(word) + word.length };
 }
 
-test("what .argocd-source.yaml says in the chart's folder wins over the Application", async () => {
+test(".argocd-source.yaml in the chart's folder overrides the Application", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const more = {
     "apps/store.yaml": application("store", "values.yaml"),

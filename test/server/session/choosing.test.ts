@@ -1,4 +1,4 @@
-/** Which overlay the live objects tell. */
+/** Choosing an overlay from the live objects. */
 import { expect, test } from "vitest";
 import type { GitOpsObject } from "../../../server/files/gitOps.ts";
 import { chooseOverlayByCluster } from "../../../server/units/chooseOverlay.ts";
@@ -68,7 +68,7 @@ test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveAnswer])[],
     1,
   ],
   [
-    "the only one that is there",
+    "the only one whose object exists",
     [
       [undefined, absent],
       [undefined, live({})],
@@ -76,7 +76,7 @@ test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveAnswer])[],
     1,
   ],
   [
-    "none while somebody may still be there",
+    "none while a read is pending",
     [
       [undefined, pending],
       [undefined, live({})],
@@ -84,7 +84,7 @@ test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveAnswer])[],
     undefined,
   ],
   [
-    "none where all are there",
+    "none if all objects exist",
     [
       [undefined, live({})],
       [undefined, live({})],

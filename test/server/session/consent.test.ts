@@ -1,4 +1,4 @@
-/** Nothing is asked before the user connected; and what connecting to one context says of others. */
+/** No request is sent before the user connects, and consent for one context does not extend to others. */
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { TargetCluster } from "../../../shared/messages.ts";
@@ -20,7 +20,7 @@ async function identityOf({ session }: ReturnType<typeof start>): Promise<string
   return (target as TargetCluster).identity;
 }
 
-test("before the user connects, neither object nor kind is asked for, and the status offers it", async () => {
+test("before consent neither object nor schema is requested, and the status offers to connect", async () => {
   const started = start("ask");
   const { session, asked, answer, describeAs } = started;
   describeAs({ reach: { ...description.reach, runs: { program: "aws", args: [], env: [] } } });
@@ -43,7 +43,7 @@ test("before the user connects, neither object nor kind is asked for, and the st
   session.dispose();
 });
 
-test("a file of several objects says it once", async () => {
+test("a file with several objects shows one not-connected status", async () => {
   const { session } = start("ask");
   session.change("web.yaml", `${manifest}---\n${manifest.replace("name: web", "name: api")}`, 2);
   await session.settled("web.yaml");
@@ -51,7 +51,7 @@ test("a file of several objects says it once", async () => {
   session.dispose();
 });
 
-test("connecting asks at once, disconnecting stops it", async () => {
+test("connecting starts requests at once, and disconnecting stops them", async () => {
   const started = start("ask");
   const { session, asked, answer } = started;
   await session.settled("web.yaml");
@@ -69,7 +69,7 @@ test("connecting asks at once, disconnecting stops it", async () => {
   session.dispose();
 });
 
-test("a context that means anything else to run, read or reach is another", async () => {
+test("a changed connection identity needs new consent", async () => {
   const started = start("ask");
   const { session, asked, describeAs } = started;
   session.connect([await identityOf(started)]);
@@ -80,7 +80,7 @@ test("a context that means anything else to run, read or reach is another", asyn
   session.dispose();
 });
 
-test("what is set to auto is asked unasked, and off not even connected", async () => {
+test("connect: auto needs no consent, and off does not even read the kubeconfig", async () => {
   const auto = start("auto");
   await auto.session.settled("web.yaml");
   expect(auto.asked).toContain("prod: web");
@@ -93,14 +93,14 @@ test("what is set to auto is asked unasked, and off not even connected", async (
   off.session.dispose();
 });
 
-test("an editor that cannot connect is told of the setting", async () => {
+test("an editor without the connect command is pointed to the setting", async () => {
   const { session, answer } = start("ask", { connected: undefined });
   await session.settled("web.yaml");
   expect(await answer()).toMatchObject({ message: 'not connected to context prod: set fieldOwnership.cluster.connect to "auto"' });
   session.dispose();
 });
 
-test("until the workspace is trusted not even the kubeconfig is read, whoever is connected", async () => {
+test("an untrusted workspace does not read the kubeconfig, even with connect: auto", async () => {
   const { session, asked, described, answer } = start("auto", { trusted: false });
   await session.settled("web.yaml");
   expect(await session.targetOf("web.yaml")).toEqual({ problem: expect.stringMatching(/isn't trusted/) });
@@ -143,7 +143,7 @@ test.each<[string, string, object, string, boolean]>([
 test.each([
   ["its kubeconfig", (file: string) => ({ kubeconfigs: [file] })],
   ["the program that it runs", (file: string) => ({ runs: { program: file, args: [], env: [] } })],
-])("where %s lies in the workspace, a context is asked for even under auto", async (_, change) => {
+])("if %s is in the workspace, consent is needed even with connect: auto", async (_, change) => {
   const played = playedCluster();
   const auto = { cluster: { connect: "auto" } };
   const { session, open, root } = startSession({}, { cluster: played.cluster, settings: auto, folders: { repo: auto }, connected: [] });

@@ -31,7 +31,7 @@ metadata:
 spec: {tags: [a]}
 `;
 
-/** Codes once the session says that they are others, or now where they are already wanted. */
+/** Waits until the file has the wanted number of findings. */
 async function untilCodes({ session }: SessionFixture, uri: string, wanted: number): Promise<void> {
   const codes = async (): Promise<number> => (await session.diagnosticsOf(uri)).length;
   for (;;) {
@@ -46,7 +46,7 @@ async function untilCodes({ session }: SessionFixture, uri: string, wanted: numb
   }
 }
 
-test("a definition in the workspace says how a list merges; changed, added and removed ones are noticed", async () => {
+test("a workspace CRD determines how a list merges; changed, added and removed CRDs are noticed", async () => {
   const fixture = startSession(
     { "live/g.yaml": live, "crds/gadget.yaml": definition("atomic") },
     { settings: { apply: { manager: "ci", with: "server-side" } } },

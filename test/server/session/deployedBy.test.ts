@@ -1,4 +1,4 @@
-/** What the objects of Flux and Argo CD in the workspace say of how they apply a file. */
+/** How the Flux and Argo CD objects in the workspace determine the way a file is applied. */
 import { expect, test } from "vitest";
 import { startSession } from "../../support/session.ts";
 
@@ -40,16 +40,21 @@ async function look(tree: Readonly<Record<string, string>>) {
 
 test.each([
   ["Flux", "kustomize-controller", { "clusters/apps.yaml": kustomization("ignore: [{paths: [/spec/replicas]}]") }, []],
-  ["Flux, which is told nothing", "kustomize-controller", { "clusters/apps.yaml": kustomization("prune: true") }, ["takes-over"]],
+  ["Flux without ignore rules", "kustomize-controller", { "clusters/apps.yaml": kustomization("prune: true") }, ["takes-over"]],
   ["Argo CD", "argocd-controller", { "argocd/shop.yaml": application("ServerSideApply=true, RespectIgnoreDifferences=true") }, []],
-  ["Argo CD, which only hides it", "argocd-controller", { "argocd/shop.yaml": application("ServerSideApply=true") }, ["takes-over"]],
+  [
+    "Argo CD, which only hides the difference",
+    "argocd-controller",
+    { "argocd/shop.yaml": application("ServerSideApply=true") },
+    ["takes-over"],
+  ],
 ])("a field that is ignored: %s", async (_, manager, tree, codes) => {
   const { session, found } = await look({ ...tree, "live/web.yaml": live(manager, "labels: {}") });
   expect(found).toEqual(codes);
   session.dispose();
 });
 
-test("of several the one is meant whose mark the live object bears", async () => {
+test("the live object's tracking labels select among several deployers", async () => {
   const tree = {
     "clusters/prod.yaml": kustomization("ignore: [{paths: [/spec/replicas]}]", "prod"),
     "clusters/dev.yaml": kustomization("prune: true", "dev"),
@@ -69,7 +74,7 @@ test("of several the one is meant whose mark the live object bears", async () =>
 test.each([
   ["./apps", ["takes-over"]],
   ["./test", []],
-])("where each cluster has one of the same name, its folder tells which is meant: %s", async (folder, codes) => {
+])("Kustomizations of the same name are told apart by their path: %s", async (folder, codes) => {
   const other = kustomization("prune: true").replace("./apps", "./test");
   const { session, found } = await look({
     "clusters/prod/apps.yaml": kustomization("prune: true"),
@@ -84,7 +89,7 @@ test.each([
   session.dispose();
 });
 
-test("who applies a new object is known from them", async () => {
+test("a new object's applier comes from the Kustomization of its folder", async () => {
   const flux = await look({
     "clusters/apps.yaml": kustomization("prune: true"),
     "live/other.yaml": live("x", "labels: {}").replace("name: web", "name: api"),
@@ -97,7 +102,7 @@ test("who applies a new object is known from them", async () => {
   flux.session.dispose();
 });
 
-test("what is written into them counts at once", async () => {
+test("edits to a Kustomization take effect at once", async () => {
   const { session, write, found } = await look({
     "clusters/apps.yaml": kustomization("prune: true"),
     "live/web.yaml": live("kustomize-controller", "labels: {}"),
@@ -109,7 +114,7 @@ test("what is written into them counts at once", async () => {
   session.dispose();
 });
 
-test("what applies one of them may say it for that one", async () => {
+test("a parent Kustomization's variables apply to its child's options", async () => {
   const { session, found } = await look({
     "clusters/apps.yaml": kustomization(`ignore: [{paths: ["/spec/\${FIELD}"]}]`),
     "flux/clusters.yaml": kustomization("postBuild: {substitute: {FIELD: replicas}}", "clusters").replace("./apps", "./clusters"),
@@ -121,20 +126,20 @@ test("what applies one of them may say it for that one", async () => {
 
 test.each([
   ["Flux is suspended", "kustomize-controller", kustomization("suspend: true"), "Applied by Flux, but suspended"],
-  ["nobody syncs by itself", "argocd-controller", application("ServerSideApply=true"), "Applied by Argo CD, on a manual sync"],
+  ["Argo CD without automated sync", "argocd-controller", application("ServerSideApply=true"), "Applied by Argo CD, on a manual sync"],
   [
-    "Argo CD syncs by itself",
+    "Argo CD with automated sync",
     "argocd-controller",
     application("ServerSideApply=true").replace("syncPolicy: {", "syncPolicy: {automated: {}, "),
     "Applied by Argo CD",
   ],
-])("the status says when nothing is applied for now: %s", async (_, manager, object, text) => {
+])("the status shows a suspended or manual sync: %s", async (_, manager, object, text) => {
   const { session } = await look({ "clusters/apps.yaml": object, "live/web.yaml": live(manager, "labels: {}") });
   expect((await session.statusOf("apps/web.yaml"))?.tooltip.split("\n")).toContain(text);
   session.dispose();
 });
 
-test("what a kustomization makes is applied by the object that names its folder", async () => {
+test("rendered objects use the deployer that names their folder", async () => {
   const { session, found } = await look({
     "clusters/apps.yaml": kustomization("ignore: [{paths: [/spec/replicas]}]"),
     "apps/kustomization.yaml": "resources: [web.yaml]\nnamespace: shop\n",
@@ -145,7 +150,7 @@ test("what a kustomization makes is applied by the object that names its folder"
   session.dispose();
 });
 
-test("Flux may be suspended in the cluster alone", async () => {
+test("a Kustomization suspended only in the cluster shows as suspended", async () => {
   const { session } = await look({
     "clusters/apps.yaml": kustomization("prune: true"),
     "live/apps.yaml": kustomization("suspend: true"),
@@ -160,7 +165,7 @@ test.each([
   ["apps_Deployment", "RespectIgnoreDifferences=true", []],
   ["apps_StatefulSet", "RespectIgnoreDifferences=true", ["takes-over"]],
   ["all", "", ["takes-over"]],
-])("what argocd-cm ignores of %s, with the option '%s'", async (kinds, option, codes) => {
+])("argocd-cm ignoreDifferences for %s, with the option '%s'", async (kinds, option, codes) => {
   const data = `{resource.customizations.ignoreDifferences.${kinds}: "managedFieldsManagers: [kube-controller-manager]"}`;
   const { session, found } = await look({
     "argocd/shop.yaml": application(`ServerSideApply=true, ${option}`).replace(/ {2}ignoreDifferences.*/, ""),

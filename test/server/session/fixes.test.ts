@@ -1,4 +1,4 @@
-/** Fixes of whole files, as the session answers for them. */
+/** Fix all for whole files, through the session. */
 import { afterEach, expect, test } from "vitest";
 import type { Session } from "../../../server/model/session.ts";
 import { applied } from "../../support/check.ts";
@@ -28,7 +28,7 @@ spec:
       restartPolicy: Never
 `;
 
-test("an object whose name the server makes up has its schema's fixes", async () => {
+test("an object with generateName gets schema fixes", async () => {
   const session = sessionWith(generated);
   const at = generated.indexOf("backoffLimit");
   const [fix] = await session.fixesAt("a.yaml", { start: at, end: at });
@@ -39,7 +39,7 @@ test("an object whose name the server makes up has its schema's fixes", async ()
 const configMap = (name: string, data: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: shop}\ndata:\n${data}`;
 
-test("all that is safe is fixed in each document, and nothing moves in the others", async () => {
+test("fix all edits each affected document and leaves the others unchanged", async () => {
   const [odd, plain] = ["  a: 1 # first\n  b: yes\n  c: ours\n", "  a: ours # first\n  b: ours\n"];
   const text = [configMap("one", odd), configMap("two", plain), configMap("three", odd)].join("---\n");
   const all = await sessionWith(text).fixAllOf("a.yaml", true);
@@ -47,7 +47,7 @@ test("all that is safe is fixed in each document, and nothing moves in the other
   expect(applied(text, all?.edits ?? [])).toBe(text.replaceAll("a: 1", 'a: "1"').replaceAll("b: yes", 'b: "yes"'));
 });
 
-test("what was typed just before a save is fixed with it", async () => {
+test("fix all on save covers edits that are still debounced", async () => {
   const { session, open: show } = startSession({}, { settings: { apply: { manager: "ci" } }, keepsFresh: true, debounceMs: 60_000 });
   open.push(session);
   const text = configMap("one", "  a: ours\n");
@@ -59,7 +59,7 @@ test("what was typed just before a save is fixed with it", async () => {
   expect(applied(typed, (await session.fixAllOf("a.yaml", false))?.edits ?? [])).toBe(typed.replace("yes", '"yes"'));
 });
 
-test("there is nothing to fix in a file that is broken, or without findings", async () => {
+test("no fix all for a broken file or one without findings", async () => {
   expect(await sessionWith("apiVersion: v1\nkind: [").fixAllOf("a.yaml", true)).toBeUndefined();
   expect(await sessionWith(configMap("one", "  a: ours\n")).fixAllOf("a.yaml", true)).toBeUndefined();
   expect(await sessionWith("").fixAllOf("b.yaml", true)).toBeUndefined();

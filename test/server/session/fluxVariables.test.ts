@@ -1,4 +1,4 @@
-/** Where Flux fills in variables, a text with one is compared with what it may become. */
+/** Where Flux substitutes variables, a string with one is compared with its possible results. */
 import { expect, test } from "vitest";
 import { startSession } from "../../support/session.ts";
 
@@ -30,7 +30,7 @@ data: {host: "web.\${DOMAIN}/\${HOME}"}
   return found.map(({ code }) => code);
 }
 
-test("filled in below its path", async () => {
+test("variables are placeholders below the Kustomization's path", async () => {
   const tree = { "clusters/prod/apps.yaml": kustomization(`path: ./apps/\n  ${substitutes}`) };
   expect(await codesOf(tree, "web.example.test/x")).toEqual([]);
   expect(await codesOf(tree, "api.example.test/x")).toEqual(["apply-conflict"]);
@@ -40,11 +40,11 @@ test.each([
   ["nowhere", {}],
   ["elsewhere", { "apps.yaml": kustomization(`path: ./infrastructure\n  ${substitutes}`) }],
   ["by nobody", { "apps.yaml": kustomization("path: ./apps") }],
-])("text where variables are filled in %s", async (_, tree) =>
+])("variables are literal text if they are substituted %s", async (_, tree) =>
   expect(await codesOf(tree, "web.example.test/x")).toEqual(["apply-conflict"]),
 );
 
-test("an object that opts out", async () => {
+test("variables are literal text with substitute: disabled", async () => {
   const tree = { "apps.yaml": kustomization(`path: ./apps\n  ${substitutes}`) };
   expect(await codesOf(tree, "web.example.test/x", "kustomize.toolkit.fluxcd.io/substitute: disabled")).toEqual(["apply-conflict"]);
 });

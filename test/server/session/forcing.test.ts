@@ -40,13 +40,13 @@ test.each([
     { "web.yaml": text, "kustomization.yaml": "namePrefix: a-\nresources: [web.yaml]\n" },
     undefined,
   ],
-])("a file that is %s", async (_, files, words) => {
+])("the force command for a file that is %s", async (_, files, words) => {
   const copied = await commandFor(files);
   if (words === undefined) expect(copied).toBeUndefined();
   else expect(copied).toContain(words);
 });
 
-test("a file with another document that cannot be read: kubectl would refuse it as a whole", async () => {
+test("no force command if another document of the file does not parse", async () => {
   const second = `---\n${text.replace("name: web", "name: other")}`;
   expect(await commandFor({ "web.yaml": text + second }, text + second)).toContain("-f /web.yaml");
   const broken = text + second.replace("ours", "[ours");

@@ -1,4 +1,4 @@
-/** How live objects stay fresh while somebody looks on, and how what is not fresh is told. */
+/** How the live objects of visible files stay fresh, and how stale ones are shown. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Cluster, ClusterAnswer, WatchListener } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -17,7 +17,7 @@ const unreachable: ClusterAnswer = { state: "unreachable", source, message: "10.
 const denied: ClusterAnswer = { state: "denied", source, message: "may not get" };
 const signedOut: ClusterAnswer = { state: "signedOut", source, message: "the token expired" };
 
-/** The objects' replicas tell one state of them from another; the one that was told later is the newer. */
+/** The replica count identifies an object's state; the state set later is the newer. */
 function start(answers: Readonly<Record<string, number | ClusterAnswer>>) {
   const clock = { now: Date.parse("2026-01-02T00:00:00Z") };
   const told = new Map(Object.entries(answers));
@@ -67,7 +67,7 @@ function start(answers: Readonly<Record<string, number | ClusterAnswer>>) {
     async settled() {
       await vi.advanceTimersByTimeAsync(60);
       await session.settled("web.yaml");
-      // What changed by it is announced a moment later.
+      // The resulting change event follows a moment later.
       await vi.advanceTimersByTimeAsync(60);
       return asked.splice(0);
     },
@@ -87,7 +87,7 @@ function start(answers: Readonly<Record<string, number | ClusterAnswer>>) {
   };
 }
 
-test("what cannot be read again is shown with its age, claims nothing, and touches no other document", async () => {
+test("a stale object shows its age, has no findings, and does not affect other documents", async () => {
   const one = start({ web: 5, api: 5 });
   one.open(`${named("api")}---\n${manifest}`);
   await one.settled();
@@ -112,7 +112,7 @@ test("what cannot be read again is shown with its age, claims nothing, and touch
   one.session.dispose();
 });
 
-test("what could not be read is tried again once it rested, ever more seldom, and its age grows meanwhile", async () => {
+test("a failed read is retried with backoff, while the age grows", async () => {
   const one = start({ web: 5 });
   one.open(manifest);
   await one.settled();
@@ -123,14 +123,14 @@ test("what could not be read is tried again once it rested, ever more seldom, an
     const asked = await one.poll();
     texts.push(`${(await one.session.statusOf("web.yaml"))?.tooltip.match(/read [^:]*ago|read just now/)?.[0]}, ${asked.length}`);
   }
-  // The rests are of 5, 10, 20, 40 and 80 s, a quarter more or less.
+  // The backoff is 5, 10, 20, 40 and 80 s, with 25% jitter.
   expect(texts.slice(0, 3)).toEqual(["read just now, 1", "read 1 minute ago, 1", "read 1 minute ago, 1"]);
   expect(texts.slice(3).map((text) => text.split(",")[0])).toEqual([2, 2, 3, 3, 4].map((minutes) => `read ${minutes} minutes ago`));
   expect(texts.filter((text) => text.endsWith("1")).length).toBeLessThan(7);
   one.session.dispose();
 });
 
-test("a watch that says nothing while reads fail does not count", async () => {
+test("a silent watch does not keep an object fresh while reads fail", async () => {
   const one = start({ web: 5 });
   one.open(manifest);
   await one.settled();
@@ -144,7 +144,7 @@ test("a watch that says nothing while reads fail does not count", async () => {
   one.session.dispose();
 });
 
-test("an object that may not be read any more is not shown from memory", async () => {
+test("a cached object is dropped when access is denied", async () => {
   const one = start({ web: 5 });
   one.open(manifest);
   await one.settled();
@@ -155,7 +155,7 @@ test("an object that may not be read any more is not shown from memory", async (
   one.session.dispose();
 });
 
-test("a change that the watch tells is shown; nothing is asked but on a save", async () => {
+test("watch events are shown, and only a save triggers a read", async () => {
   const one = start({ web: 5 });
   one.open(manifest);
   expect(await one.settled()).toEqual(["web"]);
@@ -183,7 +183,7 @@ test("a change that the watch tells is shown; nothing is asked but on a save", a
   one.session.dispose();
 });
 
-test("where nothing is watched it is read again on focus and every half minute", async () => {
+test("an unwatched object is reread on focus and every 30 s", async () => {
   const one = start({ web: 5 });
   one.open(manifest);
   await one.settled();
@@ -198,7 +198,7 @@ test("where nothing is watched it is read again on focus and every half minute",
   one.session.dispose();
 });
 
-test("a user who is signed out is not asked about it until the user comes back", async () => {
+test("polling pauses while signed out, until the next focus", async () => {
   const one = start({ web: signedOut });
   one.open(manifest);
   await one.settled();
@@ -208,7 +208,7 @@ test("a user who is signed out is not asked about it until the user comes back",
   one.session.dispose();
 });
 
-test.each([unreachable, denied])("what answers $state all the time is asked ever more seldom", async (answer) => {
+test.each([unreachable, denied])("polling backs off while the state is $state", async (answer) => {
   const one = start({ web: answer });
   one.open(manifest);
   await one.settled();
@@ -220,7 +220,7 @@ test.each([unreachable, denied])("what answers $state all the time is asked ever
   one.session.dispose();
 });
 
-test("what comes late does not undo what is known: a read from before an event, an event from before a read", async () => {
+test("a late read or watch event does not overwrite newer data", async () => {
   const one = start({ web: 4 });
   one.open(manifest);
   await one.settled();
@@ -238,7 +238,7 @@ test("what comes late does not undo what is known: a read from before an event, 
   one.session.dispose();
 });
 
-test("a watch that ended is let go", async () => {
+test("an ended watch is unsubscribed", async () => {
   const one = start({ web: 5 });
   one.open(manifest);
   await one.settled();
@@ -247,7 +247,7 @@ test("a watch that ended is let go", async () => {
   one.session.dispose();
 });
 
-test("only what is in view is watched", async () => {
+test("only objects in visible files are watched", async () => {
   const one = start({ web: 5, api: 5 });
   one.open(`${manifest}---\n${named("api")}`);
   await one.settled();
@@ -262,7 +262,7 @@ test("only what is in view is watched", async () => {
   one.session.dispose();
 });
 
-test("an aggregated API that lets nobody patch tracks no owners, which is said", async () => {
+test("a kind without the patch verb is reported as not tracking owners", async () => {
   const played = playedCluster();
   const object = parseJson(JSON.stringify({ apiVersion: "metrics.k8s.io/v1beta1", kind: "PodMetrics", metadata: { name: "p" } })).value;
   const cluster: Cluster = {

@@ -1,9 +1,9 @@
-/** A derived value is what a fresh computation would give, whatever happened to its inputs, and is not computed without need. */
+/** A derived value always equals a fresh computation, and is not recomputed needlessly. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { areSame, createGraph } from "../../../server/common/graph.ts";
 
-test("computed when asked for, and again only when something that it read says something else", () => {
+test("a derived value is lazy, and recomputed only when a dependency's value changes", () => {
   const { input, derived } = createGraph();
   const [text, other] = [input("a"), input(1)];
   const computed: string[] = [];
@@ -25,7 +25,7 @@ test("computed when asked for, and again only when something that it read says s
   expect(computed).toEqual(["a", "bc"]);
 });
 
-test("what comes out the same leaves all that rests on it alone", () => {
+test("an equal result does not recompute its dependents", () => {
   const { input, derived } = createGraph();
   const text = input("b a");
   let computed = 0;
@@ -41,7 +41,7 @@ test("what comes out the same leaves all that rests on it alone", () => {
   expect([count.get(), computed]).toEqual([3, 2]);
 });
 
-test("while somebody types, what rests on no text is not looked at", () => {
+test("a text edit keeps values that depend on no text fresh", () => {
   const { input, derived } = createGraph();
   const [text, setting] = [input<string>("a", Object.is, true), input(1)];
   const [calm, typed] = [derived(() => setting.get()), derived(() => text.get() + setting.get())];
@@ -52,7 +52,7 @@ test("while somebody types, what rests on no text is not looked at", () => {
   expect([calm.isFresh(), typed.isFresh()]).toEqual([false, false]);
 });
 
-test("an entry that comes, changes or goes is noticed by whoever read it, also when it was not there", () => {
+test("readers of a table key see it added, changed and deleted", () => {
   const { table, derived } = createGraph();
   const kinds = table<string>();
   const found = derived(() => kinds.get("a") ?? "none");
@@ -64,7 +64,7 @@ test("an entry that comes, changes or goes is noticed by whoever read it, also w
   expect(seen).toEqual(["none", "x", "y", "none", "z"]);
 });
 
-test("what goes wrong in a computation is thrown, and tried again", () => {
+test("an error in a computation is thrown and not cached", () => {
   const { input, derived } = createGraph();
   const divisor = input(0);
   const quotient = derived(() => {
@@ -80,10 +80,10 @@ test("what goes wrong in a computation is thrown, and tried again", () => {
   expect(() => derived(() => divisor.set(1)).get()).toThrow("sets nothing");
 });
 
-test("whatever is set, in whatever order values are asked for: each is what a fresh computation gives", () => {
+test("derived values equal a fresh computation after any sequence of sets and reads", () => {
   const anyValue = fc.integer({ min: 0, max: 3 });
   const anyStep = fc.record({ input: fc.nat(3), value: anyValue, asks: fc.array(fc.nat(5), { maxLength: 3 }) });
-  // Each sums those before it that its own first source chooses, so what is read changes too.
+  // Each sums the earlier values that its first source selects, so the dependencies change too.
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 30 }), (steps) => {
       const { input, derived } = createGraph();

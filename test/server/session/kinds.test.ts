@@ -22,7 +22,7 @@ const gadget = (type: SchemaType | undefined, more: Partial<ClusterKind> = {}): 
   ...more,
 });
 
-/** Closed until somebody answers. */
+/** Blocks until `answer` is called. */
 function gate(): { readonly open: Promise<void>; readonly answer: () => void } {
   let answer = (): void => undefined;
   const open = new Promise<void>((resolve) => {
@@ -31,7 +31,7 @@ function gate(): { readonly open: Promise<void>; readonly answer: () => void } {
   return { open, answer: () => answer() };
 }
 
-/** Kinds of a cluster that, once `open`, describes them as `describes` says, "apiVersion Kind" by "apiVersion Kind". */
+/** The kinds of a cluster that, once `open` resolves, describes them from `describes`, keyed by "apiVersion Kind". */
 function start(
   describes: Map<string, ClusterKind> = new Map(),
   custom: KindsOptions["custom"] = () => undefined,
@@ -83,7 +83,7 @@ test.each<[string, ClusterKind | undefined, CustomKind | undefined, object]>([
   expect(kinds.info(target, "x.dev/v1", "Gadget")).toMatchObject(info);
 });
 
-test("other versions of the kind are known as far as somebody described them", async () => {
+test("other versions of a kind come from the cluster or the workspace", async () => {
   const describes = new Map([["x.dev/v1 Gadget", server]]);
   const { kinds, learn } = start(describes, (apiVersion) => (apiVersion === "x.dev/v1beta1" ? manifest : undefined));
   await learn("x.dev/v1", "Gadget");
@@ -93,7 +93,7 @@ test("other versions of the kind are known as far as somebody described them", a
   expect(typeAt("x.dev/v1alpha1")).toBeUndefined();
 });
 
-test("a built-in kind is not waited for; the server's schema counts as soon as it is there", async () => {
+test("a built-in kind does not wait for the server's schema, but uses it on arrival", async () => {
   const bundled = findBundledKind("apps/v1", "Deployment");
   const describes = new Map([["apps/v1 Deployment", gadget(typeOf("other version"))]]);
   const { open, answer } = gate();
@@ -110,7 +110,7 @@ test("a built-in kind is not waited for; the server's schema counts as soon as i
   expect(kinds.info(target, "apps/v1", "Deployment")).toMatchObject({ type: { type: { named: "other version" } }, schemaSource: "server" });
 });
 
-test("a server of the bundled version has the same schema, and it is the server's from then on", async () => {
+test("a server schema equal to the bundled one counts as the server's", async () => {
   const bundled = findBundledKind("apps/v1", "Deployment");
   const { kinds, learn } = start(new Map([["apps/v1 Deployment", gadget(bundled?.type)]]));
   await learn("apps/v1", "Deployment");
@@ -118,7 +118,7 @@ test("a server of the bundled version has the same schema, and it is the server'
   expect(kinds.info(target, "apps/v1", "Deployment")).toMatchObject({ type: bundled?.type, schemaSource: "server" });
 });
 
-test("a custom kind is waited for, but not for long, nor once it is known", async () => {
+test("a custom kind briefly waits for its schema, unless it is already known", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   const { open, answer } = gate();
   const { kinds, learn } = start(new Map([["x.dev/v1 Gadget", server]]), undefined, open);
@@ -137,7 +137,7 @@ test("a custom kind is waited for, but not for long, nor once it is known", asyn
   expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("server");
 });
 
-test("many objects of a built-in kind ask once at a time", async () => {
+test("many objects of a built-in kind share one schema request", async () => {
   const { open, answer } = gate();
   const { kinds, asked, learn } = start(undefined, undefined, open);
   for (let count = 0; count < 100; count++) await learn("apps/v1", "Deployment");
@@ -146,7 +146,7 @@ test("many objects of a built-in kind ask once at a time", async () => {
   expect(asked).toHaveLength(1);
 });
 
-test("kinds in use are asked for again, and only a change is one", async () => {
+test("relearn() requests the kinds in use again, and reports only real changes", async () => {
   const describes = new Map([["x.dev/v1 Gadget", server]]);
   const { kinds, asked, learn, onChange } = start(describes);
   await learn("x.dev/v1", "Gadget");
@@ -172,7 +172,7 @@ test("kinds in use are asked for again, and only a change is one", async () => {
   expect(kinds.info(target, "x.dev/v1", "Gadget").type.type.named).toBe("changed");
 });
 
-test("what the clusters said is forgotten, also what they say afterwards to an old question", async () => {
+test("forget() drops server schemas, including late responses", async () => {
   const { kinds, learn } = start(
     new Map([
       ["apps/v1 Deployment", gadget(typeOf("old"))],
@@ -189,7 +189,7 @@ test("what the clusters said is forgotten, also what they say afterwards to an o
   expect(kinds.info(target, "apps/v1", "Deployment").schemaSource).toBe("bundled");
 });
 
-test("kinds that were typed letter by letter are left behind, and what a cluster said of one that was left behind is forgotten too", async () => {
+test("half-typed kinds are evicted, and forget() also covers evicted kinds", async () => {
   const { kinds, asked, learn } = start(new Map([["x.dev/v1 Gadget", server]]));
   await learn("x.dev/v1", "Gadget");
   expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("server");

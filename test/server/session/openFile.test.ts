@@ -20,7 +20,7 @@ const open = (text: string): OpenFile =>
     graph.derived(() => surroundings),
   );
 
-/** Which documents of the new text are the very ones of the old. */
+/** Which documents of the new text are reused from the old. */
 function kept(before: string, after: string): readonly (number | undefined)[] {
   const file = open(before);
   const old = file.parts;
@@ -35,15 +35,15 @@ test.each<[string, string, string, readonly (number | undefined)[]]>([
   ["the first grows", "a\n---\nb\n---\nc", "aaa\n---\nb\n---\nc", [undefined, 1, 2]],
   ["the middle one changes", "a\n---\nb\n---\nc", "a\n---\nx\n---\nc", [0, undefined, 2]],
   ["the last one changes", "a\n---\nb\n---\nc", "a\n---\nb\n---\ncc", [0, 1, undefined]],
-  ["one comes in between", "a\n---\nb\n---\nc", "a\n---\nx\n---\nb\n---\nc", [0, undefined, 1, 2]],
-  ["one goes", "a\n---\nb\n---\nc", "a\n---\nc", [0, 2]],
-  ["a duplicate comes: each is itself", "a\n---\nb\n", "a\n---\nb\n---\nb\n", [0, 1, undefined]],
-  ["all go", "a\n---\nb", "", []],
+  ["one is inserted", "a\n---\nb\n---\nc", "a\n---\nx\n---\nb\n---\nc", [0, undefined, 1, 2]],
+  ["one is removed", "a\n---\nb\n---\nc", "a\n---\nc", [0, 2]],
+  ["an added duplicate is a new document", "a\n---\nb\n", "a\n---\nb\n---\nb\n", [0, 1, undefined]],
+  ["all are removed", "a\n---\nb", "", []],
 ])("%s", (_, before, after, expected) => {
   expect(kept(before, after)).toEqual(expected);
 });
 
-test("the document at an offset", () => {
+test("finds the document at an offset", () => {
   const file = open("a\n---\nb\n---\nc");
   const texts = [0, 1, 2, 7, 8, 13, 99].map((offset) => findDocumentAt(file, offset)?.text);
   expect(texts).toEqual(["a\n", "a\n", "---\nb\n", "---\nb\n", "---\nc", "---\nc", "---\nc"]);

@@ -53,7 +53,7 @@ test.each<[string, Tree, readonly string[]]>([
   ["Flux prunes", byFlux(), deleted],
   ["Flux does not", byFlux({ spec: "prune: false" }), kept],
   [
-    "the object says that it stays",
+    "the object opts out of pruning",
     byFlux({ marks: `${labels("apps")}, annotations: {kustomize.toolkit.fluxcd.io/prune: Disabled}` }),
     kept,
   ],
@@ -68,11 +68,11 @@ test.each<[string, Tree, readonly string[]]>([
     renamed,
   ],
   ["it has another namespace now", withSecret(byFlux(), object("Secret", "old").replace("shop", "store")), renamed],
-  ["only its hash is another", withSecret(byFlux({ name: "keys-7g5c9mh2kt" }), object("Secret", "keys-b4t8f6d2hm")), []],
+  ["only its hash suffix changed", withSecret(byFlux({ name: "keys-7g5c9mh2kt" }), object("Secret", "keys-b4t8f6d2hm")), []],
   ["a variable may be its name", withSecret(byFlux(), object("Secret", `\${NAME}`)), []],
-  ["it may come from an address", { ...byFlux(), [home]: "resources: [web.yaml, https://example.org/all.yaml]\n" }, []],
+  ["it may come from a remote resource", { ...byFlux(), [home]: "resources: [web.yaml, https://example.org/all.yaml]\n" }, []],
   [
-    "one of two overlays may change what applies it",
+    "either of two overlays may change its Kustomization",
     {
       ...byFlux(),
       "clusters/kustomization.yaml": "resources: [apps.yaml]\n",
@@ -100,7 +100,7 @@ test.each<[string, Tree, readonly string[]]>([
   it.session.dispose();
 });
 
-test("who takes an object out of a file hears of it there, also in the middle of the next line, until it is back", async () => {
+test("an object removed from a file is reported there, also while typing, until it is restored", async () => {
   const tree = withSecret(byFlux(), object("Secret", "old"));
   const whole = tree[web] ?? "";
   const it = startSession(tree);
@@ -113,7 +113,7 @@ test("who takes an object out of a file hears of it there, also in the middle of
   it.session.dispose();
 });
 
-test("the editor is told when a file that is not open loses an object", async () => {
+test("diagnostics refresh when a closed file loses an object", async () => {
   const it = startSession({ ...loose(byFlux()), "apps/x.yaml": object("Secret", "old") });
   it.open(web, files[web]);
   expect(await told(it, web, files[web])).toEqual([]);
@@ -126,7 +126,7 @@ test("the editor is told when a file that is not open loses an object", async ()
   it.session.dispose();
 });
 
-test("a comment in the kustomization hides it", async () => {
+test("an ignore comment in the kustomization suppresses the finding", async () => {
   const text = "resources: [web.yaml] # field-ownership-ignore: removes-object it is meant\n";
   const it = startSession(byFlux());
   it.open(home, text);
@@ -137,7 +137,7 @@ test("a comment in the kustomization hides it", async () => {
 test.each([
   [byFlux(), /^Flux deletes it.*prune: disabled/s],
   [byArgo(), /^Argo CD deletes it.*Prune.?=false/s],
-])("the hover says who deletes it and how it stays", async (tree, words) => {
+])("the hover names the deployer that prunes the object, and how to keep it", async (tree, words) => {
   const it = startSession(tree);
   it.open(home, files[home]);
   await it.session.settled(home);

@@ -1,6 +1,6 @@
 /**
- * After any work on the files of a folder, what the editor shows is what the session would answer now, and what a session would answer that
- * has just begun: nothing is forgotten, and nothing is remembered that no longer is.
+ * After random work on a folder's files, the editor shows what the session would return now, and what a new session would
+ * return: no update is missed, and nothing stale is kept.
  */
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
@@ -126,7 +126,7 @@ function startCluster() {
     watch(_target, key, listener) {
       if (key.kind === "Namespace") return () => undefined;
       listeners.set(listener, key.name);
-      // As a real one it begins with the object as it is: that may have changed while nobody watched.
+      // Like a real watch, it starts with the current object, which may have changed while unwatched.
       queueMicrotask(() => {
         if (!listeners.has(listener)) return;
         listener.answer(answerOf(key.name));
@@ -146,7 +146,10 @@ function startCluster() {
   };
 }
 
-/** What an editor shows of a file. Who applies it is found out once and kept, and so is the evidence, which counts fields and neighbours. */
+/**
+ * What an editor shows for a file. The applier is inferred once and kept, as is its evidence, which counts fields and
+ * neighbouring objects.
+ */
 async function answersOf(session: Session, uri: string, without = ""): Promise<string> {
   const findings = (await session.diagnosticsOf(uri))
     .filter(({ code }) => code !== without)
@@ -227,7 +230,7 @@ async function work(steps: readonly Step[]): Promise<void> {
     }
   }
 
-  /** Until nothing is being read and everything that was announced is shown. */
+  /** Waits until no read is pending and every change event is handled. */
   async function settled(): Promise<void> {
     do {
       for (const uri of texts.keys()) await session.settled(uri);
@@ -246,9 +249,9 @@ async function work(steps: readonly Step[]): Promise<void> {
     await settled();
     for (const uri of texts.keys()) expect(shown.get(uri), `${uri} after ${JSON.stringify(step)}`).toBe(await answersOf(session, uri));
   }
-  // What closed files said of who applies their folder is remembered, which a session that has just begun does not know either.
+  // The folder's votes from closed files are remembered, which a new session does not know either.
   for (const one of names) if (!texts.has(uriOf(one))) show(uriOf(one), textOf(one));
-  // What cannot be read keeps the answers that it had, which a session that has just begun does not know.
+  // An unreadable document keeps its last results, which a new session does not know.
   for (const [uri, text] of texts) if (text.endsWith(unfinished)) show(uri, text.replace(unfinished, ""));
   for (const uri of texts.keys()) session.save(uri);
   await settled();
@@ -256,7 +259,7 @@ async function work(steps: readonly Step[]): Promise<void> {
   for (const [uri, text] of texts) fresh.open(uri, text);
   for (const uri of texts.keys()) await fresh.session.settled(uri);
   for (const uri of texts.keys()) await fresh.session.diagnosticsOf(uri);
-  // Out of which file an object was taken is remembered too. That it is deleted stands in the status.
+  // The file from which an object was removed is remembered too. Its deletion shows in the status.
   for (const uri of texts.keys())
     expect(await answersOf(session, uri, "removes-object")).toBe(await answersOf(fresh.session, uri, "removes-object"));
   fresh.session.dispose();
@@ -265,7 +268,7 @@ async function work(steps: readonly Step[]): Promise<void> {
 
 afterEach(() => void vi.useRealTimers());
 
-test("whatever happened: what changed is announced, and the answers are those of a session that has just begun", async () => {
+test("after random edits every change fires an event, and results equal those of a new session", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance"] });
   await fc.assert(fc.asyncProperty(anyWork, work), { numRuns: 10, endOnFailure: true });
 });

@@ -1,4 +1,4 @@
-/** What Helm 3 sent last is read where the user asks for it, and counts until Helm writes again. */
+/** Helm 3's last release is read on request, and is valid until Helm writes again. */
 import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { liveCluster } from "../../support/cluster.ts";
@@ -6,7 +6,7 @@ import { startSession } from "../../support/session.ts";
 
 const configMap = (name: string, data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${data}\n`;
 
-/** Helm set `a` and `gone`; since then somebody else set `gone`, which Helm's record doesn't name any more. */
+/** Helm set `a` and `gone`; then another manager set `gone`, so Helm's managedFields entry no longer has it. */
 const live = (name: string, helmAt: string, editedAt: string) => {
   const record = (manager: string, time: string, field: string): object => ({
     ...{ manager, operation: "Update", apiVersion: "v1", time, fieldsType: "FieldsV1" },
@@ -23,7 +23,7 @@ const live = (name: string, helmAt: string, editedAt: string) => {
   return parseJson(JSON.stringify(object)).value;
 };
 
-test("it makes removals certain, of all open objects of the release, until Helm writes again", async () => {
+test("reading a release makes removals certain for all its open objects, until Helm writes again", async () => {
   let [helmAt, editedAt] = ["2026-01-01T00:00:00Z", "2026-01-01T01:00:00Z"];
   const played = liveCluster(
     ({ name }) => live(name, helmAt, editedAt),

@@ -53,7 +53,7 @@ test("the note's fixes record either answer", async () => {
   expect(results).toEqual([[], [definite]]);
 });
 
-test("a field that is removed while the file is open needs no condition", async () => {
+test("a field removed while the file is open is a definite removal", async () => {
   const session = start(whole);
   session.change("web.yaml", dropped, 2);
   expect(await messagesOf(session)).toEqual([definite]);

@@ -10,7 +10,7 @@ import { liveObject, manifest } from "../../support/shop.ts";
 const named = (name: string, text = manifest): string => text.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
 const replicasAt = manifest.indexOf("replicas: 3");
 
-/** A cluster whose answers the test gives when it likes. */
+/** A cluster whose responses the test releases on demand. */
 function fakeCluster() {
   const asked: { readonly key: ObjectKey; readonly signal: AbortSignal; readonly answer: (body: object | ClusterAnswer) => void }[] = [];
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
@@ -26,10 +26,10 @@ function fakeCluster() {
   return { cluster, asked, source };
 }
 
-/** Until so many questions were asked of the cluster. */
+/** Waits until the cluster has received this many requests. */
 const counted = (asked: readonly unknown[], count: number): Promise<void> => eventually(() => expect(asked).toHaveLength(count));
 
-test("the objects of a file, with whom they were compared and what an apply does", async () => {
+test("objectsOf gives each object's live source and verdict", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", `${manifest}---\n${named("api")}`);
   expect(await session.objectsOf("web.yaml")).toMatchObject([
@@ -52,7 +52,7 @@ test.each([
   { head: "# field-manager: ci\n---\n", own: "# field-manager: cd\n", first: "ci", second: "cd" },
   { head: "# apply-with: client-side\n---\n", own: "# field-manager: cd\n", first: "team-cd", second: "cd", with: "client-side" },
   { head: "---\n# field-manager: ci\n", first: "ci", second: "team-cd" },
-])("who applies, written above the first separator, holds for documents that say nothing else: $head$own", async (row) => {
+])("directives above the first separator are defaults for all documents: $head$own", async (row) => {
   const live = ["web", "api"].map((name) => [`live/${name}.json`, JSON.stringify(liveObject(name))]);
   const { session, open } = startSession(Object.fromEntries(live));
   const text = `${manifest}---\n${row.own ?? ""}${named("api")}`;
@@ -71,7 +71,7 @@ test.each([
   session.dispose();
 });
 
-test("findings and fixes stand at their place in the file, whatever is above", async () => {
+test("finding and fix offsets account for preceding documents", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", manifest);
   await session.diagnosticsOf("web.yaml");
@@ -89,7 +89,7 @@ test("findings and fixes stand at their place in the file, whatever is above", a
   session.dispose();
 });
 
-test("the items of a List are objects of their own", async () => {
+test("the items of a List are separate objects", async () => {
   const indented = manifest
     .trimEnd()
     .split("\n")
@@ -104,7 +104,7 @@ test("the items of a List are objects of their own", async () => {
   session.dispose();
 });
 
-test("who applies is inferred from the saved text and sticks while the text changes", async () => {
+test("the applier is inferred from the saved text, and is stable while editing", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", manifest);
   const applier = async () => (await session.objectsOf("web.yaml"))[0]?.applier;
@@ -118,7 +118,7 @@ test("who applies is inferred from the saved text and sticks while the text chan
   session.dispose();
 });
 
-test("an object that stands in the buffer only is inferred from the buffer", async () => {
+test("the applier of an unsaved object is inferred from the buffer", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", "");
   session.change("web.yaml", manifest, 2);
@@ -126,14 +126,14 @@ test("an object that stands in the buffer only is inferred from the buffer", asy
   session.dispose();
 });
 
-/** The live object as if somebody had written it without applying it. */
+/** The live object as if written by an Update instead of an Apply. */
 function updatedBy(manager: string, name: string): object {
   const live = liveObject(name) as { metadata: { managedFields: object[] } };
   const [first, ...others] = live.metadata.managedFields;
   return { ...live, metadata: { ...live.metadata, managedFields: [{ ...first, manager, operation: "Update" }, ...others] } };
 }
 
-test("what kubectl create made is applied as its folder is, else by a plain kubectl apply", async () => {
+test("an object from kubectl create takes its folder's applier, or else client-side kubectl", async () => {
   const { session, open } = startSession({
     "live/made.json": JSON.stringify(updatedBy("kubectl-create", "made")),
     "live/a.json": JSON.stringify(liveObject("a")),
@@ -150,7 +150,7 @@ test("what kubectl create made is applied as its folder is, else by a plain kube
   session.dispose();
 });
 
-test("an undecided object goes by its folder, once three others there agree", async () => {
+test("an undecided object takes its folder's applier once three others agree", async () => {
   const tree = Object.fromEntries(["a", "b", "c"].map((name) => [`live/${name}.json`, JSON.stringify(liveObject(name))]));
   const { session, open } = startSession({ ...tree, "live/stranger.json": JSON.stringify(updatedBy("dashboard", "stranger")) });
   open("stranger.yaml", named("stranger"));
@@ -166,7 +166,7 @@ test("an undecided object goes by its folder, once three others there agree", as
   session.dispose();
 });
 
-test("values of Secrets come out of no answer", async () => {
+test("no query result contains a Secret value", async () => {
   const secret = (value: string): string => Buffer.from(value).toString("base64");
   const text = `apiVersion: v1\nkind: Secret\nmetadata:\n  name: s\n  namespace: shop\ndata:\n  password: ${secret("manifest-word")}\nstringData:\n  token: plain-word\n`;
   const fields = { "f:data": { ".": {}, "f:password": {} } };
@@ -208,7 +208,7 @@ test("values of Secrets come out of no answer", async () => {
   session.dispose();
 });
 
-test("an answer refreshes the files that mention its object, and no others", async () => {
+test("a cluster response refreshes only the files that contain its object", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   const refreshed: (readonly string[])[] = [];
@@ -225,7 +225,7 @@ test("an answer refreshes the files that mention its object, and no others", asy
   session.dispose();
 });
 
-test("an object with records at another version is read at that version too", async () => {
+test("an object with managedFields at another version is read at that version too", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   const autoscaler = (apiVersion: string, spec: object) => ({
@@ -256,7 +256,7 @@ test("an object with records at another version is read at that version too", as
   asked[0]?.answer(autoscaler("autoscaling/v2", { maxReplicas: 5 }));
   await counted(asked, 2);
   expect(asked.map(({ key }) => key.apiVersion)).toEqual(["autoscaling/v2", "autoscaling/v1"]);
-  // What one version calls so is something else in the other: nothing is claimed.
+  // The field means something else in the other version, so the verdict is undecided.
   asked[1]?.answer(autoscaler("autoscaling/v1", { maxReplicas: 7 }));
   await session.settled("web.yaml");
   expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
@@ -264,7 +264,7 @@ test("an object with records at another version is read at that version too", as
   session.dispose();
 });
 
-test("settled waits for the cluster; nothing else does", async () => {
+test("only settled() waits for the cluster", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   open("web.yaml", manifest);
@@ -278,7 +278,7 @@ test("settled waits for the cluster; nothing else does", async () => {
   session.dispose();
 });
 
-test("a built-in kind's schema is asked for after the object, unless the file was closed meanwhile", async () => {
+test("a built-in kind's schema is requested after the object, unless the file was closed", async () => {
   const { cluster, asked } = fakeCluster();
   const described: string[] = [];
   const kind: Cluster["kind"] = async (_target, _apiVersion, name) => void described.push(name);
@@ -296,7 +296,7 @@ test("a built-in kind's schema is asked for after the object, unless the file wa
   session.dispose();
 });
 
-test("closing a file stops its reads, and what comes late changes nothing", async () => {
+test("closing a file aborts its reads, and late responses are ignored", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   const refreshed: (readonly string[])[] = [];
@@ -313,7 +313,7 @@ test("closing a file stops its reads, and what comes late changes nothing", asyn
   session.dispose();
 });
 
-test("who applies is inferred again when the live object's managers change, and only then", async () => {
+test("the applier is inferred again only when the live object's managers change", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   open("web.yaml", manifest);
@@ -336,7 +336,7 @@ test("who applies is inferred again when the live object's managers change, and 
   session.dispose();
 });
 
-test("values of Secrets from a cluster are hidden too", async () => {
+test("Secret values from a cluster are masked too", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   open("s.yaml", "apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: shop}\n");
@@ -350,7 +350,7 @@ test("values of Secrets from a cluster are hidden too", async () => {
   session.dispose();
 });
 
-test("a hover that waits for the cluster is about the text it was asked for, or about nothing", async () => {
+test("a pending hover is dropped if the text changes", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   open("web.yaml", manifest);
@@ -362,7 +362,7 @@ test("a hover that waits for the cluster is about the text it was asked for, or 
   session.dispose();
 });
 
-test("a cluster room that fails is a state too", async () => {
+test("an exception in the cluster module becomes a state", async () => {
   const { cluster } = fakeCluster();
   const { session, open } = startSession({}, { cluster: { ...cluster, get: () => Promise.reject(new Error("secret")) } });
   open("web.yaml", manifest);
@@ -373,7 +373,7 @@ test("a cluster room that fails is a state too", async () => {
   session.dispose();
 });
 
-test("answers while a long file is worked through are about its newest text", async () => {
+test("a query during the analysis of a long file uses its newest text", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   session.setVisible([]);
   const many = Array.from({ length: 2_000 }, (_, index) => `${named(`web-${index}`)}---\n`).join("");
@@ -385,7 +385,7 @@ test("answers while a long file is worked through are about its newest text", as
   session.dispose();
 });
 
-test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])("a hook is compared with nothing: %s", async (annotation) => {
+test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])("a hook is skipped without a request: %s", async (annotation) => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   const hook = manifest.replace("metadata:\n", `metadata:\n  annotations: {${annotation}}\n`);
@@ -400,7 +400,7 @@ test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])("a hoo
   session.dispose();
 });
 
-test("what an annotation tells a deployer holds for a named one too, as soon as it is written", async () => {
+test("deployer annotations also apply to a configured manager, as soon as they are typed", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   const text = `# field-manager: kustomize-controller\n${manifest}`;
   open("web.yaml", text);

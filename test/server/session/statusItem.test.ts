@@ -12,14 +12,14 @@ data: ${data}
 `;
 const recordOf = (manager: string, key: string): string =>
   `{manager: ${manager}, operation: ${manager === "kubectl-edit" ? "Update" : "Apply"}, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:${key}": {}}}}`;
-/** Set by ci; "contested" by ops too, who set b; "edited" by nobody who applies. */
+/** Set by ci; "contested" also by ops, which set b; "edited" by no applier. */
 const live = (name: string): string => {
   const own = recordOf(name === "edited" ? "kubectl-edit" : "ci", "a");
   const records = name === "contested" ? [own, recordOf("ops", "b")] : [own];
   return configMap(name, '{a: "1", b: "1"}').replace("namespace: shop", `namespace: shop, managedFields: [${records.join(", ")}]`);
 };
 
-/** Objects whose name begins with "new" are not there, and those with "lost" cannot be read. */
+/** Objects whose name begins with "new" are absent, and those with "lost" cannot be read. */
 function cluster(): Cluster {
   const { cluster: played } = playedCluster();
   return {
@@ -60,7 +60,7 @@ test.each<[string, readonly string[], object]>([
   ["changes", [configMap("there", '{a: "2"}'), configMap("there2")], { icon: "changes", text: "1 field would change · test" }],
   ["all are new", [configMap("new"), configMap("newer")], { icon: "changes", text: "2 new objects · test" }],
   [
-    "a trouble that all have is counted once",
+    "a shared failure is shown once",
     [configMap("lost1"), configMap("lost2")],
     { icon: "unreachable", text: "test unreachable", tooltip: expect.stringMatching(/\n2 objects: connection refused$/) },
   ],
@@ -70,7 +70,7 @@ test.each<[string, readonly string[], object]>([
   session.dispose();
 });
 
-test("a new object is applied as most of its folder is, and by kubectl where nothing tells", async () => {
+test("a new object takes its folder's most common applier, or else kubectl", async () => {
   const { session, open } = await opened(configMap("new"));
   const tooltip = async () => (await session.statusOf("a.yaml"))?.tooltip;
   expect(await tooltip()).toContain("Applied server-side as kubectl");
@@ -82,7 +82,7 @@ test("a new object is applied as most of its folder is, and by kubectl where not
   session.dispose();
 });
 
-test("the menu: why the apply fails, who applies and who else could, and what it is compared with", async () => {
+test("the menu shows errors, the applier with alternatives, and the comparison target", async () => {
   const text = `${asCi}${configMap("contested", '{b: "2"}')}`;
   const { session } = await opened(text);
   const menu = await session.menuAt("a.yaml", text.length);
@@ -108,14 +108,14 @@ test("the menu: why the apply fails, who applies and who else could, and what it
   session.dispose();
 });
 
-test("where nobody knows who applies, the menu opens at that", async () => {
+test("the menu opens at the applier if that is unknown", async () => {
   const { session } = await opened(configMap("edited"));
   expect(await session.statusOf("a.yaml")).toMatchObject({ icon: "question", text: "choose which tool applies this file" });
   expect(await session.menuAt("a.yaml", 0)).toMatchObject({ opensAt: "appliedBy", appliedBy: { text: "not known", comment: undefined } });
   session.dispose();
 });
 
-test("a context that the user chose stands before what settings and paths say, and before saved objects, until it is taken back", async () => {
+test("a chosen context overrides settings, path rules and saved objects, until it is reset", async () => {
   const rules = "paths:\n- {path: a.yaml, context: prod}\n";
   const saved = live("there").replace('"1", b', '"3", b');
   const { session } = await opened(`${asCi}${configMap("there")}`, { tree: { ".field-ownership.yaml": rules, "live/there.yaml": saved } });
@@ -134,7 +134,7 @@ test("a context that the user chose stands before what settings and paths say, a
   session.dispose();
 });
 
-test("the namespace is the user's to choose where the file names none, and says where it is from", async () => {
+test("the menu offers a namespace, with its source, only if the file has none", async () => {
   const unnamed = `${asCi}${configMap("new").replace(", namespace: shop", "")}`;
   const tree = { ".field-ownership.yaml": "paths:\n- {path: a.yaml, namespace: blue}\n" };
   const namespaceIn = async (text: string, options = {}) => {

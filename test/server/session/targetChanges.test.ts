@@ -7,7 +7,7 @@ const other = { ...description, context: "other" };
 
 test.each<[string, readonly (typeof description)[], readonly boolean[]]>([
   ["the same", [description, description], [false, false]],
-  ["another, once it stays", [other, other, other], [false, true, false]],
+  ["a change is reported once it is stable", [other, other, other], [false, true, false]],
   ["a file that is being written", [other, description, description], [false, false, false]],
 ])("%s", (_, seen, expected) => {
   const meanings = createTargetChanges();
@@ -15,7 +15,7 @@ test.each<[string, readonly (typeof description)[], readonly boolean[]]>([
   expect(seen.map((one) => meanings.isOther(current, one))).toEqual(expected);
 });
 
-test("what nobody asked is no news, and what one asked again does not hide what others were told", () => {
+test("an unused target reports no change, and noting it again does not hide one", () => {
   const meanings = createTargetChanges();
   expect([meanings.isOther(current, description), meanings.isOther(current, other), meanings.isOther(current, other)]).toEqual([
     false,

@@ -1,4 +1,4 @@
-/** Which cluster is meant for which file, and who applies it. */
+/** Which cluster and field manager each file uses. */
 import { expect, test } from "vitest";
 import { playedCluster } from "../../support/cluster.ts";
 import { type SessionOverrides, startSession } from "../../support/session.ts";
@@ -29,7 +29,7 @@ function start(tree: Readonly<Record<string, string>>, more: SessionOverrides = 
   };
 }
 
-test("a path may mean another context: the same object is two", async () => {
+test("the same object is read from each path's own context", async () => {
   const { placeOf, asked, session } = start({ ".field-ownership.yaml": rules });
   expect(await placeOf("prod/web.yaml")).toBe("prod / shop");
   expect(await placeOf("web.yaml")).toBe("test / shop");
@@ -50,7 +50,7 @@ test("each workspace folder has its own settings, and a path wins over them", as
   session.dispose();
 });
 
-test("a namespace that a path names is told so", async () => {
+test("a namespace from a path rule is shown with its source", async () => {
   const homeless = manifest.replace("  namespace: shop\n", "");
   const { placeOf, session } = start({ ".field-ownership.yaml": "paths:\n- {path: '**', namespace: ours}\n" });
   expect(await placeOf("web.yaml", homeless)).toBe("test / ours");
@@ -62,21 +62,21 @@ test.each([
   ["a setting", { settings: { cluster: { connect: "auto", namespace: "ours" } } }, "paths: []\n"],
   ["a path", {}, "paths:\n- {path: '**', namespace: ours}\n"],
   ["a flag", { settings: { cluster: { connect: "auto", namespace: "ours" } }, flags: true }, "paths: []\n", "namespace-mismatch"],
-])("a namespace of %s beside another that the manifest names", async (_, more, rules, ...codes) => {
+])("a namespace from %s that differs from the manifest's", async (_, more, rules, ...codes) => {
   const { placeOf, session } = start({ ".field-ownership.yaml": rules }, more);
   expect(await placeOf("web.yaml", `# field-manager: ci\n${manifest}`)).toBe("test / shop");
   expect((await session.diagnosticsOf("web.yaml")).map(({ code }) => code)).toEqual(codes);
   session.dispose();
 });
 
-test("flags win over what stands in files", async () => {
+test("flags override the project config", async () => {
   const settings = { cluster: { connect: "auto", context: "flag" } };
   const { placeOf, session } = start({ ".field-ownership.yaml": rules }, { settings, flags: true });
   expect(await placeOf("prod/web.yaml")).toBe("flag / shop");
   session.dispose();
 });
 
-test("a changed file is noticed, and what was known of the other cluster is not shown", async () => {
+test("a changed project config switches context, and drops the old cluster's data", async () => {
   const { placeOf, write, session } = start({ ".field-ownership.yaml": rules });
   expect(await placeOf("prod/web.yaml")).toBe("prod / shop");
   write(".field-ownership.yaml", rules.replace("context: prod", "context: production"));
@@ -95,7 +95,7 @@ test.each<[string, string, string, SessionOverrides, string, string]>([
   ["a comment", "prod/cd/web.yaml", "# field-manager: me\n", {}, "me", "by the comment in this file"],
   ["no path", "prod/web.yaml", "", {}, "team-cd", "because it set 4 of this file's 5 fields in the cluster"],
   [
-    "a path before the setting",
+    "a path over the setting",
     "prod/cd/web.yaml",
     "",
     { settings: { ...offline, apply: { manager: "set" } } },
@@ -104,7 +104,7 @@ test.each<[string, string, string, SessionOverrides, string, string]>([
   ],
   ["the setting", "web.yaml", "", { settings: { ...offline, apply: { manager: "set" } } }, "set", "as configured"],
   [
-    "a flag before the path",
+    "a flag over the path",
     "prod/cd/web.yaml",
     "",
     { flags: true, settings: { ...offline, apply: { manager: "set" } } },
@@ -113,7 +113,7 @@ test.each<[string, string, string, SessionOverrides, string, string]>([
   ],
   ["the folder's setting", "web.yaml", "", { folders: { ".": { ...offline, apply: { manager: "folder" } } } }, "folder", "as configured"],
   ["a path, untrusted", "prod/cd/web.yaml", "", { trusted: false }, "team-rules", "by .field-ownership.yaml, path prod/cd/**"],
-])("who applies: %s", async (_, name, head, more, manager, evidence) => {
+])("field manager from %s", async (_, name, head, more, manager, evidence) => {
   const { session, open } = startSession(saved, { settings: offline, ...more });
   open(name, head + manifest);
   expect(await session.objectsOf(name)).toMatchObject([{ applier: { manager, evidence } }]);
@@ -138,7 +138,7 @@ test("where .field-ownership.yaml is broken nothing is compared, and every manif
   session.dispose();
 });
 
-test("what .field-ownership.yaml says in vain stands in the status of every manifest below", async () => {
+test("config warnings appear in the status of every manifest below", async () => {
   const { session, open } = startSession({ ...saved, ".field-ownership.yaml": rules.replace("manager", "owner") }, { settings: offline });
   open("web.yaml", manifest);
   expect(await session.statusOf("web.yaml")).toMatchObject({
@@ -147,7 +147,7 @@ test("what .field-ownership.yaml says in vain stands in the status of every mani
   session.dispose();
 });
 
-test("the file's own problems stand in its newest text", async () => {
+test("config diagnostics follow its unsaved text", async () => {
   const { session, open } = startSession({ ".field-ownership.yaml": rules });
   open(".field-ownership.yaml", rules);
   expect(await session.rulesProblemsOf(".field-ownership.yaml")).toEqual([]);

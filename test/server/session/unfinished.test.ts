@@ -1,4 +1,4 @@
-/** While somebody types, the rest of the document keeps its answers, and nothing is claimed of what is only being written. */
+/** During typing, the rest of the document keeps its results, and the unfinished part gets no findings. */
 import { afterEach, expect, test, vi } from "vitest";
 import type { Cluster } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -26,7 +26,7 @@ async function start(text = manifest) {
       current = current.replace(from, to);
       session.change("web.yaml", current, ++version);
     },
-    /** What is marked, as it reads, with the finding's code. */
+    /** Each finding's code and underlined text. */
     async marked() {
       const findings = await session.diagnosticsOf("web.yaml");
       return findings.map(({ code, range }) => `${code} ${current.slice(range.start, range.end)}`);
@@ -46,12 +46,12 @@ test.each([
   ["an open bracket", "      - name: web", "      - args: [a,\n        name: web"],
   ["a lone dash", "      - name: web", "      - \n      - name: web"],
   ["a tab", "  selector:", "\tselector:"],
-  ["no space behind the colon", "kind: Deployment", "kind:Deployment"],
+  ["no space after the colon", "kind: Deployment", "kind:Deployment"],
   ["no name", "  name: web\n  namespace", "  name: \n  namespace"],
   ["no kind", "kind: Deployment", "kind: "],
   ["half the word apiVersion", "apiVersion: apps", "apiVers"],
   ["a template", "  selector:", "  {{\n  selector:"],
-])("%s: findings, hovers and status stay, and nothing is fixed", async (_, from, to) => {
+])("%s: findings, hovers and status stay, with no fixes", async (_, from, to) => {
   const one = await start();
   expect(await one.marked()).toEqual(["apply-conflict replicas"]);
   const [hover, status] = [await one.hoverAt("replicas"), await one.status()];
@@ -66,7 +66,7 @@ test.each([
   one.session.dispose();
 });
 
-test("what is edited elsewhere meanwhile is told of, where it stands by then", async () => {
+test("edits elsewhere in a broken document still update findings and their ranges", async () => {
   const one = await start();
   one.change("  selector:", "  minRea\n  selector:");
   one.change("replicas: 3", "replicas: 5");
@@ -80,7 +80,7 @@ test("what is edited elsewhere meanwhile is told of, where it stands by then", a
   one.session.dispose();
 });
 
-test("a document that never could be read: what is there has its findings, and nothing counts as missing", async () => {
+test("a document that never parsed has findings for its readable fields, and none for missing ones", async () => {
   const one = await start(manifest.replace("  selector:\n    matchLabels: {app: web}", '  sel\n  minReadySeconds: "5'));
   expect(await one.marked()).toEqual(["apply-conflict replicas"]);
   expect(await one.hoverAt("replicas")).toContain("kube-controller-manager");
@@ -90,7 +90,7 @@ test("a document that never could be read: what is there has its findings, and n
   one.session.dispose();
 });
 
-test("once it is saved, a value that never came is what is applied", async () => {
+test("an empty value counts as null once the file is saved", async () => {
   const one = await start();
   one.change("replicas: 3", "replicas: ");
   expect(await one.messages()).toEqual([expect.stringContaining("file 3")]);
@@ -103,7 +103,7 @@ test.each([
   ["a name", "  replicas: 3\n", "  repli: 3\n", "unknown-field"],
   ["an item", "containers:\n", "containers:\n      - nam\n", "missing-merge-key"],
   ["a word", "spec:\n      containers", "spec:\n      hostNetwork: tru\n      containers", "wrong-type"],
-])("%s that is half typed is no error before typing pauses", async (_, from, to, code) => {
+])("%s that is half typed gives no error until typing pauses", async (_, from, to, code) => {
   vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
   const one = await start();
   one.change(from, to);

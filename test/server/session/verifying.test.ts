@@ -57,7 +57,7 @@ async function opened(text: string, port: Cluster, settings: object = {}) {
   return fixture.session;
 }
 
-test("what is sent where is said before; the answer stands in the lens until the text changes", async () => {
+test("a dry run is described before it is sent, and its result stays in the lens until the text changes", async () => {
   const { cluster: port, sent } = cluster(live, accepted(stored));
   const session = await opened(manifest, port);
   const lens = async () => (await session.lensesOf("a.yaml")).map(({ title }) => title);
@@ -87,7 +87,7 @@ test("what is sent where is said before; the answer stands in the lens until the
   session.dispose();
 });
 
-test("while the text does not parse its lens stays", async () => {
+test("the lens stays while the text does not parse", async () => {
   const { cluster: port } = cluster(live, accepted(stored));
   const session = await opened(`${manifest}---\n${manifest.replace("settings", "others")}`, port);
   const starts = async () => (await session.lensesOf("a.yaml")).filter(({ opens }) => opens === "preview").map(({ range }) => range.start);
@@ -101,12 +101,12 @@ test("while the text does not parse its lens stays", async () => {
 
 test.each([
   [
-    "nobody knows who applies",
+    "the applier is unknown",
     manifest.replace("# field-manager: ci\n", "").replace('a: "2"', 'b: "1"'),
     "Who applies this file is not known",
   ],
   ["it is applied client-side", manifest.replace("# field", "# apply-with: client-side\n# field"), "applies it client-side"],
-  ["something is filled in later", manifest.replace('"2"', `"\${VERSION}"`), "filled in before it is applied"],
+  ["it has a placeholder", manifest.replace('"2"', `"\${VERSION}"`), "filled in before it is applied"],
 ])("nothing is sent where %s", async (_name, text, reason) => {
   const { cluster: port, sent } = cluster(live, accepted(stored));
   const session = await opened(text, port);
@@ -139,7 +139,7 @@ test("the preview shows the object that a dry run returned, with its Secret valu
   session.dispose();
 });
 
-test("a Secret is sent as it stands in the text, and nothing of it comes back", async () => {
+test("a Secret is sent unmasked, and the report shows none of its values", async () => {
   const secret = "# field-manager: ci\napiVersion: v1\nkind: Secret\nmetadata: {name: s}\nstringData: {token: canary-1}\n";
   const invalid = {
     kind: "refused",
@@ -158,7 +158,7 @@ test("a Secret is sent as it stands in the text, and nothing of it comes back", 
   session.dispose();
 });
 
-test("on save, where that was switched on, once per change", async () => {
+test("verify.onSave sends one dry run per change", async () => {
   const { cluster: port, sent } = cluster(live, accepted(stored));
   const session = await opened(manifest, port, { verify: { onSave: true } });
   const told = new Promise<void>((resolve) => {
@@ -174,7 +174,7 @@ test("on save, where that was switched on, once per change", async () => {
   session.dispose();
 });
 
-test("a server that does not answer is told as that", async () => {
+test("a denied dry run is reported as not checked", async () => {
   const { cluster: port } = cluster(live, { state: "denied", message: "A dry run needs the right to patch" });
   const session = await opened(manifest, port);
   expect(await verified(session)).toMatchObject({
@@ -188,7 +188,7 @@ test("a server that does not answer is told as that", async () => {
   session.dispose();
 });
 
-/** Agrees to what would be sent. */
+/** Confirms the dry run. */
 async function verified(session: Session): Promise<VerifyReport> {
   const plan = await session.verifyPlanAt("a.yaml", 0);
   return session.verifyAt("a.yaml", 0, "problem" in plan ? { object: "", context: "", server: "", as: "" } : plan);

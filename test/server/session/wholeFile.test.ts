@@ -1,11 +1,11 @@
-/** Findings that rest on more than one document and one text: objects named twice, and fields that an earlier text of the file had. */
+/** Findings that depend on several documents or versions: duplicate objects, and fields that an earlier version of the file had. */
 import { expect, test } from "vitest";
 import { startSession } from "../../support/session.ts";
 
 const configMap = (name: string, data: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  namespace: shop\ndata:\n${data}`;
 
-/** The live object with these keys, all held by one applier. */
+/** The live object with these keys, all owned by one applier. */
 function live(name: string, ...keys: readonly string[]): string {
   const fields = Object.fromEntries(keys.map((key) => [`f:${key}`, {}]));
   const entry = { manager: "ci", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": fields } };
@@ -13,7 +13,7 @@ function live(name: string, ...keys: readonly string[]): string {
   return JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "shop", managedFields: [entry] }, data });
 }
 
-test("the second of two equal names is marked and points at the first, as long as both are there", async () => {
+test("a duplicate object is reported and points to the first, while both exist", async () => {
   const { session, open } = startSession();
   const first = configMap("web", "  a: x\n  b: x\n");
   const second = configMap("web", "  a: x\n");
@@ -38,7 +38,7 @@ test("the second of two equal names is marked and points at the first, as long a
   session.dispose();
 });
 
-test("a line that goes while somebody edits is a removal; a field that the file never had is a conditional one", async () => {
+test("a line deleted while editing is a definite removal; a field the file never had is a conditional one", async () => {
   const { session, open } = startSession({ "live/web.json": live("web", "a", "b", "c", "d") });
   const codes = async (): Promise<string[]> => (await session.diagnosticsOf("web.yaml")).map(({ code }) => code);
   const whole = configMap("web", "  a: x\n  b: x\n  c: x\n  d: x\n");
@@ -49,7 +49,7 @@ test("a line that goes while somebody edits is a removal; a field that the file 
   session.save("web.yaml");
   expect(await codes()).toEqual(["removes-field"]);
   session.close("web.yaml");
-  // Who opens it now cannot tell whether it is a part of what is applied.
+  // A newly opened file may be only a part of what is applied.
   open("web.yaml", whole.replace("  b: x\n", ""));
   expect(await session.diagnosticsOf("web.yaml")).toMatchObject([{ code: "removes-field", verdict: "note" }]);
   session.dispose();

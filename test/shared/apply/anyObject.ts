@@ -1,6 +1,7 @@
 /**
- * Random objects of one schema that has every kind of field, over so few words that two objects often meet. Only atomic fields are
- * ever empty: nobody owns an empty granular list, and an empty granular map is owned only as long as it is empty, so no law holds there.
+ * Random objects of one schema that has every kind of field, with so few values that two objects often overlap. Only atomic
+ * fields are ever empty: nobody owns an empty granular list, and an empty granular map is owned only as long as it is empty, so
+ * no law holds there.
  */
 import fc from "fast-check";
 import { schemaFromSmd } from "../../../shared/schema/fromSmd.ts";

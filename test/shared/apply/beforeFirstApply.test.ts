@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { applying, live, owners } from "./object.ts";
 
-// The records were lost, or never were. What the Go type writes even where nothing is set is nobody's.
+// Objects whose managedFields were lost or never existed. Zero values that the Go type always writes have no owner.
 test.each<[string, object, string | undefined]>([
   ["a required list that is null", { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", rules: null }, undefined],
   [
@@ -12,7 +12,7 @@ test.each<[string, object, string | undefined]>([
   ["a scalar that is written as 0", { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", value: 0 }, undefined],
   ["the same scalar with a value", { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", value: 1 }, '{"f:value":{}}'],
   [
-    "texts and times that are written empty",
+    "strings and times that are written empty",
     { apiVersion: "v1", kind: "Event", involvedObject: {}, source: {}, firstTimestamp: null, reportingComponent: "", message: "m" },
     '{"f:message":{}}',
   ],

@@ -1,4 +1,4 @@
-/** Laws of the whole way of an apply: records decoded from a stored object, predicted, written back and read again. */
+/** Laws of the whole apply chain: managedFields are decoded from a stored object, predicted, encoded and decoded again. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { serializeIdentity } from "../../../shared/apply/identity.ts";
@@ -42,7 +42,7 @@ function applied(live: Live, step: Step, time: string): ApplyOutcome {
   });
 }
 
-/** As a server keeps it: as text. */
+/** Serialised, as a server stores it. */
 function stored(object: Value, records: readonly ManagedFieldsEntry[]): DecodedObject {
   const metadata = valueAt(object, "metadata");
   const encoded = encodeManagedFields(records);
@@ -82,7 +82,7 @@ function owned(entries: readonly ManagedFieldsEntry[], wanted: (entry: ManagedFi
 }
 
 describe("laws of the whole chain", () => {
-  test("what is stored reads back as the same records, in their order", () =>
+  test("managedFields round-trip through storage, in order", () =>
     check((live) => {
       const again = stored(live.object, live.managedFields);
       expect(live.problems).toEqual([]);
@@ -106,7 +106,7 @@ describe("laws of the whole chain", () => {
       if (outcome.verdict === "accepted") expect(applied(live, { ...step, verb: "force" }, now)).toEqual(outcome);
     }));
 
-  test("without force nobody's field is changed, and one goes only with what the applier alone owned around it", () =>
+  test("without force no other manager's field changes, or is removed except with a parent that only the applier owned", () =>
     check((live, step) => {
       const outcome = applied(live, step, now);
       if (outcome.verdict !== "accepted") return;
@@ -121,7 +121,7 @@ describe("laws of the whole chain", () => {
       expect(takenFromOthers(observed, widgetType)).toEqual([]);
     }));
 
-  test("every field in conflict is the other's, is named in the message, and is the applier's alone after force", () =>
+  test("every conflicting field has another owner, is named in the message, and loses that owner after force", () =>
     check((live, step) => {
       const outcome = applied(live, step, now);
       if (outcome.verdict !== "conflict") return;

@@ -66,7 +66,7 @@ describe("a custom resource's map that loses its last key", () => {
     ["unless it is nullable", { window: { a: "1" }, note: "n" }, { window: {}, note: "n" }, [mine("window")]],
     ["unless it is left out", { labels: { a: "1" }, note: "n" }, { note: "n" }, [mine("labels")]],
     [
-      "unless somebody else owns a key of it",
+      "unless another manager owns a key of it",
       { labels: { a: "1", b: "2" }, note: "n" },
       { labels: {}, note: "n" },
       [mine("labels"), owns("ci", '{"f:spec":{"f:labels":{"f:b":{}}}}', "example.dev/v1")],
@@ -76,7 +76,7 @@ describe("a custom resource's map that loses its last key", () => {
     expect(verdict(before, config, ...records).verdict).toBe("accepted");
   });
 
-  test("null for a field with a default is the server's to fill in", () => {
+  test("null is accepted for a field with a default", () => {
     expect(verdict({ note: "n" }, { mode: null }, mine("labels")).verdict).toBe("accepted");
     expect(verdict({ note: "n" }, { note: null }, mine("labels"))).toMatchObject({ code: 422 });
   });

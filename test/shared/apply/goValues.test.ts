@@ -28,7 +28,7 @@ describe.each<[string, (value: unknown) => object, string, readonly (readonly [u
     ],
   ],
   [
-    "a number or text",
+    "an IntOrString",
     (port) => ({ apiVersion: "v1", kind: "Service", spec: { ports: [{ port: 80, targetPort: port }] } }),
     '.spec.ports[port=80,protocol="TCP"].targetPort',
     [

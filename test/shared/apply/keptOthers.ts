@@ -1,4 +1,4 @@
-/** What an apply without force must leave to the others, as a law that holds between any two states. */
+/** The law that an apply without force preserves other managers' fields, checked between any two states. */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { difference, type FieldSet, has, intersection, leaves, pathsOf, union } from "../../../shared/fieldpath/set.ts";
@@ -19,8 +19,8 @@ export interface Observed {
 }
 
 /**
- * The fields of others that went or changed against the rules, as printed: none may change or appear, and a leaf may go only with an
- * item, key or struct around it that the applier owned and dropped and that nobody else owns.
+ * The printed paths of other managers' fields that changed illegally: none may change or appear, and a leaf may be removed only
+ * with an enclosing item, key or struct that the applier alone owned and dropped.
  */
 export function takenFromOthers({ before, after, last, now, others }: Observed, type: SchemaType): readonly string[] {
   const { modified, added, removed } = compare(before, after, type);

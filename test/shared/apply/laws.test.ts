@@ -62,7 +62,7 @@ function othersOf(owners: Owners, self: string): FieldSet {
 
 describe("laws of apply", () => {
   // An object that loses its last field is null to the library; a real one keeps its kind and name.
-  test("applying twice is applying once", () =>
+  test("apply is idempotent", () =>
     check((state, step) => {
       const first = run(state, { ...step, verb: "force" });
       if (first.kind !== "written" || first.object === null) return;
@@ -70,7 +70,7 @@ describe("laws of apply", () => {
       expect(second.kind === "written" && second.unchanged && sameOwners(second.owners, first.owners)).toBe(true);
     }));
 
-  test("without force nobody's field is changed, and one goes only with what the applier alone owned around it", () =>
+  test("without force no other manager's field changes, or is removed except with a parent that only the applier owned", () =>
     check((state, step) => {
       const outcome = run(state, { ...step, verb: "apply" });
       if (outcome.kind !== "written") return;
@@ -96,7 +96,7 @@ describe("laws of apply", () => {
       }
     }));
 
-  test("after an update nobody but the writer owns what it changed", () =>
+  test("after an update only the writer owns the changed fields", () =>
     check((state, step) => {
       const outcome = run(state, { ...step, verb: "update" });
       if (outcome.kind !== "written") return;

@@ -11,11 +11,11 @@ describe("built-in kinds, by their schemas alone", () => {
   const behavior = { scaleDown: { selectPolicy: "Max" } };
   test.each<[string, { owned: object; applied: object; by?: string; expected: object }]>([
     [
-      "a field that both versions name is the same field",
+      "a field in both versions is the same field",
       { owned: { "f:maxReplicas": {}, ...renamed }, applied: { ...target, maxReplicas: 6 }, expected: { verdict: "conflict" } },
     ],
     [
-      "a field that only one of them names is left to the server where the owner holds such a one too",
+      "a field in only one version is undecided if the owner also has such a field",
       {
         owned: { "f:maxReplicas": {}, "f:targetCPUUtilizationPercentage": {} },
         applied: { ...target, behavior },
@@ -23,7 +23,7 @@ describe("built-in kinds, by their schemas alone", () => {
       },
     ],
     [
-      "a field that only one of them names, and an owner of others",
+      "a field in only one version, and an owner of other fields",
       { owned: { "f:maxReplicas": {} }, applied: { ...target, behavior }, expected: { verdict: "accepted" } },
     ],
     [
@@ -39,7 +39,7 @@ describe("built-in kinds, by their schemas alone", () => {
       { owned: { "f:targetCPUUtilizationPercentage": {} }, applied: target, expected: { verdict: "accepted" } },
     ],
     [
-      "what the applier itself applied at another version may be dropped there",
+      "the applier's own fields at another version may be dropped",
       { owned: { "f:targetCPUUtilizationPercentage": {} }, applied: target, by: "old", expected: { verdict: "undecided" } },
     ],
   ])("%s", (_, { owned, applied, by = "me", expected }) => {
@@ -48,7 +48,7 @@ describe("built-in kinds, by their schemas alone", () => {
     expect(applying(autoscaler("autoscaling/v2", applied), { live: held, manager: by })).toMatchObject(expected);
   });
 
-  test("an unknown version is left to the server, a lost one refuses or is dropped", () => {
+  test("an entry at an unknown version is undecided; at a removed version it fails the apply or is dropped", () => {
     const widget = (size: number) => ({ apiVersion: "example.dev/v1", kind: "Widget", metadata: { name: "w" }, spec: { size } });
     const old = live(widget(1), owns("old@example.dev/v0", '{"f:spec":{"f:size":{}}}'));
     expect(applying(widget(2), { live: old })).toMatchObject({
@@ -87,7 +87,7 @@ describe("with the live object as served at both versions", () => {
 
   test.each<[string, { owned: string; v2: object; v1: object | undefined; applied: object; expected: object }]>([
     [
-      "the owned field is where it was, the touched one is new",
+      "the owned field is unchanged between versions, and the touched one is new",
       {
         owned: "size",
         v2: { size: 1, source: { image: "a" } },
@@ -111,7 +111,7 @@ describe("with the live object as served at both versions", () => {
       },
     ],
     [
-      "the owned field was renamed, what is touched was not",
+      "the owned field was renamed, and the touched one was not",
       {
         owned: "image",
         v2: { size: 1, source: { image: "a" } },
@@ -121,15 +121,15 @@ describe("with the live object as served at both versions", () => {
       },
     ],
     [
-      "a field of one name and two values is not one field",
+      "the same name with different values is not the same field",
       { owned: "size", v2: { size: 2 }, v1: { size: 1 }, applied: { size: 3 }, expected: { verdict: "undecided" } },
     ],
     [
-      "a field of one name and one value conflicts",
+      "the same name and value conflicts",
       { owned: "size", v2: { size: 2 }, v1: { size: 2 }, applied: { size: 3 }, expected: { verdict: "conflict" } },
     ],
     [
-      "an owned field that is in neither may be made of the touched one",
+      "an owned field in neither version may derive from the touched one",
       {
         owned: "image",
         v2: { size: 1, source: {} },
@@ -155,7 +155,7 @@ describe("with the live object as served at both versions", () => {
     );
   });
 
-  test("what one doubtful record may decide takes nothing from a conflict with another", () => {
+  test("an undecidable entry does not hide a conflict with another manager", () => {
     const held = live(
       app("v2", { size: 1, source: { image: "a" } }),
       owns("old@example.dev/v1", '{"f:spec":{"f:image":{}}}'),

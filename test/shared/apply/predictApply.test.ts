@@ -23,7 +23,7 @@ describe("conflicts", () => {
     });
   });
 
-  test("several managers in the order of their identity, paths in the order of sets", () => {
+  test("managers are sorted by identity, and paths in set order", () => {
     const held = live(
       configMap({ a: "1", b: "1", c: "1" }),
       owns("zed", '{"f:data":{"f:b":{}}}'),
@@ -43,7 +43,7 @@ describe("conflicts", () => {
     });
   });
 
-  test("a value that is there already is shared", () => {
+  test("an equal value becomes co-owned", () => {
     const held = live(configMap({ a: "1" }), owns("ci", '{"f:data":{"f:a":{}}}'));
     expect(applying(configMap({ a: "1" }), { live: held })).toMatchObject({ verdict: "accepted", unchanged: false });
   });
@@ -57,19 +57,19 @@ describe("conflicts", () => {
     ]);
   });
 
-  test("status is not the main endpoint's", () => {
+  test("status is ignored on the main resource", () => {
     const held = live(deployment(spec), owns("kcm=Update/status", '{"f:status":{"f:replicas":{}}}', "apps/v1"));
     expect(applying({ ...deployment({ replicas: 2 }), status: { replicas: 9 } }, { live: held }).verdict).toBe("accepted");
   });
 
-  test("the same name on another endpoint, or updating, is another manager", () => {
+  test("an Update entry of the same name is a different manager", () => {
     const held = live(configMap({ a: "1" }), owns("me=Update", '{"f:data":{"f:a":{}}}'));
     expect(applying(configMap({ a: "2" }), { live: held })).toMatchObject({
       message: 'Apply failed with 1 conflict: conflict with "me" using v1: .data.a',
     });
   });
 
-  test("an object that nobody is recorded on belongs to before-first-apply", () => {
+  test("an object without managedFields belongs to before-first-apply", () => {
     expect(applying(configMap({ a: "2" }), { live: live(configMap({ a: "1" })) })).toMatchObject({
       message: 'Apply failed with 1 conflict: conflict with "before-first-apply" using v1: .data.a',
     });
@@ -80,7 +80,7 @@ describe("the last-applied annotation counts for manager kubectl", () => {
   const applied = (data: object) => ({ annotations: { [lastAppliedAnnotation]: JSON.stringify(configMap(data)) } });
   const record = owns("kubectl-client-side-apply=Update", '{"f:data":{"f:a":{},"f:b":{}}}');
 
-  test("what it covers may be taken", () => {
+  test("fields that it covers are taken without a conflict", () => {
     const outcome = applying(configMap({ a: "2" }), { live: live(configMap({ a: "1" }, applied({ a: "1" })), record), manager: "kubectl" });
     expect(outcome.verdict).toBe("accepted");
     const text = outcome.verdict === "accepted" ? stringAt(outcome.object, "metadata", "annotations", lastAppliedAnnotation) : "";
@@ -105,9 +105,9 @@ describe("refused", () => {
       500,
       "failed to create typed patch object (shop/c; /v1, Kind=ConfigMap): .metadata.nme: field not declared in schema",
     ],
-    ["records in the manifest", configMap({}, { managedFields: [] }), 400, "metadata.managedFields must be nil"],
+    ["managedFields in the manifest", configMap({}, { managedFields: [] }), 400, "metadata.managedFields must be nil"],
     [
-      "a stale version",
+      "a stale resourceVersion",
       configMap({}, { resourceVersion: "1" }),
       409,
       'Operation cannot be fulfilled on configmaps "c": the object has been modified; please apply your changes to the latest version and try again',
@@ -117,7 +117,7 @@ describe("refused", () => {
     expect(applying(config, { live: held })).toMatchObject({ verdict: "refused", code, message });
   });
 
-  test("records that cannot be decoded", () => {
+  test("managedFields that cannot be decoded", () => {
     const broken = configMap(
       {},
       { managedFields: [{ manager: "x", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { a: {} } }] },
@@ -145,7 +145,7 @@ describe("refused", () => {
       409,
       'Operation cannot be fulfilled on widgets.example.dev "w": uid mismatch: the provided object specified uid other, and no existing object was found',
     ],
-  ])("another uid than that %s", (_, subresource, found, code, message) => {
+  ])("a uid other than that %s", (_, subresource, found, code, message) => {
     const widget = (metadata: object) => ({ apiVersion: "example.dev/v1", kind: "Widget", metadata: { name: "w", ...metadata } });
     const held = found && live({ ...widget({ uid: "mine" }) }, owns("ci", '{"f:spec":{}}', "example.dev/v1"));
     const outcome = applying(widget({ uid: "other" }), {
@@ -156,13 +156,13 @@ describe("refused", () => {
     expect(outcome).toMatchObject(code === undefined ? { verdict: "accepted" } : { verdict: "refused", code, message });
   });
 
-  test("null records in the manifest are fine", () => {
+  test("null managedFields in the manifest are accepted", () => {
     expect(applying(configMap({}, { managedFields: null })).verdict).toBe("accepted");
   });
 });
 
 describe("accepted", () => {
-  test("records of another group are dropped, whatever else the object holds", () => {
+  test("entries of another API group are dropped, even if the object has duplicate items", () => {
     const event = (apiVersion: string) => ({
       apiVersion,
       kind: "Event",
@@ -180,13 +180,13 @@ describe("accepted", () => {
     expect(outcome.verdict === "accepted" && owners(outcome.managedFields)).toEqual(['me {"f:data":{"f:a":{}}}']);
   });
 
-  test("applied again: nothing changes, no time is stamped", () => {
+  test("a repeated apply changes nothing and keeps the timestamp", () => {
     const held = live(configMap({ a: "1" }), owns("me", '{"f:data":{"f:a":{}}}'));
     const outcome = applying(configMap({ a: "1" }), { live: held, time: "2027-01-01T00:00:00Z" });
     expect(outcome).toMatchObject({ verdict: "accepted", unchanged: true, managedFields: [{ time: "2026-01-02T03:04:05Z" }] });
   });
 
-  test("who joins by sharing is recorded without time", () => {
+  test("a manager that only co-owns gets no timestamp", () => {
     const held = live(configMap({ a: "1" }), owns("ci", '{"f:data":{"f:a":{}}}'));
     const outcome = applying(configMap({ a: "1" }), { live: held, time: "2027-01-01T00:00:00Z" });
     expect(outcome.verdict === "accepted" && outcome.managedFields.map(({ manager, time }) => [manager, time])).toEqual([
@@ -195,7 +195,7 @@ describe("accepted", () => {
     ]);
   });
 
-  test("what the applier drops goes, unless somebody else owns it", () => {
+  test("an omitted field is removed, unless another manager owns it", () => {
     const held = live(
       configMap({ a: "1", b: "1", c: "1" }),
       owns("me", '{"f:data":{"f:a":{},"f:b":{},"f:c":{}}}'),
@@ -205,7 +205,7 @@ describe("accepted", () => {
     expect(outcome.verdict === "accepted" && printJson(valueAt(outcome.object, "data") ?? null)).toBe('{"a":"1","b":"1"}');
   });
 
-  test("a live object that does not fit its schema is left to the server", () => {
+  test("a live object that violates its schema is undecided", () => {
     expect(applying(configMap({ a: "1" }), { live: live({ ...configMap({}), future: 1 }) })).toMatchObject({
       verdict: "undecided",
       reasons: [expect.stringContaining(".future")],

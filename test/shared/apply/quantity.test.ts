@@ -9,7 +9,7 @@ test.each([
   ["1E3", "1000"],
   ["1.5Gi", "1536Mi"],
   ["+1", "1"],
-])("%s is %s", (a, b) => expect(isSameQuantity(a, b)).toBe(true));
+])("%s equals %s", (a, b) => expect(isSameQuantity(a, b)).toBe(true));
 
 test.each([
   ["1_000", "1_000"],
@@ -20,7 +20,7 @@ test.each([
   ["-1", "1"],
   ["1m", "1M"],
   ["1e99", "1"],
-])("%s is not %s, or no quantity", (a, b) => expect(isSameQuantity(a, b)).toBe(false));
+])("%s differs from %s, or is not a quantity", (a, b) => expect(isSameQuantity(a, b)).toBe(false));
 
 // As Go's resource.Quantity writes what it has read.
 test.each([
@@ -43,6 +43,6 @@ test.each([
   ["+1197m", "+1197m"],
 ])("%s is stored as %s", (text, stored) => expect(toCanonicalQuantity(text)).toBe(stored));
 
-test.each(["", "1_000", "abc", "10Ei", "-10Ei", "0.0000000001", "21000000P"])("how %s is stored, nobody says", (text) =>
+test.each(["", "1_000", "abc", "10Ei", "-10Ei", "0.0000000001", "21000000P"])("%s has no known canonical form", (text) =>
   expect(toCanonicalQuantity(text)).toBeUndefined(),
 );

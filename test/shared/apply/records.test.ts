@@ -31,25 +31,25 @@ describe("decoding", () => {
   test.each<[string, unknown, string]>([
     ["operation", { ...entry, operation: "Patch" }, "operation must be `Apply` or `Update`"],
     ["version", { ...entry, apiVersion: "" }, "apiVersion must not be empty"],
-    ["no type of fields", { ...entry, fieldsType: undefined }, "missing fieldsType in managed fields entry 0"],
-    ["unknown type of fields", { ...entry, fieldsType: "FieldsV2" }, 'invalid fieldsType "FieldsV2" in managed fields entry 0'],
+    ["no fieldsType", { ...entry, fieldsType: undefined }, "missing fieldsType in managed fields entry 0"],
+    ["unknown fieldsType", { ...entry, fieldsType: "FieldsV2" }, 'invalid fieldsType "FieldsV2" in managed fields entry 0'],
     ["fields", { ...entry, fieldsV1: { "f:a": 1 } }, "error decoding versioned set from m: expected an object or null"],
     ["no entry", 5, "operation must be `Apply` or `Update`"],
   ])("%s", (_, wrong, problem) => {
     expect(decodeManagedFields(value({ metadata: { managedFields: [wrong] } }))).toEqual({ entries: [], problems: [problem] });
   });
 
-  test("of one manager's entries the later counts", () => {
+  test("the later of a manager's duplicate entries wins", () => {
     const { entries } = decodeManagedFields(value({ metadata: { managedFields: [entry, { ...entry, apiVersion: "v2" }] } }));
     expect(entries.map(({ apiVersion }) => apiVersion)).toEqual(["v2"]);
   });
 
-  test.each([null, {}, { metadata: null }, { metadata: { managedFields: null } }])("none: %j", (object) => {
+  test.each([null, {}, { metadata: null }, { metadata: { managedFields: null } }])("no entries: %j", (object) => {
     expect(decodeManagedFields(value(object))).toEqual({ entries: [], problems: [] });
   });
 });
 
-test("encoding: appliers first, then by time, manager, version and endpoint", () => {
+test("encoding sorts Apply entries first, then by time, manager, version and subresource", () => {
   const at = (who: string, time: string | undefined): ManagedFieldsEntry => ({ ...owns(who, '{"f:a":{}}'), time });
   const entries = [
     at("u=Update", "2026-01-01T00:00:00Z"),
@@ -82,7 +82,7 @@ test("a conflict's cause, and kubectl's advice", () => {
   expect(kubectlAdvice).toMatch(/^Please review the fields above--they currently have other managers. Here\n/);
 });
 
-describe("resets", () => {
+describe("reset fields", () => {
   test.each<[string, string, string, boolean, string]>([
     ["apps/v1", "Deployment", "", true, '{"f:status":{}}'],
     ["apps/v1", "Deployment", "status", true, '{"f:metadata":{"f:labels":{}},"f:spec":{}}'],
@@ -101,7 +101,7 @@ describe("resets", () => {
     expect(printFieldsV1(resetFieldsOf(apiVersion, kind, subresource, hasStatus))).toBe(reset);
   });
 
-  test("are known of every built-in kind and each of its endpoints that takes an apply", () => {
+  test("are known for every built-in kind and each subresource that accepts an apply", () => {
     const unknown = listBundledKinds().flatMap(({ apiVersion, kind }) => {
       const row = new Map(Object.entries(resets.kinds)).get(`${apiVersion} ${kind}`);
       const endpoints = (findBundledKind(apiVersion, kind)?.subresources ?? []).filter((name) => ["status", "approval"].includes(name));
@@ -122,7 +122,7 @@ describe("resets", () => {
   });
 });
 
-describe("an ordinary write", () => {
+describe("an Update operation", () => {
   const write = (before: ReturnType<typeof live> | undefined, object: unknown, manager: string) =>
     owners(
       predictUpdate({
@@ -136,56 +136,56 @@ describe("an ordinary write", () => {
       }),
     );
 
-  test("creating owns everything, containers too", () => {
+  test("a create owns all fields, including parent maps", () => {
     expect(write(undefined, configMap({ a: "1" }), "ci")).toEqual(['ci=Update {"f:data":{".":{},"f:a":{}}}']);
   });
 
-  test("a change takes from everybody, the same value gives nothing, a removal leaves no owner", () => {
+  test("a changed value moves to the writer, an equal one does not, and a removed one loses its owners", () => {
     const before = live(configMap({ a: "1", b: "1", c: "1" }), owns("me", '{"f:data":{"f:a":{},"f:b":{},"f:c":{}}}'));
     expect(write(before, configMap({ a: "2", b: "1" }), "edit")).toEqual(['me {"f:data":{"f:b":{}}}', 'edit=Update {"f:data":{"f:a":{}}}']);
   });
 
-  test("an object that nobody is recorded on stays so", () => {
+  test("an object without managedFields gets none", () => {
     expect(write(live(configMap({ a: "1" })), configMap({ a: "2" }), "edit")).toEqual([]);
   });
 
-  test.each([[[]], [[{}]]])("sending %j wipes the records", (managedFields) => {
+  test.each([[[]], [[{}]]])("sending %j clears managedFields", (managedFields) => {
     const before = live(configMap({ a: "1" }), owns("me", '{"f:data":{"f:a":{}}}'));
     expect(write(before, configMap({ a: "2" }, { managedFields }), "edit")).toEqual([]);
   });
 
-  test("a write that does not fit the type changes no record, but may wipe them", () => {
+  test("a write that violates the schema leaves managedFields unchanged, but can clear them", () => {
     const before = live(configMap({ a: "1" }), owns("me", '{"f:data":{"f:a":{}}}'));
     expect(write(before, configMap({ a: 2 }), "edit")).toEqual(['me {"f:data":{"f:a":{}}}']);
     expect(write(before, configMap({ a: 2 }, { managedFields: [] }), "edit")).toEqual([]);
     expect(write(undefined, configMap({ a: 2 }), "edit")).toEqual([]);
   });
 
-  test("records that cannot be read are ignored", () => {
+  test("unreadable managedFields in the request are ignored", () => {
     const before = live(configMap({ a: "1" }), owns("me", '{"f:data":{"f:a":{}}}'));
     expect(write(before, configMap({ a: "1" }, { managedFields: [{ operation: "x" }] }), "edit")).toEqual(['me {"f:data":{"f:a":{}}}']);
   });
 });
 
-describe("at most ten updates", () => {
+describe("at most ten Update entries", () => {
   const many = (count: number, versions: number) =>
     Array.from({ length: count }, (_, i) => ({
       ...owns(`u${i}=Update`, `{"f:x${i}":{}}`, `v${i % versions}`),
       time: `2026-01-02T03:04:${String(i).padStart(2, "0")}Z`,
     }));
 
-  test("ten stay", () => {
+  test("ten entries are kept", () => {
     expect(capManagers(many(10, 1))).toHaveLength(10);
   });
 
-  test("the oldest go together, with the newer time", () => {
+  test("the oldest merge into ancient-changes, with the newer time", () => {
     const capped = capManagers(many(12, 1));
     expect(capped).toHaveLength(10);
     expect(capped.find(({ manager }) => manager === "ancient-changes")).toMatchObject({ time: "2026-01-02T03:04:02Z", subresource: "" });
     expect(owners(capped)).toContain('ancient-changes=Update {"f:x0":{},"f:x1":{},"f:x2":{}}');
   });
 
-  test("versions never mix, so that more may stay", () => {
+  test("different API versions are never merged, even above the cap", () => {
     expect(capManagers(many(12, 12))).toHaveLength(12);
     expect(
       capManagers(many(12, 2))
@@ -195,10 +195,10 @@ describe("at most ten updates", () => {
   });
 
   test.each([
-    ["is the oldest: takes the others", "2025-01-01T00:00:00Z", ["ancient-changes x0,x1,x9"], ["u2"]],
+    ["is the oldest absorbs the others", "2025-01-01T00:00:00Z", ["ancient-changes x0,x1,x9"], ["u2"]],
     ["is newer: takes all but the oldest", "2026-12-01T00:00:00Z", ["ancient-changes x1,x2,x9"], ["u0", "u3"]],
-    ["has its turn: is lost", "2026-01-02T03:04:01.5Z", ["ancient-changes x0,x1"], ["u2"]],
-  ])("a bucket that is there already and %s", (_, time, buckets, next) => {
+    ["sorts between the merged entries is lost", "2026-01-02T03:04:01.5Z", ["ancient-changes x0,x1"], ["u2"]],
+  ])("an existing ancient-changes entry that %s", (_, time, buckets, next) => {
     const bucket = { ...owns("ancient-changes=Update", '{"f:x9":{}}', "v0"), time };
     const capped = capManagers([...many(11, 1), bucket]);
     const names = capped.map(({ manager }) => manager);
@@ -211,7 +211,7 @@ describe("at most ten updates", () => {
     expect(names).toEqual(expect.arrayContaining(next));
   });
 
-  test("appliers do not count", () => {
+  test("Apply entries do not count", () => {
     expect(capManagers([...many(10, 1), owns("me", '{"f:a":{}}')])).toHaveLength(11);
   });
 });
@@ -227,7 +227,7 @@ describe("scale", () => {
     owns("lost", '{"f:spec":{"f:replicas":{}}}', "apps/v9"),
   ];
 
-  test("who owns the replicas owns them there", () => {
+  test("the owner of replicas owns them in the Scale too", () => {
     expect(toScaleManagedFields(parent, paths).map(({ apiVersion, manager }) => [manager, apiVersion])).toEqual([["me", "autoscaling/v1"]]);
   });
 
@@ -242,14 +242,14 @@ describe("scale", () => {
     expect(after.at(-1)).toMatchObject({ apiVersion: "apps/v1", time: undefined });
   });
 
-  test("an applier that keeps them keeps its record", () => {
+  test("an applier that still owns replicas keeps its entry", () => {
     expect(owners(fromScaleManagedFields(parent, toScaleManagedFields(parent, paths), paths, "apps/v1"))[0]).toBe(
       'me {"f:spec":{"f:paused":{},"f:replicas":{}}}',
     );
   });
 });
 
-describe("a manager's fields", () => {
+describe("extracting a manager's fields", () => {
   const service = findBundledKind("v1", "Service")?.type ?? deducedType;
   const object = {
     apiVersion: "v1",
@@ -262,23 +262,23 @@ describe("a manager's fields", () => {
     '{"f:metadata":{"f:labels":{"f:a":{}}},"f:spec":{"f:ports":{"k:{\\"port\\":80,\\"protocol\\":\\"TCP\\"}":{".":{},"f:port":{}}}}}',
   );
 
-  test("are read back with what names the object", () => {
+  test("includes the object's identity", () => {
     const { value: applied } = extractApplied(live(object, record), "me", "", service);
     expect(printJson(applied ?? null)).toBe(
       '{"apiVersion":"v1","kind":"Service","metadata":{"labels":{"a":"b"},"name":"s"},"spec":{"ports":[{"port":80}]}}',
     );
   });
 
-  test("nobody", () => {
+  test("an unknown manager gives nothing", () => {
     expect(extractApplied(live(object, record), "you", "", service)).toEqual({ value: undefined, problems: [] });
   });
 
-  test("an object that does not fit", () => {
+  test("a schema violation is reported", () => {
     expect(extractApplied(live({ ...object, x: 1 }, record), "me", "", service).problems).toHaveLength(1);
   });
 });
 
-test("owners of all of some paths", () => {
+test("finds the managers that own all given paths", () => {
   const entries = [owns("a=Update", '{"f:x":{},"f:y":{}}'), owns("b=Update", '{"f:x":{}}'), owns("c", '{"f:x":{},"f:y":{}}')];
   expect(findOwnersOfAll(entries, "Update", [fieldPath("x"), fieldPath("y")]).map(({ manager }) => manager)).toEqual(["a"]);
 });

@@ -6,10 +6,10 @@ const address = { clusterIP: "10.0.0.1", clusterIPs: ["10.0.0.1"], ipFamilies: [
 const http = { name: "http", port: 80 };
 const onNode = { ...http, nodePort: 30080 };
 
-/** What stands in an object, what somebody writes there, and what the server stores. */
+/** The live value, the written value, and what the server stores. */
 test.each<[string, string, object, object, object]>([
-  ["keeps its address", "Service", { type: "ClusterIP", ...address }, { type: "ClusterIP" }, { type: "ClusterIP", ...address }],
-  ["becomes a name", "Service", { type: "ClusterIP", ...address }, { type: "ExternalName", ...address }, { type: "ExternalName" }],
+  ["keeps its cluster IP", "Service", { type: "ClusterIP", ...address }, { type: "ClusterIP" }, { type: "ClusterIP", ...address }],
+  ["becomes ExternalName", "Service", { type: "ClusterIP", ...address }, { type: "ExternalName", ...address }, { type: "ExternalName" }],
   [
     "keeps its node port",
     "Service",
@@ -18,14 +18,14 @@ test.each<[string, string, object, object, object]>([
     { type: "NodePort", ports: [{ ...onNode, port: 81 }] },
   ],
   [
-    "leaves the nodes",
+    "changes from NodePort to ClusterIP",
     "Service",
     { type: "NodePort", externalTrafficPolicy: "Cluster", ports: [onNode] },
     { type: "ClusterIP", externalTrafficPolicy: "Cluster", ports: [onNode] },
     { type: "ClusterIP", ports: [http] },
   ],
   [
-    "leaves the nodes with another node port, which is refused later",
+    "changes to ClusterIP with another node port, which is rejected later",
     "Service",
     { type: "NodePort", ports: [onNode] },
     { type: "ClusterIP", ports: [{ ...onNode, nodePort: 30081 }] },
@@ -39,26 +39,26 @@ test.each<[string, string, object, object, object]>([
     { type: "NodePort", externalTrafficPolicy: "Local" },
   ],
   [
-    "keeps all networks",
+    "keeps podCIDRs",
     "Node",
     { podCIDR: "10.1.0.0/24", podCIDRs: ["10.1.0.0/24"] },
     { podCIDR: "10.1.0.0/24" },
     { podCIDR: "10.1.0.0/24", podCIDRs: ["10.1.0.0/24"] },
   ],
   [
-    "has both names of its source",
+    "keeps both dataSource and dataSourceRef",
     "PersistentVolumeClaim",
     { dataSource: {}, dataSourceRef: {} },
     { dataSourceRef: {} },
     { dataSource: {}, dataSourceRef: {} },
   ],
-  ["is no such kind", "Pod", { type: "ClusterIP", ...address }, { type: "ClusterIP" }, { type: "ClusterIP" }],
-])("what %s: %s", (_, kind, before, written, stored) => {
+  ["is of an unaffected kind", "Pod", { type: "ClusterIP", ...address }, { type: "ClusterIP" }, { type: "ClusterIP" }],
+])("an object that %s: %s", (_, kind, before, written, stored) => {
   const object = (spec: object) => plainValue({ apiVersion: "v1", kind, spec });
   expect(withServerFields(object(written), object(before))).toEqual(object(stored));
 });
 
-test("nobody resets the count of a DaemonSet's templates", () => {
+test("a DaemonSet's template generation annotation is preserved", () => {
   const daemonSet = (annotations: object) => plainValue({ apiVersion: "apps/v1", kind: "DaemonSet", metadata: { annotations } });
   const count = { "deprecated.daemonset.template.generation": "2" };
   expect(withServerFields(daemonSet({ a: "b" }), daemonSet(count))).toEqual(daemonSet({ a: "b", ...count }));

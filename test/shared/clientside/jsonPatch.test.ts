@@ -21,19 +21,19 @@ test.each([
   expect(refusalOf({ op: "add", path: "/list/-", value: "y" }, operation)).toEqual({ code: 422, message, reason });
 });
 
-test("the object that is patched stays as it was", () => {
+test("the input object is not mutated", () => {
   const before = plainValue(object);
   applyJsonPatch(before, plainValue([{ op: "add", path: "/data/b", value: "2" }]));
   expect(before).toEqual(plainValue(object));
 });
 
-test("a patch that doubles the object again and again ends at the server's limit", () => {
+test("a patch that repeatedly doubles the object stops at the server's limit", () => {
   const doubling = Array.from({ length: 1000 }, (_, at) => ({ op: "copy", from: "/data", path: `/data/${at}` }));
   const long = { op: "add", path: "/data/a", value: "x".repeat(1024) };
   expect(refusalOf(long, ...doubling)).toMatchObject({ reason: "operation 13: copies may add 3 MiB" });
 });
 
-test("moves that nest an object without end are refused", () => {
+test("moves that nest an object too deeply are rejected", () => {
   const nesting = Array.from({ length: 9000 }, (_, at) => [
     { op: "add", path: `/${(at + 1) % 2}`, value: {} },
     { op: "move", from: `/${at % 2}`, path: `/${(at + 1) % 2}/a` },

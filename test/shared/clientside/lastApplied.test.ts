@@ -7,7 +7,7 @@ const configMap = (content: object, annotations?: object): Value =>
   plainValue({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "x", ...(annotations && { annotations }) }, ...content });
 const annotated = (text: string): Value => configMap({}, { [lastAppliedAnnotation]: text });
 
-test("the annotation tells the whole manifest, also what is null, but not itself", () => {
+test("the annotation holds the whole manifest, including nulls, but not itself", () => {
   const object = withLastApplied(configMap({ data: { b: "<1>", a: null } }, { [lastAppliedAnnotation]: "old", note: "n" }));
   expect(stringAt(object, "metadata", "annotations", lastAppliedAnnotation)).toBe(
     '{"apiVersion":"v1","data":{"a":null,"b":"\\u003c1\\u003e"},"kind":"ConfigMap","metadata":{"annotations":{"note":"n"},"name":"x"}}\n',
@@ -21,8 +21,8 @@ test.each([
   ["another object", annotated('{"kind":"Secret"}'), { value: new Map([["kind", "Secret"]]) }],
   ["no JSON", annotated("kind: Secret"), { problem: 'unexpected "k" at offset 0' }],
   ["a list", annotated("[]"), { problem: "it is no map" }],
-  ["nesting without end", annotated("[".repeat(260_000)), { problem: "nested deeper than 256 levels at offset 257" }],
-])("what kubectl finds in %s", (_, live, found) => {
+  ["excessive nesting", annotated("[".repeat(260_000)), { problem: "nested deeper than 256 levels at offset 257" }],
+])("parses last-applied from %s", (_, live, found) => {
   expect(parseLastApplied(live)).toEqual(found);
 });
 

@@ -10,7 +10,7 @@ import type { SchemaType } from "../../../shared/schema/model.ts";
 
 const pod = findBundledKind("v1", "Pod")?.type as SchemaType;
 
-describe("what is wrong with a patch, and where", () => {
+describe("patch errors and their paths", () => {
   test.each([
     [
       "an item without its merge key",
@@ -19,7 +19,7 @@ describe("what is wrong with a patch, and where", () => {
       '.spec.containers[name="web"].env: map: map[value:x] does not contain declared merge key: name',
     ],
     [
-      "a field that nobody declares",
+      "an undeclared field",
       '{"spec":{"colour":{"a":1}}}',
       '{"spec":{"colour":{"a":2}}}',
       '.spec.colour: unable to find api field in struct PodSpec for the json field "colour"',
@@ -31,7 +31,7 @@ describe("what is wrong with a patch, and where", () => {
       ".spec.tolerations: a map or a list as the key of an item (undecided)",
     ],
     [
-      "the server answers once so and once so",
+      "the server's result is nondeterministic",
       '{"metadata":{"finalizers":["a"]}}',
       '{"metadata":{"finalizers":["b"],"$deleteFromPrimitiveList/finalizers":["b"]}}',
       ".metadata.finalizers: one list with changes and with items to delete (undecided)",
@@ -41,7 +41,7 @@ describe("what is wrong with a patch, and where", () => {
   });
 });
 
-test("without overwriting, a change of others is a conflict", () => {
+test("without overwrite, another writer's change is a conflict", () => {
   const [original, modified, current] = ["a", "b", "c"].map((name) => map(`{"spec":{"nodeName":"${name}"}}`)) as [
     ValueMap,
     ValueMap,

@@ -1,4 +1,4 @@
-/** Random field sets over a small alphabet, so that paths of two sets often meet. */
+/** Random field sets over a small alphabet, so that two sets often overlap. */
 import fc from "fast-check";
 import { type FieldPath, field, keyElement, type PathElement } from "../../../shared/fieldpath/pathElement.ts";
 import { type FieldSet, setOf } from "../../../shared/fieldpath/set.ts";

@@ -33,7 +33,7 @@ describe("lenient reading", () => {
     expect(printFieldsV1(readFieldsV1(parseJson(text).value).set)).toBe(canonical);
   });
 
-  test("of two subtrees of one element the later stands, memberships add up", () => {
+  test("for a duplicate element the later subtree wins, and memberships add up", () => {
     expect(printFieldsV1(parseFieldsV1('{"f:a":{".":{},"f:b":{}},"f:a":{"f:c":{}}}').set)).toBe('{"f:a":{".":{},"f:c":{}}}');
     expect(printFieldsV1(parseFieldsV1('{"f:a":{"f:b":{}},"f:a":{}}').set)).toBe('{"f:a":{".":{},"f:b":{}}}');
   });
@@ -78,7 +78,7 @@ describe("malformed", () => {
     expect(parseFieldsV1(text).problem).toMatch(/./);
   });
 
-  test("a text that was short enough nests too deep where it comes again further down", () => {
+  test("a repeated subtree is depth-checked at each occurrence", () => {
     const nested = (depth: number, inner: string): string => `${'{"f:a":'.repeat(depth)}${inner}${"}".repeat(depth)}`;
     const half = `{"f:b":${nested(200, "{}")}}`;
     expect(parseFieldsV1(`{"f:x":${half},"f:y":${nested(20, half)}}`).problem).toBeUndefined();
@@ -95,7 +95,7 @@ test("a problem quotes no more than an excerpt", () => {
   for (const key of ["a", "i:", "v:"]) expect(parseFieldsV1(`{"${key}${"9".repeat(1000)}":{}}`).problem).toMatch(/^.{20,150}$/);
 });
 
-test("what is printed is read as the same set", () => {
+test("a printed set parses back to the same set", () => {
   fc.assert(
     fc.property(anySet, (set) => {
       const text = printFieldsV1(set);

@@ -6,11 +6,11 @@ import { field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 const set = '{"f:metadata":{},"f:spec":{".":{},"f:x":{".":{},"f:deep":{}},"f:y":{},"f:z":{"k:{\\"n\\":1}":{".":{},"f:r":{},"f:s":{}}}}}';
 
 test.each<[string, readonly Pattern[], string]>([
-  ["at, below and on the way", [fieldPath("spec", "x")], '{"f:spec":{".":{},"f:x":{".":{},"f:deep":{}}}}'],
+  ["a path with its ancestors and descendants", [fieldPath("spec", "x")], '{"f:spec":{".":{},"f:x":{".":{},"f:deep":{}}}}'],
   ["any item", [[field("spec"), field("z"), "*", field("r")]], '{"f:spec":{".":{},"f:z":{"k:{\\"n\\":1}":{".":{},"f:r":{}}}}}'],
   ["several", [fieldPath("spec", "y"), fieldPath("metadata")], '{"f:metadata":{},"f:spec":{".":{},"f:y":{}}}'],
   ["a wildcard is tried before names", [["*", field("y")], fieldPath("spec", "x")], '{"f:metadata":{},"f:spec":{".":{},"f:y":{}}}'],
-  ["none fits", [fieldPath("status")], "{}"],
+  ["no match", [fieldPath("status")], "{}"],
 ])("%s", (_, patterns, kept) => {
   expect(printFieldsV1(keepAlong(parseFieldsV1(set).set, patterns))).toBe(kept);
 });

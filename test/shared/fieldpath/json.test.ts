@@ -31,14 +31,14 @@ describe("numbers", () => {
 });
 
 test.each(["", "short", "exactly 12 c", "exactly 13 ch", String.raw`with \" and \n escapes`, "über 13 Zeichen", "a pair of two 😀"])(
-  'copies of "%s" read as slices do',
+  '"%s" parses the same with copied and sliced strings',
   (text) => {
     const json = `{"${text}":["${text}"]}`;
     expect(parseJson(json, "copies")).toEqual(parseJson(json));
   },
 );
 
-test("escapes and line ends around a string are none of its own", () => {
+test("escapes and newlines outside a string do not affect it", () => {
   expect(parseJson('{\n  "a\\n": "\\"",\n  "b": [\n    "c",\t"d\\\\"\n  ]\n}')).toEqual({
     value: new Map<string, unknown>([
       ["a\n", '"'],
@@ -47,7 +47,7 @@ test("escapes and line ends around a string are none of its own", () => {
   });
 });
 
-test("a key named __proto__ is a key", () => {
+test("__proto__ is an ordinary key", () => {
   const { value } = parseJson('{"__proto__":{"a":1},"constructor":2}');
   expect(value).toEqual(
     new Map<string, unknown>([
@@ -61,13 +61,13 @@ test("keys are printed in the order of their UTF-8 bytes", () => {
   expect(printJson(parseJson('{"😀":1,"￮":2,"a":3}').value)).toBe('{"a":3,"￮":2,"😀":1}');
 });
 
-test("html characters are escaped only where asked", () => {
+test("HTML characters are escaped only on request", () => {
   const value = "<a> & \u2028\u0001\u007f";
   expect(printJson(value)).toBe('"<a> & \u2028\\u0001\u007f"');
   expect(printJson(value, { html: true })).toBe('"\\u003ca\\u003e \\u0026 \\u2028\\u0001\u007f"');
 });
 
-test("a lone surrogate is no text", () => {
+test("a lone surrogate becomes U+FFFD", () => {
   expect(parseJson('"a\\ud800b"').value).toBe("a\ufffdb");
   expect(parseJson('"a\ud800b"').value).toBe("a\ufffdb");
 });
@@ -97,7 +97,7 @@ test.each([
   expect(problem).toMatch(/./);
 });
 
-test("depth 10,000 is a problem, not an overflow", () => {
+test("depth 10,000 is an error, not a stack overflow", () => {
   expect(parseJson("[".repeat(10_000)).problem).toContain(`${maxDepth} levels`);
   expect(parseJson(`${'{"a":'.repeat(10_000)}1${"}".repeat(10_000)}`).problem).toContain(`${maxDepth} levels`);
 });

@@ -54,7 +54,7 @@ test("as many characters are printed raw as Go 1.26 prints, whatever Unicode the
   expect(raw).toBe(148_996);
 });
 
-test("a path survives as data", () => {
+test("a path round-trips through serialisation", () => {
   const path: FieldPath = [
     field("spec"),
     field("a.b"),
@@ -65,6 +65,6 @@ test("a path survives as data", () => {
   expect(printPath(pathFromData(pathToData(path)) ?? [])).toBe(printPath(path));
 });
 
-test.each([["spec"], ["f"], ["k:1"], ["x:a"]])("no path: %s", (text) => {
+test.each([["spec"], ["f"], ["k:1"], ["x:a"]])("not a path: %s", (text) => {
   expect(pathFromData(["f:spec", text])).toBeUndefined();
 });

@@ -55,7 +55,7 @@ describe("by example", () => {
     expect(shown(leaves(set("r r.l1 r.l1.l2 s")))).toBe("s r.l1.l2");
   });
 
-  test("members of a node come before what lies below it", () => {
+  test("a node's members come before their descendants", () => {
     expect(shown(set("a.b c d.e"))).toBe("c a.b d.e");
   });
 });
@@ -73,7 +73,7 @@ describe("laws", () => {
     check(
       (a, b, path) => has(recursiveDifference(a, b), path) === (has(a, path) && ![...pathsOf(b)].some((gone) => isAtOrBelow(path, gone))),
     ));
-  test("leaves are what nothing else of the set lies below", () =>
+  test("leaves are the paths without descendants in the set", () =>
     check((a) => {
       const paths = [...pathsOf(a)];
       const isLeaf = (path: FieldPath): boolean => paths.every((other) => !isAtOrBelow(other, path) || isAtOrBelow(path, other));
@@ -82,6 +82,6 @@ describe("laws", () => {
   test("every path of a set is in it, and is counted", () =>
     check((a) => [...pathsOf(a)].every((path) => has(a, path)) && [...pathsOf(a)].length === size(a)));
   test("order of building does not matter", () => check((a) => equalSets(setOf(...[...pathsOf(a)].reverse()), a)));
-  test("a set is what two sets share and what they do not", () =>
+  test("a set is the union of an intersection and a difference", () =>
     check((a, b) => equalSets(union(difference(a, b), intersection(a, b)), a)));
 });

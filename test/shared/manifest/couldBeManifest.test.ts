@@ -10,7 +10,7 @@ test.each([
   ["indented JSON", '{\n  "apiVersion": "v1",\n  "kind": "ConfigMap"\n}\n'],
   ["a template", "{{- if .Values.on }}\napiVersion: apps/v1\nkind: Deployment\n{{- end }}\n"],
   ["lines that end as on Windows", "apiVersion: v1\r\nkind: Service\r\n"],
-  ["a kind of somebody's own named Config", "apiVersion: example.dev/v1\nkind: Config\n"],
+  ["a custom kind named Config", "apiVersion: example.dev/v1\nkind: Config\n"],
   ["the example", readFileSync("examples/shop/storefront.yaml", "utf8")],
 ])("%s could be a manifest", (_, text) => expect(couldBeManifest(text)).toBe(true));
 
@@ -24,5 +24,5 @@ test.each([
   ["a kubeconfig", "apiVersion: v1\nclusters: []\nkind: Config\n"],
   ["kind's cluster", "kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n"],
   ["package.json", '{ "name": "web", "version": "1.0.0" }'],
-  ["nothing yet", ""],
-])("%s is none", (_, text) => expect(couldBeManifest(text)).toBe(false));
+  ["an empty file", ""],
+])("%s is not a manifest", (_, text) => expect(couldBeManifest(text)).toBe(false));

@@ -21,7 +21,7 @@ test.each(splits)("documents of $text", ({ text, parts }) => {
   for (const { start, text: own } of documents) expect(text.startsWith(own, start)).toBe(true);
 });
 
-test("the time to split a file grows with its length", () => {
+test("splitting a file takes linear time", () => {
   expectLinearGrowth(7_000, (count) => {
     const text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\ndata:\n  a: b\n  c: d\n---\n".repeat(count);
     return () => expect(splitDocuments(text)).toHaveLength(count + 1);
@@ -44,7 +44,7 @@ test.each(directives)("directives in $text", ({ text, own }) => {
   expect(parseDirectives(splitDocuments(text)[0]?.text ?? "")).toEqual(own);
 });
 
-test("what is wrong in one document does not hide the others", () => {
+test("an error in one document does not hide the others", () => {
   const { documents, error } = readDocumentsAsKubectl("resources: [a]\n---\na: [\n---\napiVersion: v1\nkind: Pod\n");
   expect(documents).toHaveLength(2);
   expect(error).toBe("kind is missing");

@@ -44,7 +44,7 @@ function without(value: Value, at: FieldPath, dropped: readonly FieldPath[]): Va
   return items.length === 0 ? undefined : items;
 }
 
-test("what is left parses and is the value without the dropped fields", () => {
+test("the result parses and equals the value without the dropped fields", () => {
   fc.assert(
     fc.property(randomTree, randomStyle, fc.array(fc.nat(), { minLength: 1, maxLength: 5 }), (spec, style, choices) => {
       const { text, comments } = writeManifest(spec, style);
@@ -57,7 +57,7 @@ test("what is left parses and is the value without the dropped fields", () => {
       const value = objectIn(after).value;
       const wanted = without(object.value, [], dropped) as Value;
       if (!equalValues(value, wanted)) expect(after).toBe(`${text}\n without ${dropped.map(printPath).join(" ")}`);
-      // Blank lines stay, so that one can come to be the last.
+      // Blank lines are kept, so one may end up last.
       if (!/\n\r?\n/.test(text)) expect(after.endsWith("\n")).toBe(text.endsWith("\n"));
       // Lines that no edit touches are there as they were, in order; a comment only goes with the lines of a dropped field.
       const lines = after.split("\n");
@@ -92,7 +92,7 @@ function hasLine(text: string, content: string): boolean {
   return text.split("\n").some((line) => line.trim() === content);
 }
 
-/** Whether a comment line stands right behind an entry and is indented deeper than it. */
+/** Whether a comment line directly follows an entry and is indented deeper than it. */
 function isTail(text: string, entry: Range, lineStart: number): boolean {
   const between = text.slice(entry.end, lineStart).replace(/^.*/, "");
   const column = entry.start - (text.lastIndexOf("\n", entry.start - 1) + 1);
@@ -111,7 +111,7 @@ function untouchedLines(text: string, edits: readonly { readonly range: { readon
   return kept;
 }
 
-test("the place of a path leads back to the path", () => {
+test("a path's location maps back to the path", () => {
   fc.assert(
     fc.property(randomTree, randomStyle, (spec, style) => {
       const { text } = writeManifest(spec, style);

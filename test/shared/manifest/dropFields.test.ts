@@ -11,7 +11,7 @@ const container = (...names: readonly string[]): FieldPath => [
 ];
 const head = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n";
 
-/** What stands behind the head before and after; the paths are dropped in one go. */
+/** The text after the header, before and after; the paths are dropped in one go. */
 const cases: readonly { readonly name: string; readonly paths: readonly FieldPath[]; readonly before: string; readonly after: string }[] = [
   {
     name: "a scalar between siblings, with its trailing comment",
@@ -20,7 +20,7 @@ const cases: readonly { readonly name: string; readonly paths: readonly FieldPat
     after: "spec:\n  # how many\n  # which\n  selector: {}\n",
   },
   {
-    name: "the last field of its parent takes the parent along",
+    name: "the last field of a parent removes the parent too",
     paths: [fieldPath("spec", "strategy", "rollingUpdate", "maxSurge")],
     before: "spec:\n  strategy:\n    rollingUpdate:\n      maxSurge: 1\n  replicas: 3\n",
     after: "spec:\n  replicas: 3\n",
@@ -83,7 +83,7 @@ const cases: readonly { readonly name: string; readonly paths: readonly FieldPat
     after: "spec: { a: 1 }\n",
   },
   {
-    name: "a comma behind the last flow entry stays",
+    name: "a trailing comma in a flow map stays",
     paths: [fieldPath("spec", "b")],
     before: "spec: {a: 1, b: 2, }\n",
     after: "spec: {a: 1, }\n",
@@ -95,13 +95,13 @@ const cases: readonly { readonly name: string; readonly paths: readonly FieldPat
     after: "spec: {\n  a: 1,\n  # about b\n  # about c\n  c: [1,\n    2]\n}\n",
   },
   {
-    name: "a key that is written twice goes twice",
+    name: "a duplicate key is removed twice",
     paths: [fieldPath("spec", "replicas")],
     before: "spec:\n  replicas: 1\n  paused: true\n  replicas: 2\n",
     after: "spec:\n  paused: true\n",
   },
   {
-    name: "a parent that is written twice: only the one that counts",
+    name: "a duplicate parent: only the effective one",
     paths: [fieldPath("spec", "replicas")],
     before: "spec:\n  replicas: 1\nspec:\n  replicas: 2\n  paused: true\n",
     after: "spec:\n  replicas: 1\nspec:\n  paused: true\n",
@@ -113,7 +113,7 @@ const cases: readonly { readonly name: string; readonly paths: readonly FieldPat
     after: "  labels: &l\n    app: web\nspec:\n  paused: true\n",
   },
   {
-    name: "an anchor that nobody uses",
+    name: "an unused anchor",
     paths: [fieldPath("metadata", "labels")],
     before: "  labels: &l\n    app: web\nspec: {paused: true}\n",
     after: "spec: {paused: true}\n",

@@ -17,7 +17,7 @@ test.each<[string, readonly string[], readonly string[]]>([
   ["a**b", ["ab", "aXb"], ["a/b"]],
   ["{a,b/{c,d}}/*", ["a/x", "b/c/x", "b/d/x"], ["b/x", "a"]],
   ["a{}b", ["ab"], ["a{}b"]],
-  // As regular expressions these would not end.
+  // As regular expressions these would not terminate.
   [`${"*a".repeat(60)}b`, [`${"a".repeat(60)}b`], ["a".repeat(250)]],
   [`${"**/a/".repeat(60)}b`, [`${"a/".repeat(60)}b`], [`${"a/".repeat(500)}c`]],
 ])("%s", (glob, matching, others) => {

@@ -28,12 +28,12 @@ describe("lineIndex", () => {
     expect(Array.from({ length: index.lineCount }, (_, line) => index.lineText(line))).toEqual(lines);
   });
 
-  test("a column beyond the line's end means its end, a line beyond the text the text's end", () => {
+  test("positions beyond a line or the text are clamped to its end", () => {
     expect(createLineIndex("ab\r\ncd").offsetAt({ line: 0, column: 9 })).toBe(2);
     expect(createLineIndex("ab\r\ncd").offsetAt({ line: 9, column: 0 })).toBe(6);
   });
 
-  test("every offset comes back, but for one between the CR and LF of one line break", () => {
+  test("offsets round-trip, except between CR and LF", () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom("a", "😀", "\n", "\r", "\r\n")), (parts) => {
         const text = parts.join("");

@@ -65,16 +65,16 @@ const cases: readonly {
     kind: "template",
   },
   {
-    name: "template: lines of control",
+    name: "template: control lines",
     text: "{{- if .Values.enabled }}\napiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n{{- end }}\n",
     kind: "template",
   },
   {
-    name: "template: a line of control that a plain scalar takes in",
+    name: "template: a control line inside a plain scalar",
     text: `${configMap}  a: b\n    {{- include "more" . | nindent 4 }}\n`,
     kind: "template",
   },
-  { name: "template: of Jinja", text: `{% raw %}\n${configMap}`, kind: "template" },
+  { name: "template: Jinja", text: `{% raw %}\n${configMap}`, kind: "template" },
   { name: "template: further down than the first error", text: `${configMap}  a: b: c\n  d: {{ .x }}\n`, kind: "template" },
   {
     name: "no template: quotes, block scalars, comments",
@@ -95,7 +95,7 @@ const cases: readonly {
     objects: ["ConfigMap x"],
   })),
   {
-    name: "broken, and no template: an alert's words beside a mistake",
+    name: "broken, and no template: an alert's text next to a syntax error",
     text: `${configMap}  a: Pod {{ $labels.pod }} is down\n  b: c: d\n  e: at {{ $value }}\n`,
     kind: "broken",
     problems: [["syntax", ":"]],
@@ -121,7 +121,7 @@ const cases: readonly {
   { name: "a value that does not fit its tag", text: `${configMap}  a: !!int x\n`, kind: "broken", problems: [["bad-value", "!!int x"]] },
   { name: "infinity", text: `${configMap}  a: .inf\n`, kind: "broken", problems: [["bad-value", ".inf", "JSON"]] },
   {
-    name: "a lost infinity",
+    name: "an infinity under an overridden duplicate key",
     text: `${configMap}  a: .inf\n  a: 1\n`,
     kind: "objects",
     objects: ["ConfigMap x"],
@@ -148,14 +148,14 @@ const cases: readonly {
     problems: [["bad-object", "1.0", "metadata.labels.version"]],
   },
   {
-    name: "text behind the end",
+    name: "text after the document end",
     text: "apiVersion: v1\nkind: Pod\nmetadata: {name: x}\n... # end\n# fine\n\nlost: 1\nlost: 2\n",
     kind: "objects",
     objects: ["Pod x"],
     problems: [["text-after-document-end", "lost: 1"]],
   },
   {
-    name: "only a comment behind the end",
+    name: "only a comment after the document end",
     text: "apiVersion: v1\nkind: Pod\nmetadata: {name: x}\n...\n# fine\n",
     kind: "objects",
     objects: ["Pod x"],
@@ -221,7 +221,7 @@ test.each(hostile)("$name", ({ text, code, word }) => {
   expect((problems[0]?.range.end ?? 0) - (problems[0]?.range.start ?? 0)).toBeLessThan(20);
 });
 
-test("20,000 keys in one map, with a key written twice, are no trouble", () => {
+test("handles a map of 20,000 keys with a duplicate", () => {
   expectLinearGrowth(20_000, (length) => {
     const keys = Array.from({ length }, (_, i) => `  key-${i}: "${"v".repeat(100)}"\n`).join("");
     return () => {
@@ -232,7 +232,7 @@ test("20,000 keys in one map, with a key written twice, are no trouble", () => {
   });
 });
 
-test("keys with a meaning in JavaScript are keys", () => {
+test("keys that are special in JavaScript are ordinary keys", () => {
   const [object] = parseDocument(`${configMap}  __proto__: a\n  constructor: b\n`).objects;
   expect(object?.value instanceof Map && [...(object.value.get("data") as Map<string, unknown>).keys()]).toEqual([
     "__proto__",
@@ -240,7 +240,7 @@ test("keys with a meaning in JavaScript are keys", () => {
   ]);
 });
 
-test("no damage to a manifest makes it throw or mark more than a line", () => {
+test("a damaged manifest never throws, and no error spans more than a line", () => {
   const text = `${configMap}  a: "b\\n"\n  c: [1, {d: &e f}]\n  g: |\n    h\n  i: *e\n# end\n`;
   for (let cut = 0; cut < text.length; cut++) {
     for (const damaged of [text.slice(0, cut), text.slice(0, cut) + text.slice(cut + 1), `${text.slice(0, cut)}{${text.slice(cut)}`]) {

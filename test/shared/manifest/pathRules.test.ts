@@ -25,7 +25,7 @@ paths:
   });
 });
 
-test.each(["", "# nothing yet\n", "---\n", "paths:\n", "paths: []\n", "{}", '{"paths": []}'])("says nothing: %j", (text) =>
+test.each(["", "# nothing yet\n", "---\n", "paths:\n", "paths: []\n", "{}", '{"paths": []}'])("no rules and no problems: %j", (text) =>
   expect(readPathRules(text)).toEqual({ rules: [], problems: [] }),
 );
 
@@ -40,11 +40,15 @@ test.each<[string, string, string[]]>([
   ["an item that is not written", "paths:\n-\n- path: a\n", ["error at -: an item of paths must be a map"]],
   ["no path", "paths:\n- context: x\n", ["error at context: x: an item of paths needs the key path"]],
   ["an empty path", "paths:\n- path: ''\n", ["error at path: path must be a text that is not empty"]],
-  ["a context that is no text", "paths:\n- path: a\n  context: 12\n", ["error at context: context must be a text"]],
-  ["a way that is none", "paths:\n- path: a\n  applyWith: helm\n", ["error at applyWith: applyWith is server-side, client-side, helm3"]],
-  ["partial in words", "paths:\n- path: a\n  partial: mostly\n", ["error at partial: partial is true or false"]],
-  ["force in words", "paths:\n- path: a\n  force: sometimes\n", ["error at force: force is true or false"]],
-])("%s is an error, and no rule holds", (_, text, [expected]) => {
+  ["a context that is not a string", "paths:\n- path: a\n  context: 12\n", ["error at context: context must be a text"]],
+  [
+    "an unknown apply method",
+    "paths:\n- path: a\n  applyWith: helm\n",
+    ["error at applyWith: applyWith is server-side, client-side, helm3"],
+  ],
+  ["a non-boolean partial", "paths:\n- path: a\n  partial: mostly\n", ["error at partial: partial is true or false"]],
+  ["a non-boolean force", "paths:\n- path: a\n  force: sometimes\n", ["error at force: force is true or false"]],
+])("%s is an error, and no rule applies", (_, text, [expected]) => {
   const [found] = problemsOf(text);
   expect(found?.startsWith(expected ?? "")).toBe(true);
   expect(readPathRules(text).rules).toEqual([]);
@@ -78,13 +82,13 @@ test.each<[string, string, string]>([
   ["ignores: [{reason: x}]", "{reason: x}", "an item of ignores needs the key code"],
   ["ignores: [{code: a}]", "{code: a}", "a is not ignored: add a reason"],
   ["ignores: [{code: a, reason: x, until: soon}]", "{code: a, reason: x, until: soon}", "a is not ignored: until is a day, YYYY-MM-DD"],
-])("%s is left out, and the other keys hold", (line, at, message) => {
+])("%s is ignored, and the other keys apply", (line, at, message) => {
   const text = `paths:\n- path: a\n  manager: m\n  ${line}\n`;
   expect(problemsOf(text)).toEqual([`warning at ${at}: ${message}`]);
   expect(readPathRules(text).rules).toMatchObject([{ path: "a", manager: "m" }]);
 });
 
-test("what is not known is left out with a warning, the rest holds", () => {
+test("unknown keys are ignored with a warning, and the rest applies", () => {
   const text = "severities: {}\npaths:\n- path: a\n  context: x\n  ignore: [b]\n- path: c\n  context: y\n  context: z\n";
   expect(readPathRules(text).rules).toEqual([
     { path: "a", context: "x" },
@@ -97,7 +101,7 @@ test("what is not known is left out with a warning, the rest holds", () => {
   ]);
 });
 
-test("keys of every object are keys like others", () =>
+test("__proto__ and constructor are ordinary unknown keys", () =>
   expect(problemsOf("__proto__: {}\nconstructor: 1\npaths: []\n")).toEqual([
     'warning at __proto__: unknown key "__proto__": it is left out',
     'warning at constructor: unknown key "constructor": it is left out',
@@ -111,9 +115,9 @@ test.each([
     `a: &a [x,x,x,x,x,x,x,x,x]\nb: &b [*a,*a,*a,*a,*a,*a,*a,*a]\nc: &c [*b,*b,*b,*b,*b,*b,*b,*b]\nd: &d [*c,*c,*c,*c,*c,*c,*c,*c]\ne: &e [*d,*d,*d,*d,*d,*d,*d,*d]\npaths: [*e,*e,*e,*e,*e,*e,*e,*e]\n`,
   ],
   ["a template", "paths:\n- path: {{ .Values.path }}\n"],
-])("%s is an answer", (_, text) => expect(readPathRules(text).problems.length).toBeGreaterThan(0));
+])("%s gives a problem, not a crash", (_, text) => expect(readPathRules(text).problems.length).toBeGreaterThan(0));
 
-test("a release has one file with values, or several", () => {
+test("a release has one values file or several", () => {
   const text = "paths:\n- {path: a, release: shop, values: prod.yaml}\n- {path: b, release: shop, values: [all.yaml, prod.yaml]}\n";
   expect(readPathRules(text).rules).toEqual([
     { path: "a", release: "shop", values: ["prod.yaml"] },
@@ -125,7 +129,7 @@ test("a release has one file with values, or several", () => {
   expect(edit?.newText).toBe("paths:\n- path: a/**\n  release: shop\n  values: prod.yaml\n");
 });
 
-test("what is said of managers' names", () => {
+test("aliases and us are read and validated", () => {
   const text = `paths:
 - path: a
   aliases: {node-fetch: the desktop client, "ci-*": pipelines}
@@ -170,18 +174,18 @@ test.each<[string, string, string]>([
     "paths:\n- path: shop/**\n  manager: ci # old\n  applyWith: client-side\n",
     "paths:\n- path: shop/**\n  manager: team-cd # old\n  applyWith: server-side\n",
   ],
-  ["the same path with more to say", "paths:\n- path: shop/**\n  force: on\n", `paths:\n- path: shop/**\n  force: on\n${written}`],
-])("who applies is written into %s, and all else stays", (_, text, expected) => {
+  ["the same path with other keys", "paths:\n- path: shop/**\n  force: on\n", `paths:\n- path: shop/**\n  force: on\n${written}`],
+])("a manager rule is added to %s, and the rest is preserved", (_, text, expected) => {
   const edits = addRule(text, rule) ?? [];
   const after = edits.reduceRight((old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end), text);
   expect(after).toBe(expected);
 });
 
-test.each(["paths: {a: b}\n", "paths:\n- path: [\n", "- a\n"])("nothing is written into what cannot be read: %j", (text) =>
+test.each(["paths: {a: b}\n", "paths:\n- path: [\n", "- a\n"])("no rule is added to an unreadable config: %j", (text) =>
   expect(addRule(text, rule)).toBeUndefined(),
 );
 
-test("a namespace is a rule of its own, and written over when it is chosen again", () => {
+test("a namespace gets its own rule, which is replaced when it is chosen again", () => {
   const chosen = (text: string, namespace: string): string => {
     const edits = addRule(text, { path: "shop/**", namespace }) ?? [];
     return edits.reduceRight((old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end), text);

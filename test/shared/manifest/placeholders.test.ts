@@ -10,14 +10,14 @@ const deployment = bundledType("apps/v1", "Deployment");
 const inData = (text: string) => objectIn(`apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\ndata:\n  a: ${text}\n`);
 const at = fieldPath("data", "a");
 
-describe("filled in before the apply", () => {
+describe("placeholders", () => {
   test.each([`\${ENV}`, `"\${ENV:=prod}"`, "<NAME>", "<your password>", "__C__", "'{{ .Values.tag }}'", 'web-{{ include "name" . }}'])(
     "%s",
     (text) => expect(touchesPlaceholder(inData(text), at, configMap)).toBe(true),
   );
 });
 
-describe("text that says what it means", () => {
+describe("literal text", () => {
   test.each([
     "--ip=$(POD_IP)",
     "$(POD_IP)",
@@ -39,7 +39,7 @@ const container = (name: string, ...below: string[]): FieldPath => [
   ...fieldPath(...below),
 ];
 
-describe("where it stands", () => {
+describe("the location of a placeholder", () => {
   test.each([
     { text: `  replicas: \${N}\n  paused: true`, path: fieldPath("spec", "replicas"), touches: true },
     { text: `  replicas: \${N}\n  paused: true`, path: fieldPath("spec"), touches: true },
@@ -50,7 +50,7 @@ describe("where it stands", () => {
   ])("$text: $path", ({ text, path, touches }) => expect(touchesPlaceholder(web(text), path, deployment)).toBe(touches));
 });
 
-describe("where Flux fills in variables, what stands around them must be live too", () => {
+describe("the text around a Flux variable must match the live value", () => {
   test.each<[text: string, live: Value | undefined, may: boolean]>([
     [`\${ENV}`, "anything", true],
     [`web.\${DOMAIN}`, "web.example.test", true],
@@ -67,7 +67,7 @@ describe("where Flux fills in variables, what stands around them must be live to
     expect(mayBecomeLive(object, at, configMap, live)).toBe(may);
   });
 
-  test("a list is as long as it is", () => {
+  test("list lengths must match", () => {
     const object = web(`  template: {spec: {containers: [{name: app, args: ['\${LEVEL}', --x]}]}}`);
     const args = container("app", "args");
     expect(mayBecomeLive(object, args, deployment, ["--v=1", "--x"])).toBe(true);

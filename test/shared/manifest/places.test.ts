@@ -92,7 +92,7 @@ spec:
         resources: *res
 `;
 
-/** Each place as `key|value`, with what it comes through, its anchor's first line, and whether it counts. */
+/** Each location as `key|value`, with what it is reached through, its anchor's first line, and whether it is the effective one. */
 const places: readonly { readonly text: string; readonly path: FieldPath; readonly found: readonly string[] }[] = [
   { text: anchored, path: fieldPath("metadata", "labels", "app"), found: ["app|web"] },
   { text: anchored, path: fieldPath("spec", "selector", "matchLabels"), found: ["matchLabels|*common @ &common"] },
@@ -121,7 +121,7 @@ const places: readonly { readonly text: string; readonly path: FieldPath; readon
   { text: head, path: fieldPath("spec", "replicas"), found: [] },
 ];
 
-test.each(places)("places of a path: $found", ({ text, path, found }) => {
+test.each(places)("locations of a path: $found", ({ text, path, found }) => {
   const locations = locate(objectIn(text), path, deployment);
   const shown = locations.map(({ key, value, through, anchor, effective }) => {
     const own = `${key === undefined ? "" : text.slice(key.start, key.end)}|${text.slice(value.start, value.end)}`;
@@ -132,7 +132,7 @@ test.each(places)("places of a path: $found", ({ text, path, found }) => {
   expect(locations.map((location) => location.ordinal)).toEqual(found.map((_, index) => index));
 });
 
-test("the ordinal tells the places of one path apart", () => {
+test("the ordinal distinguishes the locations of one path", () => {
   const text = `${head}spec:\n  replicas: 1\n  replicas: 2\n`;
   const ordinals = [text.indexOf("replicas"), text.lastIndexOf("replicas")].map(
     (offset) => pathAt(objectIn(text), offset, deployment)?.ordinal,

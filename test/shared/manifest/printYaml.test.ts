@@ -6,7 +6,7 @@ import { printAnyYaml, printFlow, printYaml, type YamlLayout } from "../../../sh
 import { evaluate } from "../../../shared/yaml/evaluate.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
 
-/** What YAML 1.1, YAML 1.2 or the package take for something else than a text, and what breaks lines. */
+/** Strings that YAML 1.1, YAML 1.2 or the package read as another type, and line breaks. */
 const pitfalls = [
   ...[
     "0o17",
@@ -53,7 +53,7 @@ const layout: fc.Arbitrary<YamlLayout> = fc.record(
   { requiredKeys: ["indent", "indentSeq"] },
 );
 
-test("what is written reads back as the same value, in every layout", () => {
+test("printed YAML parses back to the same value, in every layout", () => {
   const law = fc.property(value, layout, (written, how) => {
     const object = new Map([["x", written]]);
     const inLine = printFlow(object);
@@ -75,7 +75,7 @@ test("the fast path prints what the library prints", () => {
   fc.assert(law, { numRuns: 5_000 });
 });
 
-test("a text is quoted only where it has to be", () => {
+test("a string is quoted only when necessary", () => {
   const object = new Map<string, Value>([
     ["image", "registry.example/shop/web:1.5.0"],
     ["args", ["--level=info", "0o17", "0X1F", "on"]],

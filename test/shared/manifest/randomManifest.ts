@@ -54,7 +54,7 @@ export function writeManifest(spec: Value, style: readonly number[]): RandomMani
   ]);
   const body = style[0] === 11 ? `${writer.json(root, 0)}\n` : `${writer.blockEntries(root, 0).join("\n")}\n`;
   const text = style[0] === 10 ? body.replaceAll("\n", "\r\n") : style[0] === 9 ? body.trimEnd() : body;
-  // A comment may have been written in an attempt that came to nothing.
+  // An abandoned attempt may have written a comment.
   const lines = new Set(text.split("\n").map((line) => line.trim()));
   return { text, comments: writer.comments.filter((comment) => lines.has(comment)) };
 }
@@ -101,7 +101,7 @@ class Writer {
     });
   }
 
-  /** A map or list that starts behind the dash of its parent. */
+  /** A map or list that starts after the dash of its parent. */
   private compact(item: Value, column: number): string[] | undefined {
     const isCollection = (item instanceof Map && item.size > 0) || (Array.isArray(item) && item.length > 0);
     if (!isCollection || this.pick() < 3) return undefined;

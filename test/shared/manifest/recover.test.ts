@@ -35,7 +35,7 @@ function fieldsOf(text: string): ReadonlyMap<string, number> {
   return fields;
 }
 
-/** What typing makes of a line. */
+/** Ways in which typing breaks a line. */
 const broken: Readonly<Record<string, (line: string) => string>> = {
   "its end is missing": (line) => line.slice(0, line.search(/\S/) + 2),
   "a quote is open": (line) => line.replace(/: ?["']?/, ': "').replace(/["']$/, ""),
@@ -49,7 +49,7 @@ const broken: Readonly<Record<string, (line: string) => string>> = {
   "an anchor is not there yet": (line) => `${/^ */.exec(line)}labels: *com\n${line}`,
 };
 
-test.each(Object.keys(broken))("wherever %s, most other fields are placed", (how) => {
+test.each(Object.keys(broken))("wherever %s, most other fields are still located", (how) => {
   let [all, placed] = [0, 0];
   for (const text of documents) {
     const lines = text.split("\n");
@@ -71,7 +71,7 @@ test.each(Object.keys(broken))("wherever %s, most other fields are placed", (how
   expect(placed / all).toBeGreaterThan(0.85);
 });
 
-test("whatever stands there: what is left parses, is as long, and differs in the gaps only", () => {
+test("for any input the recovered text parses, keeps its length, and differs only in the gaps", () => {
   const anyText = fc
     .tuple(
       fc.constantFrom(...documents),

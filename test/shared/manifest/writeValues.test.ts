@@ -7,18 +7,18 @@ const value = new Map([["options", [new Map([["name", "ndots"]])]]]);
 
 test.each([
   [
-    "lists as far in as their key, as kubectl prints them",
+    "lists not indented, as kubectl prints them",
     "spec:\n  containers:\n  - name: web\n",
     "  dnsConfig:\n    options:\n    - name: ndots\n",
   ],
   [
-    "four blanks, lists further in",
+    "four spaces, with indented lists",
     "spec:\n    containers:\n        - name: web\n",
     "    dnsConfig:\n        options:\n            - name: ndots\n",
   ],
-  ["line ends of Windows", "spec:\r\n  containers:\r\n    - name: web\r\n", "  dnsConfig:\r\n    options:\r\n      - name: ndots\r\n"],
+  ["CRLF line endings", "spec:\r\n  containers:\r\n    - name: web\r\n", "  dnsConfig:\r\n    options:\r\n      - name: ndots\r\n"],
   ["brackets", "spec: {containers: [{name: web}]}\n", "spec: {containers: [{name: web}], dnsConfig: {options: [{name: ndots}]}}\n"],
-])("what is new is laid out as the text around it: %s", (_, spec, written) => {
+])("new values follow the surrounding layout: %s", (_, spec, written) => {
   const text = `apiVersion: v1\nkind: Pod\nmetadata: {name: web}\n${spec}`;
   const edits = writeValues(objectIn(text), [{ path: fieldPath("spec", "dnsConfig"), value }], bundledType("v1", "Pod"));
   expect(withEdits(text, edits ?? [])).toBe(written.startsWith("spec") ? text.replace(spec, written) : `${text}${written}`);

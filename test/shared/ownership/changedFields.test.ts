@@ -39,12 +39,12 @@ test.each<[string, ChangeExtent | undefined, Parameters<typeof extent>]>([
   ["a field of the template", { fields: 1, rollsOut: true }, [2, container("2Gi"), container("1Gi")]],
   ["a field beside it", { fields: 1, rollsOut: false }, [3, container("1Gi"), container("1Gi")]],
   [
-    "what defaults fill in again is no change",
+    "a field restored by defaulting is no change",
     { fields: 1, rollsOut: false },
     [3, sources("path: t"), sources("path: t, expirationSeconds: 3600")],
   ],
   [
-    "an amount in another unit is written and rolls nothing out",
+    "a quantity in another unit is written without a rollout",
     { fields: 1, rollsOut: false },
     [2, container("1073741824"), container("1Gi")],
   ],

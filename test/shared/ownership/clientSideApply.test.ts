@@ -4,7 +4,7 @@ import { describeRemovals, findPossibleResets } from "../../../shared/ownership/
 import { predict } from "../../../shared/ownership/predict.ts";
 import { readFixture } from "../../support/fixture.ts";
 
-test("the namespace of a file means nothing to an object outside of namespaces", () => {
+test("a cluster-scoped object ignores the file's namespace", () => {
   const { snapshots } = readFixture(`
 //- manifest  manager=kubectl-client-side-apply with=client-side
 kind: ClusterRole
@@ -35,17 +35,17 @@ spec:
 `;
 
 test.each([
-  // What it is, and whether the server refuses it.
+  // The title, the fixture, and whether the server rejects it.
   ["an unknown field", deployment("replica: 2"), true],
   ["an unknown field that is null", deployment("replica: null"), false],
   ["an unknown field that Helm 3 sends", deployment("replica: 2", "helm3 with=helm3"), false],
-  ["a text for a number", deployment("replicas: two"), true],
-  ["no amount", deployment("template: { spec: { containers: [{ name: web, resources: { limits: { memory: 1GiB } } }] } }"), true],
+  ["a string for a number", deployment("replicas: two"), true],
+  ["an invalid quantity", deployment("template: { spec: { containers: [{ name: web, resources: { limits: { memory: 1GiB } } }] } }"), true],
 ])("%s", (_, fixture, isRefused) => {
   expect(readFixture(fixture).snapshots.map((snapshot) => predict(snapshot).verdict === "refused")).toEqual([isRefused]);
 });
 
-test("what an inner schema of a definition may not have is left out by the server, without a word", () => {
+test("the server silently drops keys that a CRD's nested schema may not have", () => {
   const definition = (items: string): string => `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: { name: widgets.example.org }
@@ -67,10 +67,10 @@ ${definition("{ type: object, properties: { a: { type: string } } }")}
 });
 
 test.each([
-  ["what was scaled", 5, "spec: { minReadySeconds: 5 }", ["cut replicas from 5 to 1, the default"]],
-  ["not what is the default anyway", 1, "spec: { minReadySeconds: 5 }", []],
-  ["not what the file has", 5, "spec: { minReadySeconds: 5, replicas: 3 }", []],
-])("Helm 3 may reset %s", (_, replicas, spec, expected) => {
+  ["a scaled value is reset", 5, "spec: { minReadySeconds: 5 }", ["cut replicas from 5 to 1, the default"]],
+  ["not if it equals the default", 1, "spec: { minReadySeconds: 5 }", []],
+  ["not if the file sets it", 5, "spec: { minReadySeconds: 5, replicas: 3 }", []],
+])("Helm 3 resetting replicas: %s", (_, replicas, spec, expected) => {
   const { snapshots } = readFixture(`
 //- manifest  manager=helm with=helm3
 apiVersion: apps/v1
@@ -89,7 +89,7 @@ spec:
 });
 
 test.each([
-  // Who set the live value: of what others set since, Helm sends nothing unless the chart changed.
+  // The live value's manager. Helm sends nothing for a value that others changed, unless the chart changed too.
   ["helm", "changes"],
   ["kubectl-patch", "unchanged"],
 ])("Helm 3 upgrades a custom resource whose last release is not known: set by %s", (manager, verdict) => {
@@ -108,7 +108,7 @@ spec:
   expect(snapshots.map((snapshot) => predict(snapshot).verdict)).toEqual([verdict]);
 });
 
-test("a Service that leaves the nodes loses its node port", () => {
+test("a Service that is no longer NodePort loses its node port", () => {
   const { snapshots } = readFixture(`
 //- manifest  manager=kubectl-client-side-apply with=client-side
 kind: Service

@@ -60,19 +60,19 @@ test.each([
 
 test.each([
   [
-    "of a neighbour that was never tried",
+    "for an unprobed sibling value",
     "apiVersion: apps/v1\nkind: Deployment\nspec: {strategy: {type: Sideways, rollingUpdate: {maxSurge: 1}}}",
     ".spec.strategy.rollingUpdate",
     "unknown",
   ],
   [
-    "that hangs on a neighbour",
+    "that depends on a sibling",
     "apiVersion: v1\nkind: Service\nspec: {type: NodePort, externalTrafficPolicy: Local}",
     ".spec.externalTrafficPolicy",
     '"Cluster"',
   ],
   [
-    "that hangs on a neighbour that lets it go",
+    "that depends on another value of that sibling",
     "apiVersion: v1\nkind: Service\nspec: {type: ClusterIP, internalTrafficPolicy: Local}",
     ".spec.internalTrafficPolicy",
     '"Cluster"',
@@ -81,7 +81,7 @@ test.each([
   ["of a kind without schema", "apiVersion: example.org/v1\nkind: Widget\nspec: {size: 1}", ".spec.size", "unknown"],
   ["of a Job", "apiVersion: batch/v1\nkind: Job\nspec: {backoffLimit: 1}", ".spec.backoffLimit", "6"],
   [
-    "of a CronJob's Job, which is none yet",
+    "of a CronJob's Job template, which is not defaulted",
     "apiVersion: batch/v1\nkind: CronJob\nspec: {jobTemplate: {spec: {backoffLimit: 1}}}",
     ".spec.jobTemplate.spec.backoffLimit",
     "none",
@@ -90,7 +90,7 @@ test.each([
   expect(answer(text, path)).toBe(expected);
 });
 
-test("a custom resource gets what its definition says, with what lies below", () => {
+test("a custom resource gets its CRD's defaults, including nested ones", () => {
   const [kind] = readCrdKinds(objectOf(definition));
   const text = "apiVersion: example.dev/v1\nkind: Widget\nspec: {size: 1, plain: x, window: {from: 1}}";
   expect([".spec.size", ".spec.plain", ".spec.window.from"].map((path) => answer(text, path, kind?.type))).toEqual(["3", "none", "8"]);
@@ -98,7 +98,7 @@ test("a custom resource gets what its definition says, with what lies below", ()
   expect(printJson(withDefaults(of, fieldPath("spec"), new Map()).value)).toBe('{"size":3,"window":{"from":8}}');
 });
 
-test("a list is filled in as the server stores it", () => {
+test("a list is defaulted as the server stores it", () => {
   const [object] = parseDocument(`${deployment}metadata: {name: web}`).objects;
   if (object === undefined) throw new Error("no object");
   const of = { object, kind: kindOf(object.apiVersion, object.kind) };

@@ -86,8 +86,8 @@ describe("Argo CD", () => {
       `{group: apps, kind: Deployment, jqPathExpressions: ['.spec.template.metadata.annotations["a/b"]']}`,
       [".spec.template.metadata.annotations.a/b"],
     ],
-    ["what is not understood", `{group: apps, kind: Deployment, jqPathExpressions: ['.spec | to_entries', 'del(.spec)']}`, []],
-    ["what a manager sets", "{group: apps, kind: Deployment, managedFieldsManagers: [kube-controller-manager]}", [replicas]],
+    ["an unsupported expression", `{group: apps, kind: Deployment, jqPathExpressions: ['.spec | to_entries', 'del(.spec)']}`, []],
+    ["a manager's fields", "{group: apps, kind: Deployment, managedFieldsManagers: [kube-controller-manager]}", [replicas]],
   ])("%s", (_, rule, paths) => expect(ignored("argocd-controller", application(rule))).toEqual(paths));
 });
 
@@ -95,14 +95,14 @@ describe("Flux", () => {
   test.each<[string, string, readonly string[]]>([
     ["everywhere", "{paths: [/spec/replicas]}", [replicas]],
     ["by an expression", "{paths: [/spec/replicas], target: {kind: Deploy.*, name: w.b}}", [replicas]],
-    ["an expression is for the whole word", "{paths: [/spec/replicas], target: {kind: Deploy}}", []],
+    ["an expression must match the whole name", "{paths: [/spec/replicas], target: {kind: Deploy}}", []],
     ["by a label", "{paths: [/spec/replicas], target: {labelSelector: tier=front}}", [replicas]],
     ["another label", "{paths: [/spec/replicas], target: {labelSelector: 'tier=front,app=a'}}", []],
-    ["by the item's place in the cluster", "{paths: [/spec/template/spec/containers/0/image]}", [image("proxy"), image("web")]],
+    ["by the item's index in the live object", "{paths: [/spec/template/spec/containers/0/image]}", [image("proxy"), image("web")]],
   ])("%s", (_, rule, paths) => expect(ignored("kustomize-controller", kustomization(rule))).toEqual(paths));
 });
 
-test("another deployer's object says nothing", () => {
+test("another deployer's ignore rules do not apply", () => {
   expect(ignored("argocd-controller", kustomization("{paths: [/spec/replicas]}"))).toEqual([]);
   expect(ignored("ci", application("{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}"))).toEqual([]);
 });
@@ -124,4 +124,4 @@ test.each([
   ["Argo CD respects it", "argocd-controller", application(hpa), ""],
   ["Argo CD only shows no difference", "argocd-controller", application(hpa, "ServerSideApply=true"), finding],
   ["Flux", "kustomize-controller", kustomization("{paths: [/spec/replicas]}"), ""],
-])("no finding for what is left alone: %s", (_, manager, deployer, mark) => checkDiagnostics(fixture(manager, deployer, mark)));
+])("no finding for an ignored field: %s", (_, manager, deployer, mark) => checkDiagnostics(fixture(manager, deployer, mark)));

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 
-/** Who applies, for a file with these data and annotations. */
+/** The inferred applier of a file with these data and annotations. */
 function inferred(live: string, file = "a: one\n  b: two\n  c: three", annotations = ""): Applier {
   const [given] = readFixture(`
 //- manifest manager=auto
@@ -32,7 +32,7 @@ ${all(owner)}`;
 describe("appliers", () => {
   test.each<[string, string, Partial<Applier>]>([
     [
-      "server-side, named freely",
+      "server-side, with a custom name",
       all("@ci"),
       { manager: "ci", with: "server-side", force: false, evidence: "because it set 3 of this file's 3 fields in the cluster" },
     ],
@@ -46,36 +46,36 @@ describe("appliers", () => {
     ["Helm 4", marked("meta.helm.sh/release-name", "@helm"), { manager: "helm", with: "server-side", force: false }],
     ["Helm 3", marked("meta.helm.sh/release-name", "@helm=Update"), { manager: "helm", with: "helm3", force: null }],
     [
-      "the only one with a deployer's marks",
+      "the only one with a deployer's tracking labels",
       `${marked("pulumi.com/patch", "@a")}`.replaceAll(/([abc]: \w+) {3}# @a/g, "$1   # @a @b"),
       { manager: "a" },
     ],
     [
-      "Helm 4, of whose release only the marks are left",
+      "Helm 4, when only its tracking metadata is left",
       marked("meta.helm.sh/release-name", "@openshift.io/some-controller").replace("x   # @openshift.io/some-controller", "x   # @helm"),
       { manager: "helm", with: "server-side" },
     ],
     [
-      "Helm, which adopted by the usual kubectl commands what kubectl had applied",
+      "Helm, after adopting an object that kubectl applied",
       marked("meta.helm.sh/release-name", "@kubectl-client-side-apply=Update").replace(/x {3}# .*/, "x   # @kubectl-annotate=Update"),
       { manager: "helm", with: "server-side" },
     ],
-    ["the one that holds more", `${all("@old @new")}`.replace("@old @new\n", "@new\n"), { manager: "new" }],
+    ["the one that owns more", `${all("@old @new")}`.replace("@old @new\n", "@new\n"), { manager: "new" }],
   ])("%s", (_, live, expected) => expect(inferred(live)).toMatchObject({ decided: true, inferred: true, ...expected }));
 });
 
-describe("nobody", () => {
+describe("undecided", () => {
   test.each<[string, string]>([
     ["an operator that updates", all("@operator=Update")],
-    ["a hand", all("@kubectl-edit=Update")],
+    ["a manual edit", all("@kubectl-edit=Update")],
     ["a controller that applies", all("@kube-controller-manager")],
-    ["a controller of another's", all("@openshift.io/some-controller")],
+    ["a third-party controller", all("@openshift.io/some-controller")],
     ["a backup tool", all("@gkebackup=Update")],
-    ["nobody on record", all("").replaceAll("#", "")],
-  ])("%s: to be asked for", (_, live) => expect(inferred(live)).toMatchObject({ decided: false, ask: true }));
+    ["no recorded manager", all("").replaceAll("#", "")],
+  ])("%s: the user is asked", (_, live) => expect(inferred(live)).toMatchObject({ decided: false, ask: true }));
 });
 
-test("the only applier of an object applies a file that has nothing in common with it", () =>
+test("an object's only applier is inferred even for a file with no field in common", () =>
   expect(inferred("data:\n  other: x   # @ci")).toMatchObject({ decided: true, manager: "ci" }));
 
 test("of two appliers that fit equally badly, both are possible", () =>
@@ -93,13 +93,13 @@ describe("annotations", () => {
       { with: "server-side", force: true },
     ],
     [
-      "Argo CD told to stop that",
+      "Argo CD with server-side apply turned off",
       "@argocd-controller",
       "argocd.argoproj.io/sync-options: ServerSideApply=false",
       { with: "client-side", force: null },
     ],
     ["Argo CD replaces", "@argocd-controller", "argocd.argoproj.io/sync-options: Replace=true", { with: "replace", force: null }],
-    ["Flux leaves it alone", "@kustomize-controller", "kustomize.toolkit.fluxcd.io/reconcile: disabled", { decided: false, ask: false }],
+    ["Flux ignores it", "@kustomize-controller", "kustomize.toolkit.fluxcd.io/reconcile: disabled", { decided: false, ask: false }],
     ["Flux only creates it", "@kustomize-controller", "kustomize.toolkit.fluxcd.io/ssa: IfNotPresent", { decided: false, ask: false }],
     ["Flux merges", "@kustomize-controller", "kustomize.toolkit.fluxcd.io/ssa: Merge", { decided: true, force: true }],
   ])("%s", (_, owner, annotation, expected) => {
@@ -108,7 +108,7 @@ describe("annotations", () => {
   });
 });
 
-test("kubectl apply is known by a small file that lost a field", () => {
+test("kubectl apply is inferred for a small file that lost a field", () => {
   const sent = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web" }, data: { a: "one", b: "two" } });
   const live = `metadata:
   name: web
@@ -126,12 +126,12 @@ test.each([
   ["lost", "a: one"],
   ["got", "a: one\n  b: two\n  c: three"],
   ["renamed", "a: one\n  c: three"],
-])("whoever applied is known by a small file that %s a field", (_, file) => {
+])("the applier is inferred for a small file that %s a field", (_, file) => {
   expect(inferred("data:\n  a: one   # @ci\n  b: two   # @ci", file)).toMatchObject({ decided: true, manager: "ci" });
 });
 
 test.each([
-  ["kubectl apply sent before what a file of the name alone lacks", "", { manager: "kubectl-client-side-apply", with: "client-side" }],
+  ["kubectl apply, for a file that has only its name left", "", { manager: "kubectl-client-side-apply", with: "client-side" }],
   [
     "a Service is the same with another port",
     "spec: { selector: { app: web }, ports: [{ port: 81, name: http, targetPort: 8080 }] }",
@@ -166,7 +166,7 @@ spec:
   expect(given?.applier).toMatchObject(expected);
 });
 
-test("kubectl apply is known by an exported object, which has more than was sent", () => {
+test("kubectl apply is inferred for an export with more fields than were sent", () => {
   const sent = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web" }, data: { a: "one" } });
   const live = `metadata:
   name: web

@@ -16,14 +16,14 @@ const identity = (manager: string, operation: "Apply" | "Update" = "Update", sub
   apiVersion: "apps/v1",
 });
 
-describe("what is known of a name", () => {
+describe("known manager names", () => {
   test.each(
     ["create", "edit", "patch", "replace", "set", "label", "annotate", "taint", "rollout", "run", "expose", "autoscale"].map(
       (verb) => `kubectl-${verb}`,
     ),
   )("%s does not write its field again", (manager) => expect(findKnownManager(identity(manager))?.returns).toBe("no"));
 
-  test.each(["team-cd", "kubectlish", "__proto__"])("nothing of %s", (manager) =>
+  test.each(["team-cd", "kubectlish", "__proto__"])("%s is unknown", (manager) =>
     expect(findKnownManager(identity(manager))).toBeUndefined(),
   );
 
@@ -54,9 +54,9 @@ test.each([
   [identity("my-sidecar-injector"), '"my-sidecar-injector"'],
   [identity("ops", "Apply"), '"ops"'],
   [identity("ci-7"), "our pipeline"],
-])("the plain name of %o", (owner, name) => expect(nameManager(owner, { aliases: { "ci-*": "our pipeline" } })).toBe(name));
+])("the display name of %o", (owner, name) => expect(nameManager(owner, { aliases: { "ci-*": "our pipeline" } })).toBe(name));
 
-describe("who applies manifests, how, and by force", () => {
+describe("the apply method and force of known deployers", () => {
   const no = { applies: false, way: undefined, forces: undefined, toldBy: undefined };
   const byHand = { ...no, byHand: true };
   const applier = { applies: true, byHand: false, way: "server-side", forces: false, toldBy: undefined };

@@ -3,7 +3,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { predictMigration } from "../../../shared/ownership/migration.ts";
 import { readFixture } from "../../support/fixture.ts";
 
-/** What the move does to the fixture's object, with owners of what conflicts. */
+/** The migration's effect on the fixture's object, with the owners of conflicting fields. */
 function previewMigration(source: string): unknown {
   const [snapshot] = readFixture(source).snapshots;
   const move = snapshot && predictMigration(snapshot);
@@ -37,12 +37,12 @@ ${annotated("ConfigMap", '"data":{"a":"1","gone":"x"}')}data:
       { conflicts: [], taken, removed, changed, records: ["kubectl Apply", "kubectl-last-applied Apply", "kubectl-edit Update"] },
     ],
     [
-      "kubectl under another name conflicts with its own record",
+      "kubectl under another name conflicts with its old entry",
       "ci",
       { conflicts: [".data.a kubectl-client-side-apply"], taken, removed, changed, records: ["ci Apply", "kubectl-edit Update"] },
     ],
     [
-      "Argo CD takes the record first",
+      "Argo CD takes over the entry first",
       "argocd-controller with=client-side",
       { conflicts: [], taken, removed, changed, records: ["argocd-controller Apply", "kubectl-edit Update"] },
     ],
@@ -57,13 +57,13 @@ ${annotated("ConfigMap", '"data":{"a":"1","gone":"x"}')}data:
         records: ["kustomize-controller Apply"],
       },
     ],
-    ["of others nobody knows", "Terraform", { problem: "how Terraform treats older managedFields entries is not known" }],
+    ["other tools are unknown", "Terraform", { problem: "how Terraform treats older managedFields entries is not known" }],
   ])("%s", (_, manager, expected) => {
     expect(previewMigration(`//- manifest manager=${manager}\nmetadata: {name: web}\ndata:\n  a: "2"\n${live}`)).toEqual(expected);
   });
 });
 
-test("what a client-side apply filled in is filled in again; what the autoscaler set stays", () => {
+test("defaults from a client-side apply are defaulted again, and the autoscaler's value stays", () => {
   const live = (replicas: string): string => `//- live
 ${annotated("Deployment", '"spec":{}').replace('"v1"', '"apps/v1"')}spec:
   ${replicas}
@@ -94,7 +94,7 @@ spec:
   });
 });
 
-test("Helm 4 takes the record of Helm 3, with its marks, before it applies", () => {
+test("Helm 4 takes over Helm 3's entry, with its tracking metadata, before it applies", () => {
   expect(
     previewMigration(`//- manifest manager=helm with=helm3
 metadata: {name: web}
@@ -117,7 +117,7 @@ data:
   });
 });
 
-test("what the server gives to every object of a kind is no loss", () => {
+test("values that the server always sets are not reported as lost", () => {
   const set = "# @kubectl-client-side-apply=Update";
   const text = `'{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"web"}}'`;
   const live = `kind: Namespace
@@ -130,7 +130,7 @@ metadata:
   expect(previewMigration(`${manifest}//- live\n${live}`)).toMatchObject({ removed: [], changed: [] });
 });
 
-test("what can't be removed makes every later apply fail", () => {
+test("a field that cannot be removed makes every later apply fail", () => {
   const set = "# @kubectl-client-side-apply=Update";
   const spec = "accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}";
   const live = annotated("PersistentVolumeClaim", '"spec":{"volumeName":"a"}');
@@ -141,15 +141,15 @@ test("what can't be removed makes every later apply fail", () => {
   });
 });
 
-describe("nothing to tell", () => {
+describe("no migration", () => {
   const manifest = (manager: string): string => `//- manifest manager=${manager}\nmetadata: {name: web}\ndata: {a: "1"}\n`;
-  test("of what was never applied client-side", () =>
+  test("an object never applied client-side", () =>
     expect(previewMigration(`${manifest("ci")}//- live\ndata:\n  a: "1"  # @ci\n  b: "1" # @kubectl-edit=Update\n`)).toBeUndefined());
-  test("of an object that is named twice", () =>
+  test("an object defined twice", () =>
     expect(previewMigration(`${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}//- before\ndata: {}\n`)).toEqual({
       problem: "the manifests name it more than once",
     }));
-  test("of a kind without a schema", () =>
+  test("a kind without a schema", () =>
     expect(
       previewMigration(
         `${manifest("ci")}//- live\n${annotated("ConfigMap", '"data":{}')}`.replaceAll("metadata:", "apiVersion: a/v1\nmetadata:"),
@@ -159,7 +159,7 @@ describe("nothing to tell", () => {
     }));
 });
 
-test("what kubectl applied is taken for its own where nobody says who applies", () => {
+test("without a configured applier, kubectl is assumed for what it applied", () => {
   const set = "# @kubectl-client-side-apply=Update";
   const live = `//- live\n${annotated("ConfigMap", '"data":{"a":"1","b":"1"}')}data:\n  a: "1" ${set}\n  b: "1" ${set}\n`;
   expect(previewMigration(`//- manifest manager=auto\nmetadata: {name: web}\ndata: {a: "1"}\n${live}`)).toMatchObject({

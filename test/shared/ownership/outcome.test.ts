@@ -9,7 +9,7 @@ import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { fieldSetOf } from "../../../shared/typed/toFieldSet.ts";
 import { applier, documentsOf, kindOf, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
-/** What comes of applying a text again, whose object the server stores as `stored`; `edited`: the text as it is now. */
+/** The outcome of reapplying a manifest that the server stores as `stored`; `edited` is its current text. */
 function again(
   text: string,
   stored: string,
@@ -43,10 +43,10 @@ spec:
 };
 
 test.each<[string, string, string]>([
-  ["a default inside of what is replaced as a whole", ...job("labels: { a: b }")],
+  ["a default inside an atomic value", ...job("labels: { a: b }")],
   ["an annotation that the server drops", ...job('annotations: { pod.beta.kubernetes.io/init-containers: "[]" }', "")],
   [
-    "a namespace, of an object that has none",
+    "a namespace on a cluster-scoped object",
     "apiVersion: v1\nkind: PersistentVolume\nmetadata: { name: a, namespace: shop }\nspec: { capacity: { storage: 1Gi } }\n",
     "apiVersion: v1\nkind: PersistentVolume\nmetadata: { name: a }\nspec: { capacity: { storage: 1Gi } }\n",
   ],
@@ -104,7 +104,7 @@ spec:
 const kind = { ...kindOf("example.dev/v1", "Widget", widget?.type) };
 const custom = (rest: string): string => `apiVersion: example.dev/v1\nkind: Widget\nmetadata: { name: w }\n${rest}\n`;
 
-test("status is reset before it is judged", () => {
+test("status is reset before validation", () => {
   expect(again(custom("spec: { size: 1 }\nstatus: { phase: null }"), custom("spec: { size: 1 }"), { kind })).toBe("unchanged");
 });
 
@@ -122,7 +122,7 @@ test.each([
   expect(verdicts).toEqual([expected]);
 });
 
-// Each answer is that of a real server to the same definition.
+// Each expected result comes from a real server with the same CRD.
 test.each([
   ["{ mode: Fast }", "spec.size: Required value"],
   ["{ size: 0 }", "spec.size: Invalid value: 0: spec.size in body should be greater than or equal to 1"],
@@ -131,12 +131,12 @@ test.each([
   ["{ size: 1, parts: [{ of: a }] }", "spec.parts[0].name: Required value"],
   ["{ size: 1, parts: [{ name: long }] }", "spec.parts[0].name: Too long: may not be more than 3 bytes"],
   ["{ size: 1, parts: [{ name: a }, { name: b }] }", "spec.parts: Too many: 2: must have at most 1 items"],
-])("a definition refuses %s", (spec, reason) => {
+])("a CRD rejects %s", (spec, reason) => {
   const before = custom("spec: { size: 1, mode: Fast }");
   expect(again(before, before, { kind, edited: custom(`spec: ${spec}`) })).toBe(`refused: Widget.example.dev "w" is invalid: ${reason}`);
 });
 
-test("what the live object has in spite of its definition is not judged", () => {
+test("existing CRD violations in the live object are not reported", () => {
   const before = custom("spec: { size: 12, mode: Fast }");
   expect(again(before, before, { kind, edited: custom("spec: { size: 12, mode: Safe }") })).toBe("changes");
 });
@@ -152,7 +152,7 @@ spec:
 const web = 'name: web, image: "web:1"';
 const before = workload(`containers: [{ ${web} }]`);
 
-// Each answer is a real server's to the same text.
+// Each expected result comes from a real server.
 test.each([
   [
     "another restart policy",
@@ -176,16 +176,16 @@ test.each([
     'spec.template.spec.containers[0].ports[1].name: Duplicate value: "a"',
   ],
   [
-    "a container's name again",
+    "a duplicate container name",
     workload(`initContainers: [{ ${web} }], containers: [{ ${web} }]`),
     'spec.template.spec.initContainers[0].name: Duplicate value: "web"',
   ],
   [
-    "a policy that there is not",
+    "an unknown policy",
     workload(`containers: [{ ${web}, imagePullPolicy: Often }]`),
     'spec.template.spec.containers[0].imagePullPolicy: Unsupported value: "Often": supported values: "Always", "IfNotPresent", "Never"',
   ],
-])("a built-in kind refuses %s", (_, edited, reason) =>
+])("a built-in kind rejects %s", (_, edited, reason) =>
   expect(again(before, before, { edited })).toBe(`refused: Deployment.apps "web" is invalid: ${reason}`),
 );
 
@@ -201,7 +201,7 @@ const limits = (...types: readonly string[]): string =>
 const metrics = (rest: string): string =>
   `apiVersion: apiregistration.k8s.io/v1\nkind: APIService\nmetadata: { name: v1.example.dev }\nspec: { group: example.dev, version: v1, service: { name: a, namespace: b }, ${rest} }\n`;
 
-// Each answer is a real server's to the same text.
+// Each expected result comes from a real server.
 test.each([
   [
     "an operator",
@@ -230,12 +230,12 @@ test.each([
     "spec.groupPriorityMinimum: Invalid value: 0: must be positive and less than 20000",
   ],
   [
-    "an API of too high priority",
+    "an API with too high a priority",
     metrics("groupPriorityMinimum: 100, versionPriority: 10"),
     metrics("groupPriorityMinimum: 100, versionPriority: 1001"),
     "spec.versionPriority: Invalid value: 1001: must be positive and less than 1000",
   ],
-])("the server refuses %s", (_, stored, edited, reason) => {
+])("the server rejects %s", (_, stored, edited, reason) => {
   expect(again(stored, stored)).toBe("unchanged");
   expect(again(stored, stored, { edited })).toMatch(/^refused: .* is invalid: /);
   expect(again(stored, stored, { edited })).toContain(reason);
@@ -246,34 +246,34 @@ const nightly = (schedule: string): string =>
 
 // As a real server judges each of them.
 test.each(["0 0 * * 7", "60 * * * *", "* * * *", "* * * * * *", "* * 0 * *", "0 24 * * *", "L * * * *", "*/1 * * * *x"])(
-  "%s is no schedule",
+  "%s is not a valid schedule",
   (edited) => expect(again(nightly("0 0 * * *"), nightly("0 0 * * *"), { edited: nightly(edited) })).toBe("refused"),
 );
 test.each(["*/5 * * * *", "0 0 * * sun", "0 0 ? * MON-FRI", "1,2-4/2 0-23 1-31 1-12 0-6", "*-5 * * * *", " 0 1 * * * ", "@daily"])(
-  "%s is a schedule",
+  "%s is a valid schedule",
   (edited) => expect(again(nightly("0 0 * * *"), nightly("0 0 * * *"), { edited: nightly(edited) })).toBe("changes"),
 );
 
-test("how often a Job runs never changes", () => {
+test("a Job's completions are immutable", () => {
   const job = (times: number): string =>
     `apiVersion: batch/v1\nkind: Job\nmetadata: { name: a }\nspec: { completions: ${times}, template: { spec: { restartPolicy: Never, containers: [{ ${web} }] } } }\n`;
   expect(again(job(1), job(1), { edited: job(2) })).toContain("spec.completions: Invalid value: 2: field is immutable");
 });
 
-test("a port that is left out is port 0, which there is not", () => {
+test("an omitted port is 0, which is invalid", () => {
   const service = (port: string): string =>
     `apiVersion: v1\nkind: Service\nmetadata: { name: a }\nspec: { ports: [{ ${port}protocol: TCP, targetPort: 80 }] }\n`;
   expect(again(service("port: 80, "), service("port: 80, "), { edited: service("") })).toBe("refused");
 });
 
-test("an Ingress leads somewhere", () => {
+test("an Ingress needs a backend", () => {
   const ingress = (spec: string): string => `apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: { name: web }\nspec: { ${spec} }\n`;
   const stored = ingress("ingressClassName: a, defaultBackend: { service: { name: web, port: { number: 80 } } }");
   expect(again(stored, stored)).toBe("unchanged");
   expect(again(stored, stored, { edited: ingress("ingressClassName: a") })).toBe("refused");
 });
 
-test("a claim says how much it wants", () => {
+test("a claim needs a storage request", () => {
   const claim = (resources: string): string =>
     `apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: { name: data }\nspec: { accessModes: [ReadWriteOnce], resources: { ${resources} } }\n`;
   const stored = claim("requests: { storage: 1Gi }");
@@ -281,7 +281,7 @@ test("a claim says how much it wants", () => {
   expect(again(stored, stored, { edited: claim("limits: { storage: 1Gi }") })).toBe("refused");
 });
 
-test("a StatefulSet's claims are volumes", () => {
+test("a StatefulSet's claim templates count as volumes", () => {
   const set = (name: string): string =>
     workload(
       `containers: [{ ${web}, volumeMounts: [{ name: ${name}, mountPath: /a }] }]`,
@@ -292,14 +292,14 @@ test("a StatefulSet's claims are volumes", () => {
   expect(again(set("data"), set("data"), { edited: set("gone") })).toContain('Not found: "gone"');
 });
 
-test("of an account with its old and its new name the new one counts", () => {
+test("serviceAccountName wins over serviceAccount", () => {
   const pod = (old: string): string =>
     `apiVersion: v1\nkind: Pod\nmetadata: { name: a }\nspec: { serviceAccount: ${old}, serviceAccountName: web, containers: [{ ${web} }] }\n`;
   expect(again(pod("web"), pod("web"), { edited: pod("other") })).toBe("unchanged");
   expect(again(pod("web"), pod("web"), { edited: pod("web").replace("Name: web", "Name: other") })).toContain("refused");
 });
 
-test("a selector that the server copies from the labels fits them", () => {
+test("a selector defaulted from the labels matches them", () => {
   const controller =
     'apiVersion: v1\nkind: ReplicationController\nmetadata: { name: web }\nspec: { template: { metadata: { labels: { role: web } }, spec: { containers: [{ name: web, image: "web:1" }] } } }\n';
   const [document] = documentsOf(controller);

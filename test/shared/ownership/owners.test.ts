@@ -37,9 +37,9 @@ test.each<[string, FieldPath, string, string[], string[]]>([
   ],
   ["inside an atomic map", fieldPath("spec", "selector", "matchLabels", "app"), "inherited", ["a"], []],
   ["a list item", container, "field", ["a"], ["a 1", "b 1"]],
-  ["a default in an item that somebody owns", [...container, ...fieldPath("imagePullPolicy")], "none", [], []],
+  ["a default in an owned item", [...container, ...fieldPath("imagePullPolicy")], "none", [], []],
   ["a struct", fieldPath("spec", "template"), "none", [], ["b 2", "a 1"]],
-  ["what is not there", fieldPath("spec", "paused"), "none", [], []],
+  ["an absent field", fieldPath("spec", "paused"), "none", [], []],
 ])("%s", (_, path, kind, owners, below) => {
   if (given?.live.state !== "live") throw new Error("no live object");
   const found = findOwners(given.live.live, path, given.kind.type);

@@ -13,13 +13,13 @@ function masked(content: object): Value {
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-test.each(["a", "ab", "abc", "p4ssw0rd", "grüße 🔑", "\u0000\u00ff"])("data and stringData of %j are one token", (text) => {
+test.each(["a", "ab", "abc", "p4ssw0rd", "grüße 🔑", "\u0000\u00ff"])("data and stringData of %j mask to the same token", (text) => {
   const object = masked({ data: { a: base64(text) }, stringData: { a: text } });
   expect(stringAt(object, "data", "a")).toBe(stringAt(object, "stringData", "a"));
   expect(readMaskedLength(stringAt(object, "data", "a") ?? "")).toBe(Buffer.byteLength(text));
 });
 
-test("line breaks in base64 are other text of the same bytes, and no more of it is told", () => {
+test("base64 with line breaks masks as another spelling of the same bytes, and reveals no more", () => {
   const whole = base64("a certificate");
   const object = masked({
     data: { a: whole, b: `${whole.slice(0, 8)}\n${whole.slice(8)}\n`, c: `${whole}\r\n` },
@@ -32,12 +32,12 @@ test("line breaks in base64 are other text of the same bytes, and no more of it 
   expect(readMaskedLength(b ?? "")).toBe(13);
 });
 
-test("different values are different tokens", () => {
+test("different values give different tokens", () => {
   const object = masked({ data: { a: base64("one"), b: base64("two") } });
   expect(stringAt(object, "data", "a")).not.toBe(stringAt(object, "data", "b"));
 });
 
-test.each(["hunter2!", "not base64 at all", "aHVudGVyMg"])("no trace of %s remains, wherever it stands", (secret) => {
+test.each(["hunter2!", "not base64 at all", "aHVudGVyMg"])("no trace of %s remains anywhere", (secret) => {
   const inner = JSON.stringify({ apiVersion: "v1", kind: "Secret", data: { a: secret }, stringData: { b: secret } });
   for (const content of [
     { data: { a: secret, n: 12345, m: { x: secret }, l: [secret] }, stringData: { a: secret } },
@@ -52,7 +52,7 @@ test.each(["hunter2!", "not base64 at all", "aHVudGVyMg"])("no trace of %s remai
   }
 });
 
-test("keys, other fields and the kinds of values stay", () => {
+test("keys, other fields and value types are preserved", () => {
   const object = masked({ type: "Opaque", data: { a: null, n: 1, b: true }, metadata: { labels: { app: "x" } } });
   expect(valueAt(object, "data")).toEqual(
     new Map<string, Value>([
@@ -65,19 +65,19 @@ test("keys, other fields and the kinds of values stay", () => {
   expect(stringAt(object, "metadata", "labels", "app")).toBe("x");
 });
 
-test("the last-applied text stays one that can be compared", () => {
+test("the masked last-applied annotation can still be compared", () => {
   const inner = JSON.stringify({ apiVersion: "v1", kind: "Secret", data: { a: base64("x") } });
   const object = masked({ data: { a: base64("x") }, metadata: { annotations: { [lastAppliedAnnotation]: inner } } });
   const lastApplied = parseJson(stringAt(object, "metadata", "annotations", lastAppliedAnnotation) ?? "").value;
   expect(valueAt(lastApplied, "data", "a")).toBe(valueAt(object, "data", "a"));
 });
 
-test("what is no Secret is left alone", () => {
+test("other kinds are not masked", () => {
   const config = parseJson('{"apiVersion":"v1","kind":"ConfigMap","data":{"a":"x"}}').value;
   expect(maskSecret(config, digest)).toBe(config);
 });
 
-test("whoever names a Secret shows its name, but none of what an embedded one holds", () => {
+test("a referenced Secret's name is shown, but an embedded Secret's values are not", () => {
   const using = (one: object): Value =>
     maskSecret(parseJson(JSON.stringify({ kind: "Gateway", spec: { refs: [{ kind: "Secret", name: "tls", ...one }] } })).value, digest);
   expect(printJson(using({ group: "", namespace: "shop" }))).toContain('"name":"tls"');

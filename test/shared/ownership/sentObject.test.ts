@@ -3,7 +3,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { getDeployedObject, getSentObject } from "../../../shared/ownership/sentObject.ts";
 import { readFixture } from "../../support/fixture.ts";
 
-/** What is sent of a Deployment by a manager that holds its own labels and what its library wrote. */
+/** The Deployment sent by a manager that owns its tracking labels and the fields that its library wrote. */
 function sent(manager: string, container: string, labels = "app: web", as = getSentObject): string {
   const [given] = readFixture(`
 //- manifest manager=${manager}
@@ -46,14 +46,14 @@ spec:
 
 const ports = "ports: [{containerPort: 80}]";
 
-test("a deployer's own labels are sent by that deployer alone; what the file dropped is not", () => {
+test("tracking labels are sent only by their deployer, and labels dropped from the file are not", () => {
   const text = sent("ci", `{name: web, image: "web:1", ${ports}}`);
   expect(text).toContain('"labels":{"app":"web"}');
   expect(sent("kustomize-controller", "{name: web}")).toContain('"labels":{"app":"web","kustomize.toolkit.fluxcd.io/name":"apps"}');
   expect(text).toContain('"containers":[{"image":"web:1","name":"web","ports":[{"containerPort":80}]}]');
 });
 
-test("the file's own word for a label stands", () =>
+test("the file's value for a label wins", () =>
   expect(sent("kustomize-controller", "{name: web}", "kustomize.toolkit.fluxcd.io/name: other")).toContain(
     '"labels":{"kustomize.toolkit.fluxcd.io/name":"other"}',
   ));
@@ -67,7 +67,7 @@ test("Flux's library writes defaults and empty maps below what the file has, and
   expect(text).not.toContain("gone");
 });
 
-test("and leaves out what its Go types do, in one spelling of each amount", () => {
+test("Flux's library omits what its Go types omit, and canonicalises quantities", () => {
   const container = '{name: web, command: [], env: [{name: A, value: ""}], resources: {limits: {cpu: 1000m}}}';
   const text = sent("kustomize-controller", container, "app: web", getDeployedObject);
   expect(text).toContain('"env":[{"name":"A"}]');

@@ -39,7 +39,7 @@ const refused = (code: number, causes: (typeof conflict)[] = []): DryRunOutcome 
 test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; says: string[]; force?: true }>([
   { name: "the same object", sent: "{paused: true}", answer: accepted(stored("paused: true")), outcome: "agrees", says: [] },
   {
-    name: "what a write brings with it",
+    name: "metadata that every write changes",
     sent: "{paused: true}",
     answer: accepted(stored("paused: true").replace("  name: web", "  name: web\n  resourceVersion: '7'\n  uid: x\n  generation: 2")),
     outcome: "agrees",
@@ -53,7 +53,7 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
     says: [".spec.revisionHistoryLimit: 10 by default"],
   },
   {
-    name: "a field that admission put in, as far as defaults are known",
+    name: "a field added by admission",
     sent: "{paused: true}",
     answer: accepted(stored("paused: true\n  revisionHistoryLimit: 3")),
     outcome: "agrees",
@@ -89,13 +89,13 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
     says: ['.spec.replicas: no conflict with "hpa" with subresource "scale" using apps/v1, although one was predicted'],
   },
   { name: "refused by validation, after the merge", sent: "{paused: true}", answer: refused(422), outcome: "differs", says: [] },
-  { name: "refused for its text, as predicted", sent: "{pausd: true}", answer: refused(500), outcome: "agrees", says: [] },
+  { name: "rejected for its content, as predicted", sent: "{pausd: true}", answer: refused(500), outcome: "agrees", says: [] },
 ])("$name: $outcome", ({ sent, answer, outcome, says }) => {
   const verification = verify(snapshotOf(sending(sent), objectOf(live), "ci"), answer);
   expect({ outcome: verification.outcome, says: verification.differences.map(describeDifference) }).toEqual({ outcome, says });
 });
 
-test("what was left to the server is decided by it", () => {
+test("a dry run settles an undecided prediction", () => {
   const undecided = { decided: false as const, ask: true, candidates: [], evidence: "nobody" };
   const asked = { ...snapshotOf(sending("{replicas: 2}"), objectOf(live), "ci"), applier: undecided };
   expect(verify(asked, refused(409, [conflict])).outcome).toBe("decided");
@@ -108,7 +108,7 @@ function snapshotOf(text: string, object: Value, manager: string) {
   return snapshot(document, sent, savedLive(object), applier(manager));
 }
 
-test("what Flux does before its apply is no part of a dry run", () => {
+test("a dry run does not include Flux's cleanup before the apply", () => {
   const edited = objectOf(`
 apiVersion: v1
 kind: ConfigMap

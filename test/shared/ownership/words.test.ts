@@ -59,7 +59,7 @@ test.each<[string, LiveSource, string, string]>([
     "Deployment web (namespace default, since context prod names none)",
     "context prod, namespace default (since context prod names none)",
   ],
-])("a namespace is told with where it comes from: %s", (_, source, object, place) => {
+])("a namespace is shown with its source: %s", (_, source, object, place) => {
   const { namespaceAssumed } = source as typeof named;
   const snapshot = {
     object: { kind: "Deployment", name: "web", namespace: namespaceAssumed ? undefined : "shop" },

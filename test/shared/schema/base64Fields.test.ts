@@ -36,4 +36,4 @@ test.each<[string | undefined, string]>([
   [undefined, "data"],
   ["io.k8s.api.core.v1.ConfigMap", "data"],
   ["example.dev.v1.Secret", "data"],
-])("none: %s %s", (named, field) => expect(isBase64(named, field)).toBe(false));
+])("no base64 fields: %s %s", (named, field) => expect(isBase64(named, field)).toBe(false));

@@ -10,7 +10,7 @@ import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
 import { equalTypes } from "../../../shared/schema/sameType.ts";
 import { openApiDocument, openApiIndex } from "../../conformance/data.ts";
 
-test("the committed bundle is what the generator makes", () => {
+test("the committed bundle matches the generator's output", () => {
   expect(readFileSync(bundlePath, "utf8") === bundleSchemas()).toBe(true);
 });
 
@@ -18,11 +18,11 @@ test("the bundle stays small", () => {
   expect(gzipSync(readFileSync(bundlePath), { level: 9 }).length).toBeLessThan(100 * 1024);
 });
 
-test("its version is noted", () => {
+test("the bundle records its Kubernetes version", () => {
   expect(bundledVersion).toBe("1.37");
 });
 
-describe("every kind is as its OpenAPI document says", () => {
+describe("every kind matches its OpenAPI document", () => {
   test.each([...openApiIndex("1.37")].map(([apiVersion, file]) => ({ apiVersion, file })))("$apiVersion", ({ apiVersion, file }) => {
     const { kinds } = schemaFromOpenApi(openApiDocument("1.37", file));
     for (const { kind } of listBundledKinds().filter((one) => one.apiVersion === apiVersion)) {
@@ -46,7 +46,7 @@ test.each([
   expect(findBundledKind(apiVersion, kind)).toMatchObject({ resource, namespaced, subresources });
 });
 
-test("keys know their defaults", () => {
+test("list keys have their defaults", () => {
   const service = findBundledKind("v1", "Service")?.type;
   const spec = service && fieldType(service, "spec");
   const ports = spec && fieldType(spec, "ports");
@@ -60,6 +60,6 @@ test.each([
   ["extensions/v1beta1", "Deployment"],
   ["__proto__", "toString"],
   ["apps/v1", "constructor"],
-])("no built-in kind: %s %s", (apiVersion, kind) => {
+])("not a built-in kind: %s %s", (apiVersion, kind) => {
   expect(findBundledKind(apiVersion, kind)).toBeUndefined();
 });

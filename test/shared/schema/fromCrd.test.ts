@@ -66,15 +66,15 @@ test.each([
   expect(problemsOf(object)).toBe(problems);
 });
 
-test("a version without schema takes anything", () => {
+test("a version without a schema accepts anything", () => {
   expect(kinds[1]?.type.type.named).toBe("__untyped_deduced_");
 });
 
-test.each([null, {}, { spec: {} }, { spec: { group: "a", names: { kind: "B" }, versions: 1 } }])("no definition: %j", (object) => {
+test.each([null, {}, { spec: {} }, { spec: { group: "a", names: { kind: "B" }, versions: 1 } }])("not a CRD: %j", (object) => {
   expect(readCrdKinds(parseJson(JSON.stringify(object)).value)).toEqual([]);
 });
 
-test("a schema that nests 10,000 levels is none", () => {
+test("a schema nested 10,000 levels deep is rejected", () => {
   let schema: Value = new Map([["type", "string"]]);
   for (let i = 0; i < 10_000; i++) schema = new Map<string, Value>([["type", "array"]]).set("items", schema);
   const spec = new Map<string, Value>([

@@ -104,7 +104,7 @@ describe("definitions", () => {
     expect(converted(definition)).toEqual(smd);
   });
 
-  test("unknown fields preserved here and in what is written inline below", () => {
+  test("preserve-unknown-fields applies to the node and its inline children", () => {
     const struct = (inner: unknown) => ({ type: "object", properties: { a: inner } });
     const deduced = { elementType: { namedType: "__untyped_deduced_" } };
     const inner = struct({ type: "string" });
@@ -116,7 +116,7 @@ describe("definitions", () => {
     expect(converted(inner)).toEqual({ map: { fields: innerAtom.fields } });
   });
 
-  test("a quantity is any scalar, raw content one leaf", () => {
+  test("a quantity is any scalar, and raw content is one leaf", () => {
     const names = ["io.k8s.apimachinery.pkg.api.resource.Quantity", "io.k8s.apimachinery.pkg.runtime.RawExtension"];
     const { schema } = schemaFromDefinitions(value(Object.fromEntries(names.map((name) => [name, { type: "string" }]))), false);
     expect(names.map((name) => schema.types.get(name)?.map?.relationship)).toEqual([undefined, "atomic"]);
@@ -139,14 +139,14 @@ test.each([
   expect(problems).toEqual([expect.stringMatching(/^t: ./)]);
 });
 
-// Go reads nothing of a document with any of these, wherever they stand.
+// Go rejects a whole document that has any of these, anywhere.
 test.each([
   ["properties", { type: "object", properties: [] }, "t.properties: must be an object"],
   ["a type that is a number", { properties: { a: { type: 1 } } }, "t.properties.a.type: must be a string or a list of strings"],
   ["a type among several", { type: ["object", 1] }, "t.type.1: must be a string"],
   ["required", { type: "object", required: "a" }, "t.required: must be a list"],
   ["nullable", { items: { nullable: "yes" } }, "t.items.nullable: must be true or false"],
-  ["where no conversion goes", { not: { anyOf: [null, { maximum: "1" }] } }, "t.not.anyOf.1.maximum: must be a number"],
+  ["a part that is not converted", { not: { anyOf: [null, { maximum: "1" }] } }, "t.not.anyOf.1.maximum: must be a number"],
   ["a length", { type: "string", maxLength: 1.5 }, "t.maxLength: must be an integer"],
   ["other keys", { additionalProperties: "any" }, "t.additionalProperties: must be an object, true or false"],
   ["a dependency", { dependencies: { a: [1], b: 1, c: { format: [] } } }, "t.dependencies.a.0: must be a string"],
@@ -159,7 +159,7 @@ test.each([
   expect(schema.types.get("sound")).toEqual({ scalar: "string" });
 });
 
-test("the notation survives reading and printing", () => {
+test("the schema notation round-trips", () => {
   const { schema } = schemaFromDefinitions(
     value({
       t: { type: "object", properties: { a: { type: "array", items: {} }, b: { $ref: "#/x/t", "x-kubernetes-map-type": "atomic" } } },
@@ -170,19 +170,19 @@ test("the notation survives reading and printing", () => {
   expect(printJson(schemaToSmd(schemaFromSmd(parseJson(printed).value)))).toBe(printed);
 });
 
-test("definitions that are none", () => {
+test("invalid definitions", () => {
   for (const document of [null, 1, [], "x"]) expect(schemaFromDefinitions(value(document), false).kinds.size).toBe(0);
   expect(schemaFromDefinitions(value({ v: null, w: { $ref: "" } }), false).problems).toEqual([]);
 });
 
-test("a problem says where it is", () => {
+test("a problem names its location", () => {
   const inner = { type: "array", items: { type: "object", additionalProperties: { type: "object", "x-kubernetes-map-type": "loose" } } };
   expect(schemaFromDefinitions(value({ t: { type: "object", properties: { a: inner } } }), false).problems).toEqual([
     "t.properties.a.items.additionalProperties: unknown x-kubernetes-map-type",
   ]);
 });
 
-test("10,000 levels are a problem", () => {
+test("10,000 levels of nesting are an error", () => {
   let schema: Value = new Map([["type", "string"]]);
   for (let i = 0; i < 10_000; i++) schema = new Map<string, Value>([["type", "object"]]).set("properties", new Map([["a", schema]]));
   expect(schemaFromDefinitions(new Map([["t", schema]]), false).problems).toEqual([

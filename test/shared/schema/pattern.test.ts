@@ -24,9 +24,9 @@ test.each<[string, string, boolean]>([
   ["a|", "z", true],
   ["^[-_]$", "_", true],
   ["^^a$$", "a", true],
-])("%s takes %j: %s", (pattern, text, answer) => expect([answer, undefined]).toContain(matches(pattern, text)));
+])("%s matches %j: %s", (pattern, text, answer) => expect([answer, undefined]).toContain(matches(pattern, text)));
 
-test("understands what definitions say", () => {
+test("supports the patterns used in CRDs", () => {
   for (const pattern of [quantity, duration, name, "^[^/]+$", "^https?://.*$", "^\\d+(?:%)?$"])
     expect(matches(pattern, "a")).toBeTypeOf("boolean");
 });
@@ -44,9 +44,9 @@ test.each([
   `${"(".repeat(60)}a${")".repeat(60)}`,
   "(a{900}){900}",
   "a".repeat(9_000),
-])("does not answer %j", (pattern) => expect(matches(pattern, "a")).toBeUndefined());
+])("gives no result for %j", (pattern) => expect(matches(pattern, "a")).toBeUndefined());
 
-test("takes its time by the length of the text, whatever the pattern", () => {
+test("runs in time linear in the text, for any pattern", () => {
   expectLinearGrowth(50_000, (length) => () => {
     expect(matches("^(a+)+$", `${"a".repeat(length)}!`)).toBe(false);
     expect(matches("^(a|a?)+(a|a?)+$", `${"a".repeat(length * 0.4)}!`)).toBe(false);

@@ -45,7 +45,7 @@ test.each([
   expect(equalTypes(typeOf(b), typeOf(a))).toBe(false);
 });
 
-test("a difference deep in a type that refers to itself", () => {
+test("finds a difference deep in a recursive type", () => {
   const part = (scalar: string): string => `{"type":"object","properties":{"next":{"$ref":"#/Part"},"leaf":{"type":"${scalar}"}}}`;
   const use = '"a":{"type":"object","properties":{"b":{"$ref":"#/Part"}}}';
   expect(equalTypes(typeOf(use, part("string")), typeOf(use, part("string")))).toBe(true);

@@ -44,7 +44,7 @@ describe("a Deployment", () => {
     expect(problemsOf(object, deployment)).toBe(problems);
   });
 
-  test("null fits everywhere, a number may be a quantity", () => {
+  test("null is valid everywhere, and a number may be a quantity", () => {
     const container = { name: "a", resources: { limits: { cpu: 1 } }, env: null };
     expect(validate(read({ metadata: null, ...pod(container) }), deployment, { allowDuplicates: false })).toEqual([]);
   });
@@ -58,7 +58,7 @@ test("an item without any key", () => {
   );
 });
 
-describe("schemas that are wrong", () => {
+describe("invalid schemas", () => {
   test.each<[string, SchemaType, string]>([
     ["unknown type", smd([]), "schema error: no type found matching: t"],
     [
@@ -81,14 +81,14 @@ describe("schemas that are wrong", () => {
     expect(merge(read({}), read({ a: "x" }), type).problems).not.toEqual([]);
   });
 
-  test("a type that holds itself", () => {
+  test("a recursive type", () => {
     const cycle = smd([{ name: "t", map: { fields: [{ name: "a", type: { namedType: "t" } }] } }]);
     expect(validate(read({ a: { a: { a: {} } } }), cycle, { allowDuplicates: false })).toEqual([]);
     expect(problemsOf({ a: { a: { b: 1 } } }, cycle)).toBe(".a.a.b: field not declared in schema");
   });
 });
 
-test("depth 10,000 is a problem with a path", () => {
+test("depth 10,000 is an error with a path", () => {
   let deep: Value = 1;
   for (let i = 0; i < 10_000; i++) deep = i % 2 === 0 ? new Map([["a", deep]]) : [deep];
   const maps = (depth: number): Value => {
@@ -105,7 +105,7 @@ test("depth 10,000 is a problem with a path", () => {
   expect(compare(maps(200), maps(201), deducedType).valid).toBe(true);
 });
 
-test("a key named __proto__ is a key", () => {
+test("__proto__ is an ordinary key", () => {
   const value = parseJson('{"__proto__":{"polluted":1}}').value;
   const { set } = toFieldSet(value, deducedType);
   expect(set.members.map((member) => (member.kind === "field" ? member.name : ""))).toEqual(["__proto__"]);

@@ -16,7 +16,7 @@ const recorded = gunzipSync(readFileSync(path.join(import.meta.dirname, "data/ku
   .split("\n")
   .map((line) => parseJson(line).value);
 
-test("every text is read or refused as kubectl reads or refuses it", () => {
+test("every text is accepted or rejected as by kubectl", () => {
   const wrong = recorded.flatMap((row) => {
     const text = stringAt(row, "text") ?? "";
     const { documents, error } = readDocumentsAsKubectl(text);
