@@ -26,6 +26,7 @@ export default defineConfig({
       ...["test/cluster/**", "test/editor/**", "test/hostile/**", "**/node_modules/**"],
       ...(process.platform === "win32" ? [...unixOnly, ...findShebangTests()] : []),
     ],
+    globalSetup: ["test/support/temporaryRoot.ts"],
     setupFiles: ["test/support/seedProperties.ts"],
     // Tests wait for events: this only ends one that would wait for ever.
     testTimeout: 120_000,

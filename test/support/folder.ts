@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll } from "vitest";
 
-/** A folder of its own with these files, by relative path; it is removed after the suite. */
+/** A temporary folder with these files, by relative path. It is removed by the end of the run. */
 export function folderWith(files: Readonly<Record<string, string>> = {}): {
   readonly root: string;
   /** A mode of 0o755 makes a program. */
@@ -22,6 +22,7 @@ export function folderWith(files: Readonly<Record<string, string>> = {}): {
 }
 
 const roots: string[] = [];
+// For suites with isolated test files. Without isolation this runs for a worker's first file only, and temporaryRoot.ts removes the rest.
 afterAll(() => {
   for (const root of roots.splice(0)) rmSync(root, { recursive: true, force: true });
 });
