@@ -1,6 +1,6 @@
 /** C34: Go template text, in any location and under any language id, gives no findings and causes no requests. */
 import { afterEach, describe, expect, test } from "vitest";
-import { playedCluster } from "../support/cluster.ts";
+import { createFakeCluster } from "../support/cluster.ts";
 import { startSession } from "../support/session.ts";
 import { startWire } from "../support/wire.ts";
 import { readCase } from "./page.ts";
@@ -22,7 +22,7 @@ describe.each(["C34a", "C34b"])("%s", (id) => {
       { place, tree: chart },
     ]),
   )("at $place, $tree", async ({ place, tree }) => {
-    const { cluster, asked } = playedCluster();
+    const { cluster, asked } = createFakeCluster();
     const { session, open } = startSession(tree, { cluster, debounceMs: 0 });
     stops.push(() => session.dispose());
     open(place, text);

@@ -10,7 +10,7 @@ import type { TextEdit } from "../../shared/manifest/model.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { expectActionable } from "./advice.ts";
-import { type Fixture, filledIn, readFixture } from "./fixture.ts";
+import { type Fixture, readFixture, withFixtureDefaults } from "./fixture.ts";
 
 /** Asserts that the manifest's findings are those of its `^^^` markers. */
 export function checkDiagnostics(source: string): void {
@@ -50,13 +50,16 @@ export function checkFix(source: string, meant: string, after: string): void {
   const fixture = readFixture(source);
   const offer = offersAt(fixture).find((candidate) => isFix(candidate, meant));
   expect(offer, `offered: ${offersAt(fixture).map(({ id, title }) => `${id} ${title}`)}`).toBeDefined();
-  expect(applied(fixture.text, offer?.edits ?? [])).toBe(filledIn(after));
+  expect(applied(fixture.text, offer?.edits ?? [])).toBe(withFixtureDefaults(after));
 }
 
 /** The title of the fix that turns the manifest into `after`. */
 export function titleOf(source: string, after: string): string {
   const fixture = readFixture(source);
-  return offersAt(fixture).find(({ edits }) => edits.length > 0 && applied(fixture.text, edits) === filledIn(after))?.title ?? "no fix";
+  return (
+    offersAt(fixture).find(({ edits }) => edits.length > 0 && applied(fixture.text, edits) === withFixtureDefaults(after))?.title ??
+    "no fix"
+  );
 }
 
 /** The commands that can be copied for the finding at `$0` or the only one, by the ids of their fixes. */
@@ -70,7 +73,7 @@ export function checkFixAll(source: string, after: string | undefined, asked = t
   const { snapshots, text } = readFixture(source);
   const targets = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
   const all = fixAll(targets, asked);
-  expect(all && applied(text, all.edits)).toBe(after === undefined ? undefined : filledIn(after));
+  expect(all && applied(text, all.edits)).toBe(after === undefined ? undefined : withFixtureDefaults(after));
 }
 
 /** The fixes for the finding at `$0` or the only one, by their ids, the preferred one with a star. */

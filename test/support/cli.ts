@@ -2,7 +2,7 @@
 import path from "node:path";
 import { run } from "../../server/cli/run.ts";
 import type { Cluster, ClusterAnswer } from "../../server/cluster/ports.ts";
-import { playedCluster } from "./cluster.ts";
+import { createFakeCluster } from "./cluster.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 
@@ -46,7 +46,7 @@ export async function cli(
 }
 
 function answering(answers: ClusterAnswer | Readonly<Record<string, ClusterAnswer>>): Cluster {
-  const { cluster } = playedCluster();
+  const { cluster } = createFakeCluster();
   const answerTo = (name: string): ClusterAnswer | undefined => (isOne(answers) ? answers : answers[name]);
   return {
     ...cluster,

@@ -49,7 +49,7 @@ export interface PlayedCluster {
 }
 
 /** Returns 404 for everything but namespaces, which all exist except those named here. */
-export function playedCluster(namespaces: Readonly<Record<string, "missing" | "terminating">> = {}): PlayedCluster {
+export function createFakeCluster(namespaces: Readonly<Record<string, "missing" | "terminating">> = {}): PlayedCluster {
   const asked: string[] = [];
   let said = description;
   let described = 0;
@@ -104,7 +104,7 @@ export function liveCluster(
   kind: (apiVersion: string, kind: string) => ClusterKind | undefined,
   readAt: number,
 ): PlayedCluster {
-  const played = playedCluster();
+  const played = createFakeCluster();
   const cluster: Cluster = {
     ...played.cluster,
     get: async (target, key, signal) => {

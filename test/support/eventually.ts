@@ -6,7 +6,7 @@ export const eventually = <Answer>(check: () => Answer | Promise<Answer>, interv
   vi.waitFor(check, { timeout: 100_000, interval });
 
 /** Runs an action on a fake clock and lets every timer that it set within the next second fire, for tests that expect silence. */
-export async function runWithItsTimers(action: () => unknown): Promise<void> {
+export async function runAndFlushTimers(action: () => unknown): Promise<void> {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"], shouldClearNativeTimers: true });
   try {
     await action();

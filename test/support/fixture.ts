@@ -74,7 +74,7 @@ export function readFixture(source: string): Fixture {
   const sections = sectionsOf(source);
   const manifest = sections.get("manifest");
   if (manifest === undefined) throw new Error("a fixture needs a manifest section");
-  const { text, cursor, expected } = readMarks(filledIn(manifest.text));
+  const { text, cursor, expected } = readMarks(withFixtureDefaults(manifest.text));
   const document = parseDocument(text);
   const type = typeOf(sections);
   const snapshots = document.objects.map((object) => {
@@ -102,7 +102,7 @@ export function readFixture(source: string): Fixture {
       ...(rejected && { renderFacts: { rejections: [{ keys: [], message: rejected.text.trim() }] } }),
       ...(replaced && { replaces: resolveRemovals(config, [objectOf(replaced.text)]) }),
     };
-    return before === undefined ? given : { ...given, duplicates: { before: objectOf(filledIn(before.text)), after: 0 } };
+    return before === undefined ? given : { ...given, duplicates: { before: objectOf(withFixtureDefaults(before.text)), after: 0 } };
   });
   return { text, document, snapshots, cursor, expected };
 }
@@ -132,9 +132,9 @@ function typeOf(sections: ReadonlyMap<string, Section>): SchemaType | undefined 
 }
 
 /** The manifest with the fixture's defaults filled in, so that a fix's result can be compared. */
-export function filledIn(text: string, kindName?: string, version?: string): string {
+export function withFixtureDefaults(text: string, kindName?: string, version?: string): string {
   if (text.startsWith("{")) return text;
-  if (text.includes(longText)) return filledIn(text.replace(longText, "x".repeat(300_000)), kindName, version);
+  if (text.includes(longText)) return withFixtureDefaults(text.replace(longText, "x".repeat(300_000)), kindName, version);
   const plain = text.replace("$0", "");
   const kind = kindName ?? /^kind: *(\w+)/m.exec(plain)?.[1] ?? "ConfigMap";
   const apiVersion = version ?? versionOf(kind);
@@ -199,7 +199,7 @@ function liveAnswer(section: Section | undefined, kind: string, apiVersion: stri
   if (state === "denied" || state === "unreachable" || state === "slow" || state === "noSuchKind")
     return { state, source, message: `the cluster is ${state}` };
   if (section === undefined) throw new Error("unreachable");
-  const text = filledIn(section.text, kind, apiVersion);
+  const text = withFixtureDefaults(section.text, kind, apiVersion);
   const hours = section.options.get("age");
   const time = hours === undefined ? undefined : new Date(now - Number.parseInt(hours, 10) * 3_600_000).toISOString();
   const object = state === "ownersUnknown" ? objectOf(text) : readOwnerComments(text, type, time);
@@ -213,7 +213,7 @@ function afterWatching(live: LiveAnswer, watched: Section | undefined, kind: str
   if (live.state !== "live" || watched === undefined) return live;
   const before = watched.text
     .split(/^---\n/m)
-    .map((text) => decodeLive(readOwnerComments(filledIn(text, kind, apiVersion), type, undefined)));
+    .map((text) => decodeLive(readOwnerComments(withFixtureDefaults(text, kind, apiVersion), type, undefined)));
   let ownershipChanges: readonly OwnershipChange[] = [];
   for (const [index, version] of before.entries())
     ownershipChanges = updateOwnershipHistory(ownershipChanges, version, before[index + 1] ?? live.live);

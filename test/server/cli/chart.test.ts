@@ -1,7 +1,7 @@
 /** `check --helm` with a stand-in for Helm; the real one is in test/cluster. */
 import { afterEach, expect, test, vi } from "vitest";
 import { run } from "../../../server/cli/run.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 
@@ -50,7 +50,7 @@ async function check(flags: string, what = "--helm shop", files = {}): Promise<{
     stderr: print,
     stdin: async () => Buffer.from(""),
     now: () => Date.parse("2026-11-30T12:00:00Z"),
-    cluster: async () => playedCluster().cluster,
+    cluster: async () => createFakeCluster().cluster,
     version: () => "1.2.3",
   });
   return { code, said: out.join("") };

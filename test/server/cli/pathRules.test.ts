@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { run } from "../../../server/cli/run.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -18,7 +18,7 @@ const tree = {
 async function check(folder: string, flags: string, files: Readonly<Record<string, string>> = {}) {
   const { root } = folderWith({ ...tree, ...files });
   mkdirSync(path.join(root, "repo/.git"));
-  const played = playedCluster();
+  const played = createFakeCluster();
   const out: { stdout: string[]; stderr: string[] } = { stdout: [], stderr: [] };
   const code = await run(["check", ...flags.split(" ")], {
     cwd: path.join(root, folder),

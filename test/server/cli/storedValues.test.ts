@@ -4,7 +4,7 @@ import { run } from "../../../server/cli/run.ts";
 import type { Cluster, ReleaseQuery } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../support/helm.ts";
 
@@ -68,7 +68,7 @@ async function check(
     data: { size: liveSize },
   });
   const queries: ReleaseQuery[] = [];
-  const played = playedCluster().cluster;
+  const played = createFakeCluster().cluster;
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: true } as const;
   const cluster: Cluster = {
     ...played,

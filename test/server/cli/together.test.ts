@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import { run } from "../../../server/cli/run.ts";
 import type { Cluster } from "../../../server/cluster/ports.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const configMap = (name: string, namespace: string, data = "mode: fast"): string =>
@@ -14,7 +14,7 @@ const namespace = (name: string): string => `apiVersion: v1\nkind: Namespace\nme
 async function check(
   tree: Readonly<Record<string, string>>,
   flags = "-f .",
-  cluster: Cluster = playedCluster({ gone: "missing" }).cluster,
+  cluster: Cluster = createFakeCluster({ gone: "missing" }).cluster,
   stdin = "",
 ): Promise<{ readonly code: number; readonly stdout: string }> {
   const { root } = folderWith(tree);
@@ -63,7 +63,7 @@ test("a namespace defined in any checked file, even a later one, is not missing"
 });
 
 test("a namespace is requested once, and not at all if its object exists or it cannot be deleted", async () => {
-  const { cluster, asked } = playedCluster({ gone: "missing" });
+  const { cluster, asked } = createFakeCluster({ gone: "missing" });
   const tree = {
     "a.yaml": `${configMap("one", "gone")}---\n${configMap("two", "gone")}`,
     "b.yaml": `${configMap("three", "gone")}---\n${configMap("four", "default")}`,
@@ -77,7 +77,7 @@ test("a namespace is requested once, and not at all if its object exists or it c
 });
 
 test("a terminating namespace rejects new objects, even if a file defines it", async () => {
-  const { cluster } = playedCluster({ going: "terminating" });
+  const { cluster } = createFakeCluster({ going: "terminating" });
   const tree = { "web.yaml": `${namespace("going")}---\n${configMap("web", "going")}` };
   expect(await findings(tree, "-f web.yaml", cluster)).toEqual([
     "web.yaml namespace-terminating: Apply will fail: namespace going is being deleted in context test. Wait until it is gone, then create it again",
@@ -88,7 +88,7 @@ test.each([
   ["denied", { state: "denied", message: "namespaces is forbidden" }],
   ["unreachable", { state: "unreachable", message: "connection refused" }],
 ] as const)("an unreadable namespace gives no finding: %s", async (_, failure) => {
-  const { cluster } = playedCluster({ gone: "missing" });
+  const { cluster } = createFakeCluster({ gone: "missing" });
   const silent: Cluster = {
     ...cluster,
     get: async (target, key, signal) => {
@@ -121,7 +121,7 @@ spec:
 `;
 
 test("a kind unknown to the cluster is an error, unless a checked file defines it", async () => {
-  const { cluster } = playedCluster();
+  const { cluster } = createFakeCluster();
   const without: Cluster = {
     ...cluster,
     get: async (target, key, signal) => {

@@ -14,7 +14,7 @@ import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { LiveAnswer, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
-import { type Fixture, filledIn, readFixture } from "../../support/fixture.ts";
+import { type Fixture, readFixture, withFixtureDefaults } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../data/rules");
@@ -210,7 +210,7 @@ function shown({ code, severity, path: field, message }: Finding): string {
 /** The fixture with the text that a fix has made. */
 function afterFix(fixture: Fixture, section: string): { readonly title: string; readonly snapshots: readonly Snapshot[] } {
   const [title = "", ...lines] = section.split(/^\/\/- /m)[0]?.split("\n") ?? [];
-  const document = parseDocument(filledIn(lines.join("\n")));
+  const document = parseDocument(withFixtureDefaults(lines.join("\n")));
   const snapshots = fixture.snapshots.flatMap((snapshot, index) => {
     const object = document.objects[index];
     if (object === undefined) return [];

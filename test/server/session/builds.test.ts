@@ -2,7 +2,7 @@
 import path from "node:path";
 import { expect, test } from "vitest";
 import { applied } from "../../support/check.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { eventually } from "../../support/eventually.ts";
 import { type SessionFixture, startSession } from "../../support/session.ts";
 
@@ -85,7 +85,7 @@ test("a skipped rendered object is reported at its source", async () => {
 });
 
 test("settled() waits for the live objects of rendered objects too", async () => {
-  const { cluster, asked } = playedCluster();
+  const { cluster, asked } = createFakeCluster();
   const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster });
   it.open(base, deployment);
   await it.session.settled(base);
@@ -94,7 +94,7 @@ test("settled() waits for the live objects of rendered objects too", async () =>
 });
 
 test("a save rereads the live objects of rendered objects", async () => {
-  const { cluster, asked } = playedCluster();
+  const { cluster, asked } = createFakeCluster();
   const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster, keepsFresh: true });
   it.open(base, deployment);
   await it.session.settled(base);
@@ -105,7 +105,7 @@ test("a save rereads the live objects of rendered objects", async () => {
 });
 
 test("in a large build, objects from open files are read first", async () => {
-  const { cluster, asked } = playedCluster();
+  const { cluster, asked } = createFakeCluster();
   const names = Array.from({ length: 60 }, (_, index) => `web-${index}`);
   const files = Object.fromEntries(names.map((name) => [`base/${name}.yaml`, deployment.replace("name: web\n", `name: ${name}\n`)]));
   const it = startSession(
@@ -377,7 +377,7 @@ test.each([
 });
 
 test("the last valid build is not sent as a dry run", async () => {
-  const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster: playedCluster().cluster });
+  const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster: createFakeCluster().cluster });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
   await it.session.settled(base);

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Cluster, WatchListener } from "../../../server/cluster/ports.ts";
 import { readSettings } from "../../../server/lsp/editorSettings.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -19,7 +19,7 @@ function startCounting(metadata: object = {}) {
   const watched = new Map<string, WatchListener>();
   let reads = 0;
   const cluster: Cluster = {
-    ...playedCluster().cluster,
+    ...createFakeCluster().cluster,
     async get(_target, { name }) {
       reads++;
       const live = liveObject(name) as { readonly metadata: object };

@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import type { ClusterAnswer, ClusterKind } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { kindKey, schemaFromOpenApi } from "../../../shared/schema/fromOpenApi.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";
 
 /** A kind whose `spec.tags` is a list of this type. */
@@ -46,7 +46,7 @@ afterEach(() => void vi.useRealTimers());
 test("a CRD change is noticed within a minute while idle", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   let described = gadget("atomic");
-  const cluster = { ...playedCluster().cluster, get: async () => live, kind: async () => described };
+  const cluster = { ...createFakeCluster().cluster, get: async () => live, kind: async () => described };
   const { session, open } = startSession({}, { cluster, keepsFresh: true, settings: { apply: { manager: "ci", with: "server-side" } } });
   const codes = async () => (await session.diagnosticsOf("g.yaml")).map(({ code }) => code);
   open("g.yaml", "apiVersion: x.dev/v1\nkind: Gadget\nmetadata: {name: g, namespace: shop}\nspec: {tags: [b]}\n");

@@ -2,12 +2,12 @@
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { TargetCluster } from "../../../shared/messages.ts";
-import { description, playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster, description } from "../../support/cluster.ts";
 import { type SessionOverrides, startSession } from "../../support/session.ts";
 import { manifest } from "../../support/shop.ts";
 
 function start(connect: string, more: SessionOverrides = {}) {
-  const played = playedCluster();
+  const played = createFakeCluster();
   const settings = { cluster: { connect, context: "prod" } };
   const { session, open } = startSession({}, { cluster: played.cluster, settings, connected: [], ...more });
   open("web.yaml", manifest);
@@ -123,7 +123,7 @@ test.each<[string, string, object, string, boolean]>([
   const own = start("ask");
   const identity = await identityOf(own);
   const settings = { cluster: { connect, ...cluster } };
-  const played = playedCluster();
+  const played = createFakeCluster();
   const { session, open } = startSession(
     { "repo/.field-ownership.yaml": rules || "paths: []" },
     { cluster: played.cluster, settings, folders: { repo: settings }, connected: [identity] },
@@ -144,7 +144,7 @@ test.each([
   ["its kubeconfig", (file: string) => ({ kubeconfigs: [file] })],
   ["the program that it runs", (file: string) => ({ runs: { program: file, args: [], env: [] } })],
 ])("if %s is in the workspace, consent is needed even with connect: auto", async (_, change) => {
-  const played = playedCluster();
+  const played = createFakeCluster();
   const auto = { cluster: { connect: "auto" } };
   const { session, open, root } = startSession({}, { cluster: played.cluster, settings: auto, folders: { repo: auto }, connected: [] });
   played.describeAs({ reach: { ...description.reach, ...change(path.join(root, "repo", "file")) } });

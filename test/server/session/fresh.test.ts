@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Cluster, ClusterAnswer, WatchListener } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { eventually } from "../../support/eventually.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -24,7 +24,7 @@ function start(answers: Readonly<Record<string, number | ClusterAnswer>>) {
   const asked: string[] = [];
   const watched = new Map<string, WatchListener>();
   const versions = new Map<number, number>();
-  const played = playedCluster();
+  const played = createFakeCluster();
   const answerOf = (name: string, answer: number | ClusterAnswer | undefined): ClusterAnswer => {
     if (answer === undefined) return { state: "absent", source };
     if (typeof answer !== "number") return answer;
@@ -263,7 +263,7 @@ test("only objects in visible files are watched", async () => {
 });
 
 test("a kind without the patch verb is reported as not tracking owners", async () => {
-  const played = playedCluster();
+  const played = createFakeCluster();
   const object = parseJson(JSON.stringify({ apiVersion: "metrics.k8s.io/v1beta1", kind: "PodMetrics", metadata: { name: "p" } })).value;
   const cluster: Cluster = {
     ...played.cluster,

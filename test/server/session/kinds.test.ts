@@ -8,7 +8,7 @@ import { deducedType } from "../../../shared/schema/deduced.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { schemaFromDefinitions } from "../../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 
 const target: ClusterTarget = { kubeconfig: undefined, context: "test", namespace: undefined };
 const never = new AbortController().signal;
@@ -41,7 +41,7 @@ function start(
   const onChange = vi.fn();
   const kinds = createKinds(createGraph(), { custom, onChange, log: () => undefined });
   const cluster = {
-    ...playedCluster().cluster,
+    ...createFakeCluster().cluster,
     kind: async (_target: ClusterTarget, apiVersion: string, kind: string) => {
       asked.push(`${apiVersion} ${kind}`);
       await open;

@@ -8,7 +8,7 @@ import type { Cluster, ClusterAnswer, WatchListener } from "../../../server/clus
 import { readSettings } from "../../../server/lsp/editorSettings.ts";
 import type { Session } from "../../../server/model/session.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 import { objectOf } from "../../support/snapshots.ts";
@@ -119,7 +119,7 @@ function startCluster() {
     };
     return { state: "live", object: parseJson(JSON.stringify({ ...live, metadata })).value, source, readAt: now };
   }
-  const played = playedCluster().cluster;
+  const played = createFakeCluster().cluster;
   const cluster: Cluster = {
     ...played,
     get: async (target, key, signal) => (key.kind === "Namespace" ? played.get(target, key, signal) : answerOf(key.name)),

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import type { Cluster, ClusterAnswer, ObjectKey } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { playedCluster } from "../../support/cluster.ts";
-import { eventually, runWithItsTimers } from "../../support/eventually.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
+import { eventually, runAndFlushTimers } from "../../support/eventually.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -15,7 +15,7 @@ function fakeCluster() {
   const asked: { readonly key: ObjectKey; readonly signal: AbortSignal; readonly answer: (body: object | ClusterAnswer) => void }[] = [];
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
   const cluster: Cluster = {
-    ...playedCluster().cluster,
+    ...createFakeCluster().cluster,
     get: (_target, key, signal) =>
       new Promise((resolve) => {
         const answer = (body: object | ClusterAnswer): void =>
@@ -288,7 +288,7 @@ test("a built-in kind's schema is requested after the object, unless the file wa
   session.close("web.yaml");
   open("web.yaml", manifest);
   await counted(asked, 2);
-  await runWithItsTimers(() => asked[0]?.answer(liveObject()));
+  await runAndFlushTimers(() => asked[0]?.answer(liveObject()));
   expect(described).toEqual([]);
   asked[1]?.answer(liveObject());
   await session.settled("web.yaml");
@@ -308,7 +308,7 @@ test("closing a file aborts its reads, and late responses are ignored", async ()
   expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
   open("web.yaml", manifest);
   await counted(asked, 2);
-  await runWithItsTimers(() => asked[0]?.answer(liveObject()));
+  await runAndFlushTimers(() => asked[0]?.answer(liveObject()));
   expect(refreshed).toEqual([]);
   session.dispose();
 });

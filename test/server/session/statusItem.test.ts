@@ -1,7 +1,7 @@
 /** The status item of a file: what it says of several objects, and what its menu offers. */
 import { expect, test } from "vitest";
 import type { Cluster, ClusterAnswer } from "../../../server/cluster/ports.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { type SessionOverrides, startSession } from "../../support/session.ts";
 import { objectOf } from "../../support/snapshots.ts";
 
@@ -21,7 +21,7 @@ const live = (name: string): string => {
 
 /** Objects whose name begins with "new" are absent, and those with "lost" cannot be read. */
 function cluster(): Cluster {
-  const { cluster: played } = playedCluster();
+  const { cluster: played } = createFakeCluster();
   return {
     ...played,
     async get(target, key, signal): Promise<ClusterAnswer> {
@@ -138,7 +138,7 @@ test("the menu offers a namespace, with its source, only if the file has none", 
   const unnamed = `${asCi}${configMap("new").replace(", namespace: shop", "")}`;
   const tree = { ".field-ownership.yaml": "paths:\n- {path: a.yaml, namespace: blue}\n" };
   const namespaceIn = async (text: string, options = {}) => {
-    const { session } = await opened(text, { cluster: playedCluster().cluster, ...options });
+    const { session } = await opened(text, { cluster: createFakeCluster().cluster, ...options });
     const { namespace } = (await session.menuAt("a.yaml", 0))?.comparedWith ?? {};
     session.dispose();
     return namespace;

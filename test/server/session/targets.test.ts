@@ -1,6 +1,6 @@
 /** Which cluster and field manager each file uses. */
 import { expect, test } from "vitest";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { type SessionOverrides, startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -12,7 +12,7 @@ const rules = `paths:
 `;
 
 function start(tree: Readonly<Record<string, string>>, more: SessionOverrides = {}) {
-  const played = playedCluster();
+  const played = createFakeCluster();
   const started = startSession(tree, { cluster: played.cluster, settings: { cluster: { connect: "auto" } }, ...more });
   return {
     ...played,

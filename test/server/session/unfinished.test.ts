@@ -2,7 +2,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import type { Cluster } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -13,7 +13,7 @@ const now = Date.parse("2026-01-02T00:00:00Z");
 async function start(text = manifest) {
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
   const body = parseJson(JSON.stringify(liveObject())).value;
-  const cluster: Cluster = { ...playedCluster().cluster, get: async () => ({ state: "live", object: body, source, readAt: now }) };
+  const cluster: Cluster = { ...createFakeCluster().cluster, get: async () => ({ state: "live", object: body, source, readAt: now }) };
   const { session, open } = startSession({}, { cluster, keepsFresh: true, now: () => now });
   open("web.yaml", text);
   await session.settled("web.yaml");

@@ -3,7 +3,7 @@ import type { Cluster, ClusterAnswer, DryRun, DryRunAnswer } from "../../../serv
 import type { Session, VerifyReport } from "../../../server/model/session.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { valueAt } from "../../../shared/fieldpath/value.ts";
-import { playedCluster } from "../../support/cluster.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";
 import { objectOf } from "../../support/snapshots.ts";
 import { collectViews } from "../../support/views.ts";
@@ -30,7 +30,7 @@ const stored = live.replace('{a: "1"}', '{a: "2"}');
 
 /** A cluster with one live object that answers dry runs. */
 function cluster(object: string | undefined, answer: DryRunAnswer): { readonly cluster: Cluster; readonly sent: DryRun[] } {
-  const { cluster: played } = playedCluster();
+  const { cluster: played } = createFakeCluster();
   const sent: DryRun[] = [];
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: true } as const;
   const found: ClusterAnswer =
