@@ -1,4 +1,5 @@
-// Makes the three bundles in dist/: client (runs in VS Code's extension host), server (the language server) and cli (the command line).
+// Makes the bundles in dist/: client (runs in VS Code's extension host), server (the language server), commands (the command line) and
+// cli (its launcher).
 // `--dev` keeps names and adds source maps, `--watch` does that again at each change. Without them, dist/ also gets bundles.json (which files
 // went into which bundle, read by test/package.test.ts) and ThirdPartyNotices.txt.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -14,7 +15,8 @@ const dev = watch || process.argv.includes("--dev");
 const entries = {
   client: "client/extension.ts",
   server: "server/lsp/main.ts",
-  cli: "server/cli/main.ts",
+  commands: "server/cli/main.ts",
+  cli: "server/cli/launcher.ts",
 };
 
 /** V8 reads a large table several times faster from a JSON string than from an object literal. */
@@ -42,6 +44,7 @@ function optionsOf([name, entry]) {
     // Only the printer of `yaml` is used, and its ES module build can be tree-shaken.
     alias: { yaml: "./node_modules/yaml/browser/dist", "yaml/util": "./node_modules/yaml/browser/dist/util.js" },
     external: ["vscode"],
+    define: { "import.meta.dirname": "__dirname" },
     minify: !dev,
     sourcemap: dev ? "linked" : false,
     legalComments: "none",

@@ -75,7 +75,7 @@ test.each([
     not: ["client/", "server/cli/", "node_modules/vscode-languageclient/"],
   },
   {
-    bundle: "cli",
+    bundle: "commands",
     holds: "server/cli/",
     not: ["client/", "server/lsp/", "node_modules/vscode-"],
   },

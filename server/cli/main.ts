@@ -14,10 +14,9 @@ import { type Environment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
 import { run } from "./run.ts";
 
-// By default V8 lets the heap grow to four times its live size before collecting, which is too much with 20,000 files.
-setFlagsFromString("--heap-growing-percent=15");
-// Most objects live for one analysis: with a large young generation they die before they are copied.
-setFlagsFromString("--semi-space-growth-factor=16");
+// By default V8 lets the heap grow to four times its live size before collecting, which is too much with 20,000 files. A short run stays
+// small, and would only be slowed down by the collections.
+setTimeout(() => setFlagsFromString("--heap-growing-percent=15"), 2_000).unref();
 
 cleanUpOnSignals();
 allowBlockingReads();

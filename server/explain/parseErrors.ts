@@ -35,7 +35,7 @@ function unwrap(output: string): string {
   return stripVTControlCharacters(output)
     .replace(/^\[?\d{4}-\d\d-\d\dT[\d:.]{8,20}Z\]?/gm, "")
     .replace(/\\{1,8}(n|t|r|"|u0026)/g, (_, name: string) => escapes[name] ?? "")
-    .replace(/[\s│╷╵]+/g, " ");
+    .replace(/[\s\u2502\u2577\u2575]+/g, " ");
 }
 
 const pathPattern = String.raw`(?:[^\s"\[\]]|\[[^\[\]]{0,300}\]){1,400}`;

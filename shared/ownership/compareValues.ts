@@ -112,7 +112,7 @@ function parseDuration(text: string): bigint | undefined {
 /** Length limit for untrusted input; real durations are far shorter. */
 const longestDuration = 200;
 
-const splitQuantity = /(\d*)(?:\.(\d*))?(ns|us|µs|ms|s|m|h)/y;
+const splitQuantity = /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|ms|s|m|h)/y;
 
 const units: Readonly<Record<string, bigint>> = {
   ns: 1n,
@@ -207,7 +207,7 @@ const base64 = /^(?:[A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}(?:==|[A-Za-z0-9+/](?:=|[A
 const timestamp = /^\d{4}-\d\d-\d\dT/;
 
 /** Durations are rare enough to leave comparing them to the server. */
-const duration = /^(?:[\d.]+(?:h|m|s|ms|us|µs|ns))+$/;
+const duration = /^(?:[\d.]+(?:h|m|s|ms|us|\u00b5s|ns))+$/;
 
 export function isEmpty(value: Value): boolean {
   return value === "" || value === 0 || value === false || (isMap(value) && value.size === 0) || (isList(value) && value.length === 0);

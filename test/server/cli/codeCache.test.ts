@@ -1,0 +1,54 @@
+/** Each case runs in a process of its own, since the cache changes V8's flags. */
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { folderWith } from "../../support/folder.ts";
+
+const codeCache = new URL("../../../server/cli/codeCache.ts", import.meta.url).href;
+const printing = (word: string): string => `const print = () => console.log(require("node:path").basename("/${word}")); print();`;
+
+function install() {
+  const { root, write } = folderWith({ "bundle.cjs": printing("first") });
+  const bundle = path.join(root, "bundle.cjs");
+  const launcher = write("launcher.mjs", `import { runWithCodeCache } from "${codeCache}"; runWithCodeCache(${JSON.stringify(bundle)});`);
+  return {
+    write,
+    run: (): string => execFileSync(process.execPath, [launcher], { encoding: "utf8" }).trim(),
+    findCache: (): string => path.join(`${bundle}.compiled`, readdirSync(`${bundle}.compiled`).join()),
+  };
+}
+
+test("the first run writes the cache, and the next one keeps it", () => {
+  const { run, findCache } = install();
+  expect(run()).toBe("first");
+  const { ino, mtimeMs } = statSync(findCache());
+  expect(run()).toBe("first");
+  expect(statSync(findCache())).toMatchObject({ ino, mtimeMs });
+});
+
+test("an updated bundle of the same length is compiled again", () => {
+  const { run, write } = install();
+  run();
+  write("bundle.cjs", printing("other"));
+  expect(run()).toBe("other");
+});
+
+test.each<[string, (file: string) => void]>([
+  ["empty", (file) => truncateSync(file, 0)],
+  ["cut off", (file) => truncateSync(file, 100)],
+  ["changed", (file) => writeFileSync(file, readFileSync(file, "latin1").replace("first", "other"), "latin1")],
+])("a cache that is %s is replaced", (_, damage) => {
+  const { run, findCache } = install();
+  run();
+  damage(findCache());
+  const damaged = readFileSync(findCache());
+  expect(run()).toBe("first");
+  expect(readFileSync(findCache()).equals(damaged)).toBe(false);
+});
+
+test("the bundle runs where no cache can be written", () => {
+  const { run, write } = install();
+  write("bundle.cjs.compiled", "a file in place of the folder");
+  expect(run()).toBe("first");
+});
