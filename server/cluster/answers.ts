@@ -5,7 +5,7 @@ import { parseJson } from "../../shared/fieldpath/json.ts";
 import { tooManyValues } from "../../shared/fieldpath/jsonReader.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { TunnelRefused } from "./agent.ts";
-import type { ApiAnswer } from "./model.ts";
+import type { ApiAnswer, BodyParser } from "./model.ts";
 import type { Route } from "./route.ts";
 
 /** Long enough for a server's error message or list of conflicts. */
@@ -17,11 +17,13 @@ export function readAnswer(
   text: string,
   place: string,
   maxValues: number,
+  parse?: BodyParser,
 ): ApiAnswer {
   const status = response.statusCode ?? 0;
-  const { value, problem } = parseJson(text, "copies", maxValues);
+  const isSuccess = status >= 200 && status < 300;
+  const { value, problem } = isSuccess && parse !== undefined ? parse(text, maxValues) : parseJson(text, "copies", maxValues);
   if (problem === tooManyValues) return { state: "unreachable", message: `${place} sent more than ${maxValues} values`, status };
-  if (status >= 200 && status < 300) {
+  if (isSuccess) {
     if (problem === undefined) return { state: "ok", body: value };
     return { state: "unreachable", message: `${place} sent no valid JSON${describeNonJson(response)}`, status };
   }

@@ -113,7 +113,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
       opened = answer;
       const max = request.answers === "object" ? limits.object : limits.body;
       const text = await readBody(opened.response, max.bytes);
-      return onAnswer(readAnswer(opened.response, text, place, max.values), opened);
+      return onAnswer(readAnswer(opened.response, text, place, max.values, request.parse), opened);
     } catch (error) {
       if (signal.aborted) return notWaitedFor;
       return opened === undefined || late.aborted ? onFailure(error, late.aborted, ms) : brokenOff(error);

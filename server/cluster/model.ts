@@ -1,4 +1,5 @@
 /** Types shared by the cluster module: API requests, responses and limits. */
+import type { ParsedJson } from "../../shared/fieldpath/json.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 
 /** A request to the API server. */
@@ -13,7 +14,11 @@ export interface ApiRequest {
   readonly accept?: string;
   /** Selects the smaller size limit for single-object responses. */
   readonly answers?: "object";
+  /** Reads a successful response, where parsing all of it would be wasteful. */
+  readonly parse?: BodyParser;
 }
+
+export type BodyParser = (text: string, maxValues: number) => ParsedJson;
 
 /** A response body or a failure state. */
 export type ApiAnswer =

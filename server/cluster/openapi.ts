@@ -7,12 +7,13 @@
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
-import { kindKey, type OpenApiSchema, schemaFromOpenApi } from "../../shared/schema/fromOpenApi.ts";
+import { kindKey, type OpenApiSchema } from "../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { equalTypes } from "../../shared/schema/sameType.ts";
 import { groupVersionPath, isDirect } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
-import { type ApiAnswer, type NotOk, notWaitedFor } from "./model.ts";
+import { type ApiAnswer, defaultLimits, type NotOk, notWaitedFor } from "./model.ts";
+import { convertDefinitionsOf, joinDefinitions, splitDefinitions } from "./openApiDocument.ts";
 import type { Log } from "./ports.ts";
 import type { SchemaFiles } from "./schemaFiles.ts";
 import { createSingleFlightCache } from "./singleFlightCache.ts";
@@ -47,11 +48,12 @@ const keepFailureMs = 5_000;
 const missingMs = 1_000;
 /** The number of whole documents to cache. Types already extracted survive eviction. */
 const maxDocuments = 8;
+const maxValues = defaultLimits.body.values;
 
 export function createOpenApi(connection: Connection, { files, identity, onChange, log }: OpenApiOptions): OpenApi {
   const indexes = createSingleFlightCache<Index>(({ got }) => (got.state === "ok" ? keepIndexMs : keepFailureMs), 1);
   const documents = createSingleFlightCache<Document>(
-    ({ schema, address }) => (schema === undefined ? keepFailureMs : getCacheTtl(address)),
+    ({ definitions, address }) => (definitions === undefined ? keepFailureMs : getCacheTtl(address)),
     maxDocuments,
   );
   const dryRuns = createSingleFlightCache<DryRunPaths>(({ got, address }) => (got.state === "ok" ? getCacheTtl(address) : 0), maxDocuments);
@@ -71,12 +73,12 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
   async function readDocument(address: string, signal: AbortSignal): Promise<Document> {
     const key = `${identity}\n${address}`;
     const named = isNamed(address);
-    const kept = named ? await files?.read(key) : undefined;
-    if (kept !== undefined) return { address, schema: schemaFromOpenApi(kept) };
-    const got = await connection.get(address, signal);
-    if (got.state !== "ok") return { address, schema: undefined };
-    if (named) void files?.write(key, got.body);
-    return { address, schema: schemaFromOpenApi(got.body) };
+    const cached = splitDefinitions((named ? await files?.read(key) : undefined) ?? "", maxValues);
+    if (cached.problem === undefined) return { address, definitions: cached.value };
+    const got = await connection.send({ path: address, parse: splitDefinitions }, signal);
+    if (got.state !== "ok") return { address, definitions: undefined };
+    if (named) void files?.write(key, joinDefinitions(got.body));
+    return { address, definitions: got.body };
   }
 
   /** Looks up a kind's schema through the given index. */
@@ -90,8 +92,9 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
     const address = readDocumentAddress(index, apiVersion);
     if (known !== undefined && known.address === address && (address === undefined || isNamed(address))) return known.type;
     const document = address === undefined ? undefined : await documents.get(address, signal, (flight) => readDocument(address, flight));
-    if (address !== undefined && document?.schema === undefined) return last;
-    const fresh = document?.schema && discardUnusableSchema(document.schema, key, log);
+    const schema = document?.definitions === undefined ? undefined : convertDefinitionsOf(kind, document.definitions, maxValues);
+    if (address !== undefined && schema === undefined) return last;
+    const fresh = schema && discardUnusableSchema(schema, key, log);
     const type = fresh && ([known?.type, findBundledKind(apiVersion, kind)?.type].find((one) => one && equalTypes(one, fresh)) ?? fresh);
     types.set(key, { address, type });
     return type;
@@ -149,8 +152,8 @@ interface Index {
 
 interface Document {
   readonly address: string;
-  /** Undefined where it could not be read. */
-  readonly schema: OpenApiSchema | undefined;
+  /** The result of `splitDefinitions`; undefined where the document could not be read. */
+  readonly definitions: Value | undefined;
 }
 
 /** Only an address of this server, below the index, is followed. A proxy's prefix is trimmed, since the connection adds it again. */

@@ -8,21 +8,19 @@ import { createHash, randomUUID } from "node:crypto";
 import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
-import { isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { findCacheFolder } from "../files/cacheFolder.ts";
 import type { Log } from "./ports.ts";
 
 export interface SchemaFiles {
   /** The document kept under this key, undefined where there is none or it is damaged. */
-  read(key: string): Promise<Value | undefined>;
-  /** Stores the schema parts of a document. Resolves even if the write fails. */
-  write(key: string, document: Value): Promise<void>;
+  read(key: string): Promise<string | undefined>;
+  /** Resolves even if the write fails. */
+  write(key: string, document: string): Promise<void>;
 }
 
 export interface SchemaFilesOptions {
   readonly folder: string;
-  /** Bytes of all files; default 64 MiB, which hundreds of clusters don't fill. */
+  /** Bytes of all files; default 64 MiB, which dozens of clusters don't fill. */
   readonly maxBytes?: number;
   /** How long an unused file is kept, in ms; default 30 days. */
   readonly keepMs?: number;
@@ -57,14 +55,14 @@ export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs 
         const [sum, text = ""] = splitOnce(await readFile(file, "utf8"));
         if (sum !== digest(text)) return undefined;
         await touch(file);
-        return parseJson(text, "copies").value;
+        return text;
       } catch {
         return undefined;
       }
     },
     async write(key, document) {
       try {
-        await write(fileOf(key), printJson(new Map([["components", stripDescriptions(valueAt(document, "components") ?? null)]])));
+        await write(fileOf(key), document);
         cleaning ??= evictFiles(folder, maxBytes, keepMs).finally(() => {
           cleaning = undefined;
         });
@@ -85,17 +83,6 @@ export function findSchemaCacheFolder(
   home: string = os.homedir(),
 ): string {
   return path.join(findCacheFolder(env, platform, home), "schemas");
-}
-
-/** Strips descriptions, which are half of a document. Properties named `description` are kept, since their values are not strings. */
-function stripDescriptions(document: Value): Value {
-  if (isList(document)) return document.map(stripDescriptions);
-  if (!isMap(document)) return document;
-  const copy = new Map<string, Value>();
-  for (const [key, value] of document) {
-    if (key !== "description" || typeof value !== "string") copy.set(key, key === "default" ? value : stripDescriptions(value));
-  }
-  return copy;
 }
 
 /** Deletes expired files, then the least recently used until the cache fits. Leaves other programs' files alone. */

@@ -6,15 +6,21 @@ import { compareNames } from "./compare.ts";
 import { JsonError, JsonReader, type StringMode } from "./jsonReader.ts";
 import { isMap, type Value, type ValueMap } from "./value.ts";
 
+export interface ParsedJson {
+  /** Null if there is a problem. */
+  readonly value: Value;
+  readonly problem?: string;
+}
+
 /** Parses JSON, returning null and a problem if it is invalid. Use `copies` if any part of the value outlives the text. */
-export function parseJson(
-  text: string,
-  strings: StringMode = "slices",
-  maxValues?: number,
-): { readonly value: Value; readonly problem?: string } {
+export function parseJson(text: string, strings: StringMode = "slices", maxValues?: number): ParsedJson {
+  return readJson(new JsonReader(text, "exact", strings, maxValues), (reader) => reader.value());
+}
+
+/** Reads a whole text with `read`, and turns the reader's errors into a problem. */
+export function readJson(reader: JsonReader, read: (reader: JsonReader) => Value): ParsedJson {
   try {
-    const reader = new JsonReader(text, "exact", strings, maxValues);
-    const value = reader.value();
+    const value = read(reader);
     reader.end();
     return { value };
   } catch (error) {

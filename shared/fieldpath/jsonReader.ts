@@ -3,6 +3,7 @@
  * Invariant: it fails only by JsonError, which every public function of this module turns into a problem.
  * Counterpart in Go: json-iterator, with which structured-merge-diff reads FieldsV1; encoding/json for everything else.
  */
+import { internKey } from "./internKey.ts";
 import { maxDepth, type Value, type ValueList, type ValueMap } from "./value.ts";
 
 /** Thrown for malformed JSON and caught by the module's public functions. */
@@ -63,6 +64,46 @@ export class JsonReader {
       default:
         return this.#number();
     }
+  }
+
+  isAtObject(): boolean {
+    return this.#peek() === 0x7b;
+  }
+
+  /** Consumes the next value and returns its text. Of a collection, only the balance of its brackets is checked. */
+  skipValue(): string {
+    const first = this.#peek();
+    const start = this.#at;
+    if (first !== 0x7b && first !== 0x5b) this.value();
+    else if (--this.#left < 0) throw new JsonError(tooManyValues);
+    else this.#skipCollection();
+    return this.#text.slice(start, this.#at);
+  }
+
+  #skipCollection(): void {
+    let depth = 0;
+    for (;;) {
+      const code = this.#text.charCodeAt(this.#at);
+      if (code === 0x7b || code === 0x5b) depth++;
+      else if (code === 0x7d || code === 0x5d) depth--;
+      else if (code === 0x22) this.#at = this.#findClosingQuote(this.#at + 1);
+      else if (Number.isNaN(code)) throw this.#unexpected();
+      this.#at++;
+      if (depth === 0) return;
+      untilBracket.lastIndex = this.#at;
+      untilBracket.test(this.#text);
+      this.#at = untilBracket.lastIndex;
+    }
+  }
+
+  /** The offset of the quote that ends the string whose content begins at `start`. */
+  #findClosingQuote(start: number): number {
+    for (let end = this.#text.indexOf('"', start); end >= 0; end = this.#text.indexOf('"', end + 1)) {
+      let backslashes = 0;
+      while (this.#text.charCodeAt(end - 1 - backslashes) === 0x5c) backslashes++;
+      if (backslashes % 2 === 0) return end;
+    }
+    throw new JsonError(`unterminated string at offset ${start - 1}`);
   }
 
   /** Enters an object and reads its first key. If it is empty, consumes it and returns undefined. */
@@ -127,7 +168,7 @@ export class JsonReader {
 
   #key(): string {
     if (this.#peek() !== 0x22) throw this.#unexpected();
-    const key = this.#string();
+    const key = internKey(this.#string());
     this.#expect(0x3a);
     return key;
   }
@@ -185,6 +226,11 @@ export class JsonReader {
   /** A string with escapes. */
   #specialString(start: number): string {
     const text = this.#text;
+    if (this.#numbers === "exact") {
+      this.#at = this.#findClosingQuote(start) + 1;
+      const quoted = text.slice(start - 1, this.#at);
+      if (!controlCharacter.test(quoted)) return this.#unescape(quoted);
+    }
     let escaped = false;
     let controls = false;
     for (let i = start; i < text.length; i++) {
@@ -248,6 +294,9 @@ function withoutBrokenPairs(quoted: string): string {
   });
 }
 
+/** Skips up to a bracket or a string with an escape. The repetition is bounded because each one takes stack in the regex engine. */
+const untilBracket = /(?:[^"[\]{}]+|"[^"\\]*"){0,64}/y;
+const controlCharacter = /[^ -\uffff]/;
 const escapePattern = /\\(?:u(d[89a-f][\da-f]{2})\\u([\da-f]{4})|.)/gis;
 const numberPattern = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.])/y;
 

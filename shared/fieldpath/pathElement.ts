@@ -3,7 +3,9 @@
  * Invariant: field < key < value < index; key lists are sorted by name when they are made.
  * Counterpart in Go: fieldpath `PathElement`, serialize-pe.go.
  */
+
 import { compareNames, compareValues } from "./compare.ts";
+import { internKey } from "./internKey.ts";
 import { printJson, printJsonString } from "./json.ts";
 import { excerpt, JsonError, JsonReader } from "./jsonReader.ts";
 import type { Value } from "./value.ts";
@@ -86,7 +88,7 @@ export function elementFromText(text: string): { readonly element?: PathElement;
   const rest = text.slice(2);
   switch (text.charAt(0)) {
     case "f":
-      return { element: field(rest) };
+      return { element: field(internKey(rest)) };
     case "i":
       return indexFromText(rest);
     case "v":

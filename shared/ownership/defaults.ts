@@ -13,6 +13,7 @@ import { getGoFields } from "../schema/goFields.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { elementType, fieldType, resolve } from "../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
+import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** The server's default for an absent field; "unknown" if it cannot be predicted. */
@@ -124,9 +125,15 @@ function isSame(map: ValueMap, other: ValueMap): boolean {
 
 /** The fields that may get a default in a map of this type. */
 function listDefaultableFields(of: DefaultsOf, name: string, type: SchemaType): Iterable<string> {
-  if (isBuiltIn(of)) return new Set([...Object.keys(getOwnProperty(table.types, name) ?? {}), ...Object.keys(kindEntry(of, name))]);
+  if (isBuiltIn(of)) {
+    const [ofType, ofKind] = [listKeys(getOwnProperty(table.types, name) ?? noEntries), listKeys(kindEntry(of, name))];
+    return ofKind.length === 0 ? ofType : new Set([...ofType, ...ofKind]);
+  }
   return [...(resolve(type)?.map?.fields.values() ?? [])].filter((field) => field.default !== undefined).map((field) => field.name);
 }
+
+const listKeys = memoize((entries: Entries): readonly string[] => Object.keys(entries));
+const noEntries: Entries = {};
 
 function findFieldDefault(of: DefaultsOf, name: string, parent: SchemaType, key: string, siblings: ValueMap): Default {
   if (!isBuiltIn(of)) return findSchemaDefault(of, parent, key);
@@ -197,8 +204,10 @@ function isBuiltIn({ object }: DefaultsOf): boolean {
 }
 
 function kindEntry({ object }: DefaultsOf, name: string): Entries {
-  return getOwnProperty(getOwnProperty(table.kinds, `${object.apiVersion} ${object.kind}`) ?? {}, name) ?? {};
+  return getOwnProperty(findKindEntries(object), name) ?? noEntries;
 }
+
+const findKindEntries = memoize((object: DefaultsOf["object"]) => getOwnProperty(table.kinds, `${object.apiVersion} ${object.kind}`) ?? {});
 
 /** `is`: this value. `as`: a copy of a sibling. `by`: depends on a sibling's feature. Empty: no default. */
 export type Entry =

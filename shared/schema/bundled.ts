@@ -23,15 +23,14 @@ export const bundledVersion: string = bundle.version;
 
 /** A built-in kind; undefined for all others and for versions that are no longer served. */
 export function findBundledKind(apiVersion: string, kind: string): BundledKind | undefined {
-  const key = `${apiVersion} ${kind}`;
-  const known = decodedKinds.get(key);
+  const known = decodedKinds.get(apiVersion)?.get(kind);
   if (known !== undefined) return known;
   const entry = ownEntry(ownEntry(bundle.kinds, apiVersion) ?? {}, kind);
   if (entry === undefined) return undefined;
   const [index, resource, namespaced, subresources] = entry;
   const type = { schema: { types: decodedTypes }, type: decodeWithReferences(index) };
   const decoded = { type, namespaced: namespaced === 1, resource, subresources };
-  decodedKinds.set(key, decoded);
+  decodedKinds.set(apiVersion, (decodedKinds.get(apiVersion) ?? new Map<string, BundledKind>()).set(kind, decoded));
   return decoded;
 }
 
@@ -47,7 +46,7 @@ export function listBundledKinds(): readonly { readonly apiVersion: string; read
 }
 
 /** Caches of the lazily decoded bundle. */
-const decodedKinds = new Map<string, BundledKind>();
+const decodedKinds = new Map<string, Map<string, BundledKind>>();
 const decodedTypes = new Map<string, Atom>(commonTypes);
 
 /** Decodes a type and everything that it refers to, each once. */

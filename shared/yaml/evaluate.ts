@@ -4,6 +4,7 @@
  * wins.
  * Counterpart in Go: go-yaml v2 decode.go, then sigs.k8s.io/yaml's conversion to JSON.
  */
+import { internKey } from "../fieldpath/internKey.ts";
 import { maxDepth, type Value } from "../fieldpath/value.ts";
 import {
   type CollectionNode,
@@ -113,7 +114,7 @@ class Evaluator {
         this.merge(entry.value, map);
         continue;
       }
-      const name = this.key(key, map);
+      const name = internKey(this.key(key, map));
       const earlier = written.get(name);
       if (earlier !== undefined) this.lostKeys.push({ entry: earlier, name });
       entry.name = name;

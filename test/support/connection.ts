@@ -13,10 +13,12 @@ export interface FakeConnection extends Connection {
 export function fakeConnection(answers: Readonly<Record<string, object>> = {}): FakeConnection {
   const known = new Map(Object.entries(answers));
   const requests: string[] = [];
-  const send = async ({ path }: Pick<ApiRequest, "path">): Promise<ApiAnswer> => {
+  const send = async ({ path, parse }: ApiRequest): Promise<ApiAnswer> => {
     requests.push(path);
     const answer = known.get(path) ?? { state: "notFound", name: undefined, message: "404 page not found" };
-    return "state" in answer ? (answer as ApiAnswer) : { state: "ok", body: parseJson(JSON.stringify(answer)).value };
+    if ("state" in answer) return answer as ApiAnswer;
+    const text = JSON.stringify(answer);
+    return { state: "ok", body: (parse?.(text, Number.POSITIVE_INFINITY) ?? parseJson(text)).value };
   };
   return {
     requests,

@@ -6,7 +6,6 @@ import { createFileContents } from "../../../server/cluster/fileContents.ts";
 import type { Limits } from "../../../server/cluster/model.ts";
 import type { Cluster, ClusterAnswer, ClusterTarget, ObjectKey } from "../../../server/cluster/ports.ts";
 import type { SchemaFiles } from "../../../server/cluster/schemaFiles.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
 import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
 import { type Answer, type ApiServer, kubeconfigOf, startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -70,7 +69,7 @@ test("paths from discovery or the OpenAPI index cannot escape either", async () 
 });
 
 test("a proxy that imitates a server's address cannot poison its schema cache", async () => {
-  const kept = new Map<string, Value>();
+  const kept = new Map<string, string>();
   const files: SchemaFiles = { read: async (key) => kept.get(key), write: async (key, document) => void kept.set(key, document) };
   /** The type of a Gadget's tags, according to a cluster reached at the real one's address. */
   const tags = async (listType: string, imitates?: ApiServer): Promise<{ readonly server: ApiServer; readonly type: unknown }> => {

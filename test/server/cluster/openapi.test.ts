@@ -2,7 +2,6 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createOpenApi, type OpenApi } from "../../../server/cluster/openapi.ts";
 import type { SchemaFiles } from "../../../server/cluster/schemaFiles.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
@@ -49,8 +48,8 @@ const listType = (type: SchemaType | undefined | "unknown"): string | undefined 
 const gadget = async (openApi: OpenApi): Promise<string | undefined> => listType(await openApi.typeOf("x.dev/v1", "Gadget", never));
 
 /** Files in memory. */
-function memory(): SchemaFiles & { readonly kept: Map<string, Value> } {
-  const kept = new Map<string, Value>();
+function memory(): SchemaFiles & { readonly kept: Map<string, string> } {
+  const kept = new Map<string, string>();
   return { kept, read: async (key) => kept.get(key), write: async (key, value) => void kept.set(key, value) };
 }
 

@@ -2,12 +2,9 @@ import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFil
 import path from "node:path";
 import { expect, test } from "vitest";
 import { createSchemaFiles, findSchemaCacheFolder } from "../../../server/cluster/schemaFiles.ts";
-import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { folderWith } from "../../support/folder.ts";
 
-const document = (text: string) => parseJson(text).value;
-const named = (name: string) => document(JSON.stringify({ components: { schemas: { [name]: { type: "object" } } } }));
+const named = (name: string) => JSON.stringify({ components: { schemas: { [name]: { type: "object" } } } });
 const folder = (): string => path.join(folderWith().root, "deep", "schemas");
 const daysAgo = (days: number): Date => new Date(Date.now() - days * 86_400_000);
 
@@ -19,19 +16,6 @@ test("a cached schema is readable by another instance, and has mode 0600", async
   expect(await files.read("b")).toBeUndefined();
   const [file = ""] = readdirSync(at);
   if (process.platform !== "win32") expect(statSync(path.join(at, file)).mode & 0o777).toBe(0o600);
-});
-
-test("descriptions and paths are stripped, but fields with those names are kept", async () => {
-  const files = createSchemaFiles({ folder: folder() });
-  const properties = { description: { type: "string", description: "prose" }, paths: { type: "object", default: { description: "kept" } } };
-  await files.write("a", document(JSON.stringify({ paths: {}, components: { schemas: { A: { description: "prose", properties } } } })));
-  const read = await files.read("a");
-  expect(valueAt(read, "paths")).toBeUndefined();
-  const at = ["components", "schemas", "A"];
-  expect(stringAt(read, ...at, "description")).toBeUndefined();
-  expect(stringAt(read, ...at, "properties", "description", "type")).toBe("string");
-  expect(stringAt(read, ...at, "properties", "description", "description")).toBeUndefined();
-  expect(stringAt(read, ...at, "properties", "paths", "default", "description")).toBe("kept");
 });
 
 test.each<[string, (file: string) => void]>([
