@@ -3,13 +3,13 @@
  * explicit path may be a pipe, such as `<(…)`; files found in a folder must be regular files.
  */
 
-import { constants, openSync, readSync } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
+import { constants, type Dirent, openSync, readSync } from "node:fs";
+import { stat } from "node:fs/promises";
 import { Socket } from "node:net";
 import path from "node:path";
 import type { Readable } from "node:stream";
 import { type Crd, parseCrds } from "../files/customKinds.ts";
-import { createErrorWithCode, getErrorCode, readRegularFile } from "../files/regularFile.ts";
+import { createErrorWithCode, getErrorCode, listFolder, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 
 export interface Input {
@@ -147,7 +147,7 @@ async function listFiles(name: string, { cwd, recursive }: ReadOptions): Promise
   const given = path.resolve(cwd, name);
   try {
     if (!(await stat(given)).isDirectory()) return [{ name, path: given, isNamed: true }];
-    const entries = await readdir(given, { withFileTypes: true, recursive });
+    const entries = await listEntries(given, recursive);
     const files = entries
       .filter((entry) => !entry.isDirectory() && (extensions.includes(path.extname(entry.name)) || isHelmfileTemplate(entry)))
       .map((entry) => path.join(name, path.relative(given, path.join(entry.parentPath, entry.name))))
@@ -158,6 +158,19 @@ async function listFiles(name: string, { cwd, recursive }: ReadOptions): Promise
   } catch (error) {
     return [{ problem: describeUnreadable(name, describeReadError(error)) }];
   }
+}
+
+/** Like kubectl, follows no link to a folder. */
+async function listEntries(top: string, recursive: boolean): Promise<readonly Dirent[]> {
+  const entries: Dirent[] = [];
+  const folders = [top];
+  for (const folder of folders) {
+    for (const entry of await listFolder(folder)) {
+      entries.push(entry);
+      if (recursive && entry.isDirectory()) folders.push(path.join(folder, entry.name));
+    }
+  }
+  return entries;
 }
 
 function describeReadError(error: unknown): string {

@@ -1,8 +1,8 @@
 /** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
-import { readdir, realpath } from "node:fs/promises";
+import { realpath } from "node:fs/promises";
 import path from "node:path";
 import { checkGlob, getGlobBase, parseGlob } from "../../shared/manifest/glob.ts";
-import { getErrorCode, type OnUnread, tooManyCode, withDiskTimeout } from "./regularFile.ts";
+import { getErrorCode, listFolder, type OnUnread, tooManyCode, withDiskTimeout } from "./regularFile.ts";
 
 const skipped: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const maxEntries = 200_000;
@@ -74,7 +74,7 @@ async function walk(glob: string, within: readonly string[] | undefined, onUnrea
       break;
     }
     const at = folder;
-    const found = await withDiskTimeout(() => readdir(at, { withFileTypes: true })).catch((error: unknown) => {
+    const found = await listFolder(path.resolve(at)).catch((error: unknown) => {
       if (getErrorCode(error) !== "ENOENT") onUnread(at, getErrorCode(error));
       return [];
     });
@@ -103,16 +103,26 @@ export async function resolvesInside(file: string, folders: readonly string[]): 
 
 /** Whether a path equals `folder` or is inside it. */
 export function isWithin(file: string, folder: string): boolean {
+  // Resolving both paths is slow, and thousands of files are compared with the same few roots.
+  if (file.startsWith(folder) && file[folder.length] === path.sep && folder !== "" && !file.includes("..")) return true;
   const relative = path.relative(folder, file);
   return relative !== ".." && !relative.startsWith(`..${path.sep}`) && !path.isAbsolute(relative);
 }
 
 /** Lists a folder and its ancestors, nearest first. */
 export function listFolderAndAncestors(folder: string): readonly string[] {
+  const cached = ancestorLists.get(folder);
+  if (cached !== undefined) return cached;
   const folders = [folder];
   for (let parent = path.dirname(folder); parent !== folders.at(-1); parent = path.dirname(parent)) folders.push(parent);
+  if (ancestorLists.size >= maxAncestorLists) ancestorLists.clear();
+  ancestorLists.set(folder, folders);
   return folders;
 }
+
+/** Each file's ancestors are asked for a dozen times in a row, and new strings would be hashed again for every lookup. */
+const ancestorLists = new Map<string, readonly string[]>();
+const maxAncestorLists = 256;
 
 /** Counts the levels from `file` up to a folder that contains `other`, to rank files by proximity. */
 export function countLevelsBetween(file: string, other: string): number {

@@ -56,6 +56,7 @@ const [maxBytes, maxInAll] = [1024 * 1024, 64 * 1024 * 1024];
 export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): Kustomizations {
   const kustomizations = createParsedFiles({ parse: listReferences, maxBytes, maxInAll, onUnread });
   let usages: ReadonlyMap<string, readonly Usage[]> = new Map();
+  let ownFolders: ReadonlySet<string> = new Set();
   let others: readonly string[] = [];
 
   return {
@@ -72,6 +73,7 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
         await kustomizations.refresh(new Set([...near, ...others.slice(0, maxFiles)]), within);
       }
       usages = indexUsages(kustomizations.all());
+      ownFolders = new Set(Array.from(kustomizations.all(), ([file]) => path.dirname(file)));
     },
     usageOf(file) {
       // Follow the file, then the folders of the kustomizations that list it, since overlays reference folders.
@@ -94,7 +96,7 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
     },
     isFragment: (file) => usages.get(file)?.every(({ isResource }) => !isResource) === true,
     isListed: (folder) => usages.has(folder),
-    isIn: (folder) => kustomizationNames.some((name) => kustomizations.get(joinName(folder, name)) !== undefined),
+    isIn: (folder) => ownFolders.has(folder),
   };
 }
 
@@ -168,9 +170,4 @@ function listPathEntries(list: Value | undefined): readonly string[] {
 
 function isEmpty(value: Value): boolean {
   return value === null || value === "" || (isList(value) && value.length === 0) || (isMap(value) && value.size === 0);
-}
-
-/** `path.join` for a normalized folder. It is asked of every ancestor of every file, and normalizing again is most of the cost. */
-function joinName(folder: string, name: string): string {
-  return folder.endsWith(path.sep) ? folder + name : folder + path.sep + name;
 }

@@ -15,6 +15,7 @@ export interface ParsedFiles<T> {
   search(where: SearchScope, changed: readonly string[] | undefined): Promise<boolean>;
   /** Returns a file's parsed content; undefined if the file is missing. */
   get(file: string): T | undefined;
+  isEmpty(): boolean;
   all(): Iterable<readonly [file: string, found: ParsedFile<T>]>;
 }
 
@@ -61,6 +62,7 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
     try {
       if (within !== undefined && !(await resolvesInside(file, within))) return undefined;
       const stats = await statRegularFile(file);
+      if (stats === undefined) return undefined;
       const { mtimeMs, size } = stats;
       const stamp = `${mtimeMs}/${size}`;
       if (before?.stamp === stamp) return before;
@@ -116,6 +118,7 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
       return isOther;
     },
     get: (file) => known.get(file)?.parsed,
+    isEmpty: () => known.size === 0,
     all: () => known,
   };
 }

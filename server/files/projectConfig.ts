@@ -53,6 +53,7 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
   const releases = new WeakMap<ProjectConfig, readonly ConfiguredRelease[]>();
 
   function findNearest(file: string, repositoryRoots: readonly string[]): readonly [file: string, ProjectConfig] | readonly [] {
+    if (read.isEmpty()) return [];
     for (const name of listCandidatePaths(path.dirname(file), setOf(repositoryRoots))) {
       const config = read.get(name);
       if (config !== undefined) return [name, config];

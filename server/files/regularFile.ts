@@ -2,7 +2,9 @@
  * Reads regular files safely, with size and time limits: a path may lead to a device, a pipe, a folder, an endless file or a hung
  * disk. Errors carry Node's codes, plus `ENOTFILE` (not a regular file), `EFBIG` (too large) and `ETIMEDOUT` (unresponsive disk).
  */
-import fs, { type Stats } from "node:fs";
+import fs, { type Dirent, type Stats } from "node:fs";
+import { readdir } from "node:fs/promises";
+import path from "node:path";
 import { promisify } from "node:util";
 import { blockingCalls, type FileCalls, threadPoolCalls } from "./fileCalls.ts";
 
@@ -13,14 +15,16 @@ const maxWaitMs = 10_000;
 /** Node has four threads for file I/O and DNS. Each hung call blocks one, so fail fast before they run out. */
 const maxStuck = 2;
 let stuck = 0;
-let maxBlockingBytes = -1;
+/** The folders whose listing arrived in time. Undefined unless calls may block. */
+let responsiveFolders: Set<string> | undefined;
+const maxBlockingBytes = 256 * 1024;
 
 /**
- * For the command line, where no other request waits: a small file is read synchronously once the disk has answered its `stat` in time.
- * Handing each call to a thread costs five times as much as the read.
+ * For the command line, where no other request waits: once a disk has answered in time, for a file or for its folder, small files there are
+ * read synchronously. Handing each call to a thread costs five times as much as the read.
  */
 export function allowBlockingReads(): void {
-  maxBlockingBytes = 256 * 1024;
+  responsiveFolders ??= new Set();
 }
 
 /** Called on every attempt to read an existing but unreadable file or folder. */
@@ -29,30 +33,47 @@ export type OnUnread = (file: string, code: string) => void;
 /** The code for `OnUnread` where a search stopped at a limit. */
 export const tooManyCode = "E2BIG";
 
-export async function statRegularFile(file: string): Promise<Stats> {
-  const stats = await withDiskTimeout(() => stat(file));
-  if (!stats.isFile()) throw createErrorWithCode("ENOTFILE");
+export async function listFolder(folder: string): Promise<readonly Dirent[]> {
+  if (responsiveFolders?.has(folder)) return fs.readdirSync(folder, { withFileTypes: true });
+  const entries = await withDiskTimeout(() => readdir(folder, { withFileTypes: true }));
+  responsiveFolders?.add(folder);
+  return entries;
+}
+
+/** Undefined if there is no such file. Most lookups of optional files end so, and an exception would cost more than the lookup. */
+export async function statRegularFile(file: string): Promise<Stats | undefined> {
+  const isResponsive = responsiveFolders?.has(path.dirname(file)) === true;
+  const own = isResponsive ? fs.lstatSync(file, { throwIfNoEntry: false }) : undefined;
+  // A link may lead to another disk.
+  const stats = isResponsive && own?.isSymbolicLink() !== true ? own : await withDiskTimeout(() => stat(file)).catch(ignoreMissing);
+  if (stats?.isFile() === false) throw createErrorWithCode("ENOTFILE");
   return stats;
 }
 
+function ignoreMissing(error: unknown): undefined {
+  if (getErrorCode(error) !== "ENOENT") throw error;
+}
+
 /** `checked`: the result of a `statRegularFile` that the caller has just made. */
-export function readRegularFile(file: string, maxBytes: number, checked?: Stats): Promise<Buffer> {
-  return withDiskTimeout(async () => {
-    // Check before opening: opening some devices has side effects, such as starting a watchdog.
-    const found = checked ?? (await stat(file));
-    if (!found.isFile()) throw createErrorWithCode("ENOTFILE");
-    const calls = found.size <= maxBlockingBytes ? blockingCalls : threadPoolCalls;
-    // Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag.
-    const descriptor = await calls.open(file, fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0));
-    try {
-      const stats = await calls.fstat(descriptor);
-      if (!stats.isFile()) throw createErrorWithCode("ENOTFILE");
-      if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
-      return await readAll(calls, descriptor, stats.size);
-    } finally {
-      await calls.close(descriptor);
-    }
-  });
+export async function readRegularFile(file: string, maxBytes: number, checked?: Stats): Promise<Buffer> {
+  // Check before opening: opening some devices has side effects, such as starting a watchdog.
+  const found = checked ?? (await statRegularFile(file));
+  if (found === undefined) throw createErrorWithCode("ENOENT");
+  if (responsiveFolders !== undefined && found.size <= maxBlockingBytes) return openAndRead(blockingCalls, file, maxBytes);
+  return withDiskTimeout(() => openAndRead(threadPoolCalls, file, maxBytes));
+}
+
+async function openAndRead(calls: FileCalls, file: string, maxBytes: number): Promise<Buffer> {
+  // Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag.
+  const descriptor = await calls.open(file, fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0));
+  try {
+    const stats = await calls.fstat(descriptor);
+    if (!stats.isFile()) throw createErrorWithCode("ENOTFILE");
+    if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
+    return await readAll(calls, descriptor, stats.size);
+  } finally {
+    await calls.close(descriptor);
+  }
 }
 
 /** Reads at most the size that the file had when it was opened. */

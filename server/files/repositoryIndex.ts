@@ -55,6 +55,7 @@ const [maxBytes, maxInAll] = [1024 * 1024, 256 * 1024 * 1024];
 const [maxFiles, maxDeclarations] = [50_000, 20_000];
 /** Objects of one name are compared pairwise to tell clusters apart. */
 const maxSameName = 200;
+const noDeclarations: readonly Declaration[] = [];
 
 export function createRepositoryIndex({ readers, kustomizations, isSavedLive, onUnread }: IndexOptions): RepositoryIndex {
   const files = createParsedFiles({ parse: (text, file) => indexFile(text, file, readers()), maxBytes, maxInAll, onUnread });
@@ -149,7 +150,8 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
     listWritten: () => written ?? [],
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (byFile.get(file) ?? [])),
     findNaming(place) {
-      const [naming, built = []] = [byPlace.get(place), builtByPlace.get(place)];
+      const naming = byPlace.get(place);
+      const built = builtByPlace.get(place) ?? noDeclarations;
       const applying = naming?.filter((one) => !replaced.has(one) && !kustomizations.isFragment(one.file) && !needsBuild(one));
       return applying === undefined ? built : [...applying, ...built];
     },
