@@ -1,4 +1,5 @@
 /** Renders the objects of a release, and says what about them is unknown. An ordinary chart takes one run of Helm. */
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import { type Refusal, Refused, type Rendering } from "../model.ts";
 import { type ChartScope, findScopes, findTemplate } from "./chart.ts";
 import { type ChartFile, textOf } from "./chartFiles.ts";
@@ -33,7 +34,7 @@ interface Output extends Required<Pick<Rendering, "errors" | "leftOut" | "notes"
 
 /** Throws `Refused`. */
 export async function renderManifest(inputs: HelmInputs, runHelm: HelmRun): Promise<Manifest> {
-  let unknown = findUnknownInputs(inputs);
+  let unknown = analyzeInputs(inputs);
   const rendered = await renderOutput(inputs, unknown, runHelm);
   const run = withEdits(runHelm, rendered.edits);
   const { objects, unreadable } = parseOutput(rendered.output);
@@ -59,6 +60,13 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRun): Prom
     ],
   };
 }
+
+/** The edits of the first run. `Manifest.edits` has more only where that run fails. */
+export function listUsualEdits(inputs: HelmInputs): TemplateEdits {
+  return disableLookupChecks(analyzeInputs(inputs));
+}
+
+const analyzeInputs = memoize(findUnknownInputs);
 
 export function withEdits(run: HelmRun, edits: TemplateEdits): HelmRun {
   return (changes) => run({ ...changes, edits: [...(changes.edits ?? []), ...edits] });

@@ -10,8 +10,8 @@ import { resolveCapabilities } from "./capabilities.ts";
 import { findScopes, type LoadOptions, listFiles, loadChart } from "./chart.ts";
 import { type ChartFile, createChartReader, textOf } from "./chartFiles.ts";
 import { createLocator } from "./locator.ts";
-import { type Manifest, renderManifest, withEdits } from "./manifest.ts";
-import type { HelmInputs, HelmRun } from "./model.ts";
+import { listUsualEdits, type Manifest, renderManifest, withEdits } from "./manifest.ts";
+import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import type { Release } from "./release.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
@@ -38,22 +38,17 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const run: HelmRun = (changes) => runHelm(inputs, changes, options);
     const key = JSON.stringify([chart.location, release.namespace, release.name, layers.map(({ file }) => file)]);
     const digest = digestInputs(inputs);
-    const manifest = await reuse(manifests, key, digest, () => renderManifest(inputs, run));
-    const locate = (traced: readonly RenderedObject["sources"][] = []): readonly RenderedObject[] => {
-      const locatorOf = createLocator(inputs);
-      return manifest.objects.map(({ template, ...object }, index) => ({
-        ...object,
-        sources: traced[index] ?? new Map([["", locatorOf(template).locateLine()]]),
-      }));
-    };
-    const { output, edits, leftOut, errors } = manifest;
+    const rendering = reuse(manifests, key, digest, () => renderManifest(inputs, run));
+    const locating =
+      options.trace === "objects"
+        ? rendering.then((manifest) => locateObjects(manifest, inputs, []))
+        : reuse(traces, key, digest, () => traceObjects(rendering, inputs, run));
+    const [manifest, objects] = await Promise.all([rendering, locating]);
+    const { leftOut, errors } = manifest;
     const notes = [...chart.notes, ...manifest.notes];
     const crds = release.includeCrds ? [] : [...listFiles(chart, "crds/").values()].map(textOf);
     return {
-      objects:
-        options.trace === "objects"
-          ? locate()
-          : await reuse(traces, key, digest, () => traceFields(output, inputs, withEdits(run, edits)).then(locate)),
+      objects,
       ...(leftOut.length > 0 && { leftOut }),
       ...(errors.length > 0 && { errors }),
       ...(notes.length > 0 && { notes }),
@@ -86,6 +81,24 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       }
     },
   };
+}
+
+/** The traced runs do not wait for the manifest: they assume that it needs only the usual edits, and are repeated if it needs more. */
+async function traceObjects(rendering: Promise<Manifest>, inputs: HelmInputs, run: HelmRun): Promise<readonly RenderedObject[]> {
+  const usualEdits = listUsualEdits(inputs);
+  const output = rendering.then(({ output }) => output);
+  const trace = (edits: TemplateEdits): ReturnType<typeof traceFields> => traceFields(output, inputs, withEdits(run, edits));
+  const [manifest, traced] = await Promise.all([rendering, trace(usualEdits)]);
+  return locateObjects(manifest, inputs, manifest.edits.length === usualEdits.length ? traced : await trace(manifest.edits));
+}
+
+/** An object that was not traced stands at its template. */
+function locateObjects(manifest: Manifest, inputs: HelmInputs, traced: readonly RenderedObject["sources"][]): readonly RenderedObject[] {
+  const locatorOf = createLocator(inputs);
+  return manifest.objects.map(({ template, ...object }, index) => ({
+    ...object,
+    sources: traced[index] ?? new Map([["", locatorOf(template).locateLine()]]),
+  }));
 }
 
 interface CachedResult<T> {

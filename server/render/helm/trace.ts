@@ -16,10 +16,14 @@ import { type HelmObject, matchObjects, parseOutput } from "./yaml.ts";
 
 const maxAttempts = 8;
 
-/** The sources of each object in `output`. */
-export async function traceFields(output: string, inputs: HelmInputs, run: HelmRun): Promise<readonly RenderedObject["sources"][]> {
+/** The sources of each object in `output`. The first traced runs start at once, beside the run that makes `output`. */
+export async function traceFields(
+  output: Promise<string>,
+  inputs: HelmInputs,
+  run: HelmRun,
+): Promise<readonly RenderedObject["sources"][]> {
   const { chart, templates, layers } = inputs;
-  const { objects } = parseOutput(output);
+  const parsing = output.then((text) => parseOutput(text).objects);
 
   /** A sentinel can make a template fail. The next attempt leaves out those that Helm's error names. */
   async function runTraced<T>(
@@ -30,7 +34,7 @@ export async function traceFields(output: string, inputs: HelmInputs, run: HelmR
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
       const changes = instrument(rejected);
       if (changes === undefined) break;
-      const result = await run(changes);
+      const [result, objects] = await Promise.all([run(changes), parsing]);
       if ("output" in result) return matchObjects(objects, parseOutput(result.output, objects).objects);
       const before = rejected.size;
       for (const one of findRejected(result.stderr)) rejected.add(one);
@@ -62,7 +66,7 @@ export async function traceFields(output: string, inputs: HelmInputs, run: HelmR
     ),
   );
 
-  const [withLines, ...withValues] = await Promise.all([tracingLines, ...tracingValues]);
+  const [objects, withLines, ...withValues] = await Promise.all([parsing, tracingLines, ...tracingValues]);
   const [locatorOf, search] = [createLocator(inputs), createValueSearch(inputs)];
   return objects.map((object, index) => {
     const twins = withValues.flatMap((all) => all[index] ?? []).filter((twin) => twin !== object);
