@@ -19,6 +19,8 @@ export interface Deployer {
   isApplier(applier: { readonly manager: string; readonly with: ApplyWith }): boolean;
   /** `inferred`: the method that this tool used before, for the object or its neighbours. */
   chooseMethod(request: ApplyRequest, inferred: ApplyWith | undefined): ApplyWith;
+  /** Whether the user's options make it force conflicts, if it does not always. */
+  isForced?(request: ApplyRequest): boolean;
   /** Why the deployer skips the object; undefined where it applies it. */
   findExemption?(request: ApplyRequest): string | undefined;
   policy(request: ApplyRequest, method: ApplyWith): ApplyPolicy;

@@ -40,7 +40,7 @@ export function resolveApplier(applier: Applier, request: ApplyRequest, isMethod
   const exemption = deployer.findExemption?.(own);
   if (exemption !== undefined) return { decided: false, ask: false, candidates: [], isExempt: true, evidence: exemption };
   const method = isMethodConfigured ? applier.with : deployer.chooseMethod(own, applier.with);
-  const isForced = method === "server-side" && deployer === helmCommand && own.upgradeFlags?.forceConflicts === true;
+  const isForced = method === "server-side" && deployer.isForced?.(own) === true;
   if (method === applier.with) return isForced ? { ...applier, force: true } : applier;
   // A tool's other names come from its user agent, which a server-side apply does not use.
   const manager = method === "server-side" && applier.inferred ? deployer.manager : applier.manager;

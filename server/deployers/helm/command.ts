@@ -12,6 +12,7 @@ export const helmCommand: Deployer = {
   isApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
   chooseMethod: ({ live, lastRelease }, inferred) =>
     lastRelease?.method ?? inferred ?? findLastHelmMethod(live) ?? (lastRelease === undefined ? "server-side" : "helm3"),
+  isForced: ({ upgradeFlags }) => upgradeFlags?.forceConflicts === true,
   policy: createPolicy,
   prunePolicy: ({ release }, live) => ({ tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readResourcePolicy(live) }),
   findTracker(live) {
