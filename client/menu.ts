@@ -205,8 +205,8 @@ async function saveChoice(
 
 async function saveInSettings(uri: vscode.Uri, chosen: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
   const settings = vscode.workspace.getConfiguration("fieldOwnership", uri);
-  // There is no setting for an overlay or a release.
-  if ("overlay" in chosen || "release" in chosen) return;
+  if ("overlay" in chosen || "release" in chosen)
+    return void notify("This choice is saved in .field-ownership.yaml. Open the repository's folder and choose again.", { warns: true });
   if ("namespace" in chosen) return void (await settings.update("cluster.namespace", chosen.namespace, target));
   await settings.update("apply.manager", chosen.manager, target);
   await settings.update("apply.with", chosen.applyWith, target);
