@@ -56,7 +56,7 @@ export function composeMigrationCommands(
   const target = toFileTarget(snapshots);
   const command = target && applyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
   if (command === undefined) return [];
-  return [...(chart === undefined ? [] : ['# Give it what "helm template" prints, as always']), command.trimEnd()];
+  return [...(chart === undefined ? [] : ['# Pipe the output of your usual "helm template" command into this']), command.trimEnd()];
 }
 
 /** Builds the `helm upgrade` command. Without `source` the chart and its values are unknown, so it has a placeholder. */
@@ -68,8 +68,8 @@ function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSou
   const flags = [...targetFlags, "--server-side=true", ...(force ? ["--force-conflicts"] : [])];
   const command = composeCommandLine(["helm", "upgrade", release.name, ...(source?.chart ?? ["CHART"]), ...flags]);
   if (command === undefined) return [];
-  if (source === undefined) return ["# Put your chart and its values in the place of CHART, as always", command.trimEnd()];
-  return [...(source.isShortened ? ["# Add your other values, as always"] : []), command.trimEnd()];
+  if (source === undefined) return ["# Replace CHART with your usual chart and values", command.trimEnd()];
+  return [...(source.isShortened ? ["# Add your other usual values"] : []), command.trimEnd()];
 }
 
 /** Returns one sentence per tool on the extra steps needed to restore its previous behaviour. */

@@ -96,9 +96,9 @@ test("a chart is migrated as one unit, by Helm or helm template; commands repeat
     commands: [command],
   });
   const { commands } = await moved(" --values prod.yaml --set password=hunter2", released);
-  expect(commands).toEqual(["# Add your other values, as always", command]);
+  expect(commands).toEqual(["# Add your other usual values", command]);
   expect((await moved("", cluster.web)).commands).toEqual([
-    '# Give it what "helm template" prints, as always',
+    '# Pipe the output of your usual "helm template" command into this',
     "kubectl apply --server-side -f - --context=prod --namespace=shop",
   ]);
 });
