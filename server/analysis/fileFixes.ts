@@ -29,6 +29,7 @@ export function listFixesInRange(
   file: OpenFile,
   range: Range,
   saved: SavedFile["source"] | undefined,
+  listOffers: typeof listSimulatedFixes = listSimulatedFixes,
 ): readonly LocatedFix[] {
   const fixes = new Map<string, LocatedFix>();
   const all = analysis.of(file);
@@ -49,7 +50,7 @@ export function listFixesInRange(
     const limit = Math.min(maxAsked, Math.ceil(maxSimulatedText / part.text.length));
     const asked = found.filter((finding) => touches(finding.range, range)).slice(0, limit);
     for (const target of asked.length === 0 ? [] : listFixTargets(analysis, file, part, asked)) {
-      for (const offer of listSimulatedFixes({ ...target, file: asSaved, conflicting })) {
+      for (const offer of listOffers({ ...target, file: asSaved, conflicting })) {
         const fix = locateFix(file, part, offer, among);
         fixes.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
       }

@@ -17,6 +17,8 @@ export interface FixTarget {
   readonly file?: () => SavedFile | undefined;
   /** Only a preferred offer is needed, so the fix can skip computing others. */
   readonly preferredOnly?: true;
+  /** Only proposals with a `link` are wanted, so a fix that has none need not compute any. */
+  readonly linkedOnly?: true;
 }
 
 /** A saved file or kustomization folder that is applied as a unit, with all its objects. */

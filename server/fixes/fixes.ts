@@ -43,7 +43,18 @@ export const fixes: readonly Fix[] = [
 
 /** The simulated fixes of a finding in menu order. They are computed from the target's text, so they are never stale. */
 export function listSimulatedFixes(target: FixTarget): readonly Offer[] {
-  const tried = proposeFixes(target).map((offer) => ({ offer, result: tryOffer(target, offer) }));
+  return simulateOffers(target, proposeFixes(target));
+}
+
+/** Like `listSimulatedFixes`, for a hover. The fixes without a link are simulated only if no other fix ends the finding. */
+export function listLinkedFixes(target: FixTarget): readonly Offer[] {
+  const linked = proposeFixes({ ...target, linkedOnly: true }).filter(({ link }) => link !== undefined);
+  const simulated = simulateOffers(target, linked);
+  return simulated.length > 0 || linked.length === 0 ? simulated : listSimulatedFixes(target);
+}
+
+function simulateOffers(target: FixTarget, offers: readonly Offer[]): readonly Offer[] {
+  const tried = offers.map((offer) => ({ offer, result: tryOffer(target, offer) }));
   const withResult = (wanted: SimulationResult): Offer[] => tried.flatMap(({ offer, result }) => (result === wanted ? [offer] : []));
   const [first, ...others] = withResult("ends").sort((a, b) => rankOffer(a) - rankOffer(b));
   if (first === undefined) return [];

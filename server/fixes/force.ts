@@ -28,9 +28,9 @@ import { fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
 export const force: Fix = {
   id: "force",
   codes: ["apply-conflict", "self-conflict", "first-apply"],
-  offer({ snapshot, code, path, file, conflicting, preferredOnly }) {
+  offer({ snapshot, code, path, file, conflicting, preferredOnly, linkedOnly }) {
     const { applier, object } = snapshot;
-    if (preferredOnly) return [];
+    if (preferredOnly || linkedOnly) return [];
     // A first-apply finding refers to the whole object, so use its first conflict.
     const conflict =
       code === "first-apply" ? predict(assumeNoManagedFields(snapshot)).conflicts[0] : findContestedField(snapshot, path)?.conflict;

@@ -47,12 +47,12 @@ export function endsFinding(before: Snapshot, after: Snapshot, finding: FindingI
 export function causesNewError(before: Snapshot, after: Snapshot): boolean {
   const errorsOf = (snapshot: Snapshot): readonly string[] =>
     check(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));
-  return hasNew(errorsOf(before), errorsOf(after));
+  return hasNew(errorsOf, before, after);
 }
 
 /** Whether the manifest has lost a field that an empty cluster requires. The live object hides that, since it keeps the field. */
 export function breaksCreation(before: Snapshot, after: Snapshot): boolean {
-  return hasNew(validateAlone(before), validateAlone(after));
+  return hasNew(validateAlone, before, after);
 }
 
 /** A replace takes nothing from the live object, so its result is validated like a new object. */
@@ -61,7 +61,10 @@ const validateAlone = memoize((snapshot: Snapshot): readonly string[] => {
   return findInvalidFields({ ...snapshot, applier }).map(({ path, problem }) => getFindingKey({ code: problem.kind, path }));
 });
 
-function hasNew(before: readonly string[], after: readonly string[]): boolean {
-  const known = new Set(before);
-  return after.some((key) => !known.has(key));
+/** Most fixes leave no problem, so those of `before` are seldom needed. */
+function hasNew(listProblems: (snapshot: Snapshot) => readonly string[], before: Snapshot, after: Snapshot): boolean {
+  const remaining = listProblems(after);
+  if (remaining.length === 0) return false;
+  const known = new Set(listProblems(before));
+  return remaining.some((key) => !known.has(key));
 }
