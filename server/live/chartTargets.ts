@@ -3,7 +3,7 @@ import { isList, stringAt, textsAt, valueAt } from "../../shared/fieldpath/value
 import { readReleaseAnnotations, releaseNameAnnotation } from "../../shared/manifest/helmMetadata.ts";
 import type { ChartTargets } from "../catalog/renderings.ts";
 import { getEntryPath } from "../catalog/units.ts";
-import type { Capabilities, ClusterTarget, HelmRelease, StoredRelease } from "../cluster/ports.ts";
+import type { Capabilities, ClusterTarget, HelmRelease, ReleaseAnswer } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Targets } from "../documents/targets.ts";
 import type { Files } from "../files/files.ts";
@@ -18,9 +18,15 @@ interface TargetSources {
   readonly given?: Capabilities | undefined;
 }
 
+export interface ReleaseRead {
+  /** See `describeRelease`. */
+  readonly name: string;
+  readonly answer: ReleaseAnswer;
+}
+
 export interface LastReleaseReader {
-  /** Reads a release's Secret with its values, after announcing it. Undefined where it cannot be read. */
-  readLastRelease(unit: ApplyUnit, release: HelmRelease, announce: (release: string) => void): Promise<StoredRelease | undefined>;
+  /** Reads a release's Secret with its values, after announcing it. Undefined where there is no cluster to ask. */
+  readLastRelease(unit: ApplyUnit, release: HelmRelease, announce: (release: string) => void): Promise<ReleaseRead | undefined>;
 }
 
 /** A cluster that hangs must not hold up rendering for long. */
@@ -56,10 +62,10 @@ export function createChartTargets({ files, targets, clusters, given }: TargetSo
       const cluster = await loadCluster();
       const description = cluster?.describe(target);
       if (cluster === undefined || description === undefined || "problem" in description) return undefined;
-      announce(describeRelease(name, description.context, namespace));
+      const described = describeRelease(name, description.context, namespace);
+      announce(described);
       const answer = await cluster.releasedManifest(target, { name, namespace, withValues: true }, new AbortController().signal);
-      // The problem is reported when the manifest is read, which happens only if the release has objects.
-      return "problem" in answer ? undefined : answer;
+      return { name: described, answer };
     },
   };
 }

@@ -10,7 +10,7 @@ import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { mayApply } from "../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { Cluster, ClusterTarget, HelmRelease, ObjectKey, SeenRelease } from "../cluster/ports.ts";
+import type { Cluster, ClusterTarget, HelmRelease, ObjectKey, ReleaseAnswer, SeenRelease } from "../cluster/ports.ts";
 import type { Derived, Graph } from "../common/graph.ts";
 import { type DeployerConfig, isSameTracker, type LastRelease, type Tracker } from "../deployers/deployer.ts";
 import { helmCommand } from "../deployers/helm/command.ts";
@@ -26,8 +26,8 @@ export interface Releases {
   lastOf(target: ClusterTarget, release: Tracker | undefined): LastRelease | undefined;
   /** Adds what is known about the release of an object to its deployer's configuration. */
   complete(config: DeployerConfig, object: TargetedKey): DeployerConfig;
-  /** Reads a release's Secret. Returns the problem if it cannot be read. */
-  read(target: ClusterTarget, release: ReadableRelease): Promise<string | undefined>;
+  /** Reads a release's Secret, unless the caller has its answer already. Returns the problem if it cannot be read. */
+  read(target: ClusterTarget, release: ReadableRelease, known?: ReleaseAnswer): Promise<string | undefined>;
   /** The releases in that cluster, if the user connected to it. */
   all(target: ClusterTarget): Promise<readonly SeenRelease[]>;
   /** Forgets the releases that none of these objects belongs to; see `getTargetedObjectId`. */
@@ -77,8 +77,9 @@ export function createReleases(graph: Graph, { given, upgradeFlags, live, cluste
         lastRelease: lastOf(object.target, config.release ?? readReleaseAnnotations(liveOf(object)?.object)),
       };
     },
-    async read(target, { name, namespace, storageNamespace }) {
-      const answer = await (await cluster())?.releasedManifest(target, { name, namespace: storageNamespace }, new AbortController().signal);
+    async read(target, { name, namespace, storageNamespace }, known) {
+      const query = { name, namespace: storageNamespace };
+      const answer = known ?? (await (await cluster())?.releasedManifest(target, query, new AbortController().signal));
       if (answer === undefined) return switchedOff;
       if ("problem" in answer) return answer.problem;
       const identity = { name, namespace, target };

@@ -19,7 +19,7 @@ import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { ListLiveObjects, UnitCatalog } from "../catalog/model.ts";
 import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
-import type { Capabilities, Cluster, Log, ObjectKey, SeenRelease } from "../cluster/ports.ts";
+import type { Capabilities, Cluster, Log, ObjectKey, ReleaseAnswer, SeenRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
@@ -86,6 +86,8 @@ export interface SessionOptions {
   readonly keepsFresh?: boolean;
   /** Only final answers are wanted: nothing is analyzed until the live objects and the cluster's schemas have arrived. */
   readonly isBatch?: boolean;
+  /** Every object's snapshot will be asked for after the analysis, so more of them are cached. */
+  readonly keepsSnapshots?: boolean;
 }
 
 /** The settings of one workspace folder. */
@@ -243,8 +245,8 @@ export interface Session {
   helmReleasesFor(uri: string): Promise<readonly SeenRelease[]>;
   /** Reads the Helm release Secret for the object at an offset. Returns an error message on failure. */
   readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
-  /** The same for a named release in the cluster of a file. */
-  readRelease(uri: string, release: ReadableRelease): Promise<string | undefined>;
+  /** The same for a named release in the cluster of a file. `known`: the answer of a read that the caller has made. */
+  readRelease(uri: string, release: ReadableRelease, known?: ReleaseAnswer): Promise<string | undefined>;
   /** What a write would do to the live object of the object at an offset; sends nothing. */
   explainWriteAt(uri: string, offset: number, write: GivenWrite): Promise<ExplainedWrite>;
   /** Returns the status item's content; undefined if the file has no Kubernetes objects. */

@@ -45,7 +45,8 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
     migrationAt: (uri, offset) =>
       ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),
     helmReleasesFor: (uri) => ofFile(uri, [], (file) => releases.all(file.target)),
-    readRelease: (uri, release) => ofFile<string | undefined>(uri, noObjectHere, (file) => releases.read(file.target, release)),
+    readRelease: (uri, release, known) =>
+      ofFile<string | undefined>(uri, noObjectHere, (file) => releases.read(file.target, release, known)),
     readReleaseAt: (uri, offset) =>
       ofObjectAt<string | undefined>(uri, offset, noObjectHere, (object) => {
         const snapshot = analysis.snapshot(object);

@@ -2,25 +2,24 @@
 
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import type { StoredRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { LastReleaseReader } from "../live/chartTargets.ts";
-import { describeRelease } from "../live/releases.ts";
 import type { NamedText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { listRenderGaps } from "../plan/planBuild.ts";
 import { createSourceTexts } from "../plan/sourceTexts.ts";
-import { listFindings, listSentObjects } from "../plan/summary.ts";
+import { listFindings } from "../plan/summary.ts";
 import { isSetIn, type RenderedObject } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
+import { createReleaseReads, type ReleaseReads } from "./releaseReads.ts";
 import type { Selection, Workspace } from "./selectUnits.ts";
 import { planCrashed, planMisconfigured, withUnusedInputs } from "./unplannedInputs.ts";
 
 export interface Planner extends Workspace, LastReleaseReader {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
-  openSession(rendered: RenderedUnit | undefined): Session;
+  openSession(rendered: RenderedUnit | undefined, options?: PlanOptions): Session;
 }
 
 export interface PlannedSelection {
@@ -32,34 +31,10 @@ export interface PlannedSelection {
 export async function planSelection(planner: Planner, selection: Selection, options: PlanOptions): Promise<PlannedSelection> {
   const misconfigured = planMisconfigured(planner.files, selection);
   if (misconfigured !== undefined) return { plan: misconfigured, children: [] };
-  return renderAndPlan(planner, selection, announceOnce(options)).catch((error: unknown) => ({
+  return renderAndPlan(planner, selection, options).catch((error: unknown) => ({
     plan: planCrashed(selection, error),
     children: [],
   }));
-}
-
-/** A release's Secret may be read twice: for its values before rendering, and for its manifest after. */
-function announceOnce(options: PlanOptions): PlanOptions {
-  const { readReleases } = options;
-  if (readReleases === undefined) return options;
-  const announced = new Set<string>();
-  const onRead: typeof readReleases.onRead = (release, parts) => {
-    if (!announced.has(release)) readReleases.onRead(release, parts);
-    announced.add(release);
-  };
-  return { ...options, readReleases: { ...readReleases, onRead } };
-}
-
-/** Only the helm command reuses stored values: Flux, Argo CD and helmfile send all of theirs. */
-function allowStoredValues(planner: Planner, unit: ApplyUnit, { readReleases }: PlanOptions): Pick<RenderContext, "readLastRelease"> {
-  if (readReleases === undefined || unit.tool !== "helm") return {};
-  let reading: Promise<StoredRelease | undefined> | undefined;
-  return {
-    readLastRelease(release) {
-      reading ??= planner.readLastRelease(unit, release, (name) => readReleases.onRead(name, "manifest and values"));
-      return reading;
-    },
-  };
 }
 
 async function renderAndPlan(planner: Planner, selection: Selection, options: PlanOptions): Promise<PlannedSelection> {
@@ -68,9 +43,9 @@ async function renderAndPlan(planner: Planner, selection: Selection, options: Pl
 
   // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
   const written = unit.source.kind === "kustomization" ? inputs.filter((input) => isPassedOn(planner, input)) : [];
-  const stored = allowStoredValues(planner, unit, options);
+  const releases = createReleaseReads(planner, unit, options);
   const render = (trace: "objects" | "fields"): Promise<RenderedUnit> =>
-    planner.render(unit, { trace, ...stored, ...(options.signal && { signal: options.signal }) });
+    planner.render(unit, { trace, ...releases.renderContext, ...(options.signal && { signal: options.signal }) });
   const needsFields = options.locations === true || (!isWhole && written.length < inputs.length);
   const rendered = await render(needsFields ? "fields" : "objects");
   if (rendered.rendering.refusal !== undefined) return planRefused(planner, selection, rendered, options);
@@ -82,9 +57,9 @@ async function renderAndPlan(planner: Planner, selection: Selection, options: Pl
   const writtenPaths = new Set(written.map(({ path }) => path));
   const isRendered = (object: RenderedObject): boolean => isCovered(object) && !writtenPaths.has(object.sources.get("")?.file);
 
-  const planned = await withSession(planner.openSession(rendered), written, options, async (session, uris) => {
+  const planned = await withSession(planner.openSession(rendered, options), written, options, async (session, uris) => {
     const planWith = (one: RenderedUnit, how: PlanOptions): Promise<Plan> =>
-      settleAndPlan(session, unit, [...uris, session.openRendered(one, isRendered)], how);
+      settleAndPlan(session, unit, [...uris, session.openRendered(one, isRendered)], how, releases);
     if (needsFields) return planWith(rendered, options);
     const { onDryRun, ...withoutDryRuns } = options;
     const first = await planWith(rendered, withoutDryRuns);
@@ -110,8 +85,8 @@ function isPassedOn({ catalog, files }: Planner, { path = "" }: NamedText): bool
 }
 
 async function planAsWritten(planner: Planner, { unit, inputs }: Selection, options: PlanOptions): Promise<PlannedSelection> {
-  const plan = await withSession(planner.openSession(undefined), inputs, options, (session, uris) =>
-    settleAndPlan(session, unit, uris, options),
+  const plan = await withSession(planner.openSession(undefined, options), inputs, options, (session, uris) =>
+    settleAndPlan(session, unit, uris, options, createReleaseReads(planner, unit, options)),
   );
   const manifests = inputs.filter(({ path }) => path === undefined || planner.files.roleOf(path).kind === "manifest");
   const declared = await Promise.all(manifests.map(({ name, path = name, text }) => planner.catalog.findUnitsDeclaredIn(path, text)));
@@ -174,31 +149,17 @@ async function withSession(
   }
 }
 
-async function settleAndPlan(session: Session, unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan> {
-  const settle = (): Promise<unknown> => Promise.all(uris.map((uri) => session.settled(uri)));
-  await settle();
-  if (options.readReleases !== undefined) await readReleases(session, unit, uris, options.readReleases);
-  // The field managers found in the first round may call for further reads.
-  await settle();
-  return session.planUnit(unit, uris, options);
-}
-
-async function readReleases(
+async function settleAndPlan(
   session: Session,
   unit: ApplyUnit,
   uris: readonly string[],
-  report: NonNullable<PlanOptions["readReleases"]>,
-): Promise<void> {
-  const asked = new Set<string>();
-  for (const uri of uris) {
-    for (const { readableRelease: release, live } of listSentObjects([await session.planUnit(unit, [uri], {})])) {
-      if (release === undefined || release.isKnown || live.state !== "live" || live.source.from !== "cluster") continue;
-      const name = describeRelease(release.name, live.source.context, release.storageNamespace);
-      if (asked.has(name)) continue;
-      asked.add(name);
-      report.onRead(name, "manifest");
-      const problem = await session.readRelease(uri, release);
-      if (problem !== undefined) report.onProblem(problem);
-    }
-  }
+  options: PlanOptions,
+  releases: ReleaseReads,
+): Promise<Plan> {
+  const settle = (): Promise<unknown> => Promise.all(uris.map((uri) => session.settled(uri)));
+  await settle();
+  await releases.readManifests(session, uris);
+  // The field managers found in the first round may call for further reads.
+  await settle();
+  return session.planUnit(unit, uris, options);
 }

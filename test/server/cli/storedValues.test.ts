@@ -99,7 +99,8 @@ async function check(
 test.each(["", " --values empty.yaml", " --values prod.yaml --reset-then-reuse-values", " --values prod.yaml --reuse-values"])(
   "a stored value conflicts: --read-release%s",
   async (flags) => {
-    const { code, said } = await check(`check --read-release${flags}`);
+    const { code, said, queries } = await check(`check --read-release${flags}`);
+    expect(queries).toEqual([{ name: "shop", namespace: "shop", withValues: true }]);
     expect(said).toMatch(/shop\/templates\/web\.yaml:6:3: error: .*\[apply-conflict\]/);
     expect(said.match(/reading the Secret.*/g)).toEqual([expect.stringContaining("only its manifest and values are used")]);
     expect(said).not.toContain("hunter2");
