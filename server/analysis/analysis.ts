@@ -13,7 +13,7 @@ import { nameInNamespace } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
 import { areSame, type Derived, type Graph, type Input, isSameText } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { isCompared, longText, maxParsed } from "../documents/documentCache.ts";
+import { createPerDocumentCache, isCompared, longText } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { holdsDespiteGaps } from "../documents/unfinished.ts";
 import { describeObjectStatus, type ObjectStatus } from "../features/objectStatus.ts";
@@ -81,6 +81,8 @@ export interface AnalysisOptions extends SnapshotSources {
   readonly companions: (file: OpenFile) => readonly OpenFile[];
   /** True if a single command applies all companion files. */
   readonly oneCommand: boolean;
+  /** See `SessionOptions.keepsSnapshots`. */
+  readonly keepsSnapshots: boolean;
   readonly debounceMs: number;
   readonly log: Log;
 }
@@ -114,7 +116,10 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   const documents = new WeakMap<YamlDocument, LookedDocument>();
   /** The last logged reason why each object was not checked, to avoid repeating it. */
   const explained = createLruCache<string, string>(maxExplained);
-  const snapshotsOf = createLruCache<PartAnalysis, readonly (Snapshot | undefined)[]>(maxParsed);
+  const snapshotsOf = createPerDocumentCache<PartAnalysis, readonly (Snapshot | undefined)[]>(
+    options.keepsSnapshots,
+    (_, snapshots) => snapshots.find(Boolean)?.document.text.length ?? 0,
+  );
   const nextSlices = new Map<OpenFile, Promise<void>>();
   let sliceEnd = 0;
 

@@ -13,7 +13,7 @@ import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { areSame, type Graph, isSameText } from "../common/graph.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { createWeightedLruCache, type LruCache } from "../common/lruCache.ts";
 import type { FileRole } from "../files/files.ts";
 import { processDigest } from "../files/processDigest.ts";
 import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
@@ -50,14 +50,27 @@ export interface DocumentCache {
   saved(file: OpenFile): void;
 }
 
-/** The number of parsed documents to cache. */
+/** The number of parsed documents to cache, whatever their size. */
 export const maxParsed = 32;
+/** The text length that a parsed document counts as. In a batch run shorter ones count as less, down to the minimum. */
+const [slotLength, minLength] = [16 * 1024, 512];
 /** Documents longer than this are parsed only when typing pauses. */
 export const longText: number = 1024 * 1024;
 
-/** `recovers`: analyze the valid remainder of a document with syntax errors, for interactive use. */
-export function createDocumentCache(graph: Graph, { recovers }: { readonly recovers: boolean }): DocumentCache {
-  const parsed = createLruCache<YamlDocument, ManifestDocument>(maxParsed);
+interface DocumentCacheOptions {
+  /** Analyze the valid remainder of a document with syntax errors, for interactive use. */
+  readonly recovers: boolean;
+  readonly isBatch?: boolean;
+}
+
+/** A cache of what is computed from whole documents. A batch run passes over all of them several times, so it keeps more small ones. */
+export function createPerDocumentCache<K, V>(isBatch: boolean, getLength: (key: K, value: V) => number): LruCache<K, V> {
+  const least = isBatch ? minLength : slotLength;
+  return createWeightedLruCache(maxParsed * slotLength, (key, value) => Math.min(slotLength, Math.max(least, getLength(key, value))));
+}
+
+export function createDocumentCache(graph: Graph, { recovers, isBatch = false }: DocumentCacheOptions): DocumentCache {
+  const parsed = createPerDocumentCache<YamlDocument, ManifestDocument>(isBatch, ({ text }) => text.length);
 
   function written(part: YamlDocument): ManifestDocument {
     const known = parsed.get(part);

@@ -52,7 +52,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     ...workspace,
     render: (unit, context) => catalog.render(unit, { ...context, open: texts }),
     readLastRelease: chartTargets.readLastRelease,
-    openSession: (rendered) =>
+    openSession: (rendered, { states, snapshots, detailsFor } = {}) =>
       createSession({
         ...options,
         ...(shareCluster && { cluster: shareCluster }),
@@ -60,6 +60,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         anyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
         keepsFresh: false,
         isBatch: true,
+        keepsSnapshots: (states === true || snapshots === true) && detailsFor === undefined,
         debounceMs: 0,
         objectsPerFile: Number.POSITIVE_INFINITY,
       }),

@@ -49,9 +49,13 @@ const cachedScalars: ScalarPrinter = {
   value: cacheScalars((value) => printAnyYaml(new Map([["x", value]]), { indent: 2, indentSeq: true }).slice("x: ".length, -1)),
 };
 
+/** A name, an image or the like, which no YAML version reads as a number, a boolean or null. */
+const plainWord = /^(?!(?:e-?\d+|yes|off|true|false|null)$)[a-z][\w./:-]+[a-z\d]$/i;
+
 function cacheScalars(print: (scalar: Value) => string): (scalar: Value) => string | undefined {
   const cache = new Map<Value, string>();
   return (scalar) => {
+    if (typeof scalar === "string" && scalar.length <= maxSimpleLength && plainWord.test(scalar)) return scalar;
     // Line breaks, and what only counts at the start of a line, depend on the indentation.
     if (typeof scalar === "string" && (scalar.length > maxSimpleLength || /[^ -~]|^(?:%|---|\.\.\.)/.test(scalar))) return undefined;
     // A Map does not tell -0 from 0.

@@ -75,6 +75,15 @@ test("the fast path prints what the library prints", () => {
   fc.assert(law, { numRuns: 5_000 });
 });
 
+test("the fast path quotes the words that the library quotes", () => {
+  const parts = ["e", "E", "-", "1", "0", "x", "_", ".", ":", "/", "y", "es", "on", "off", "true", "FALSE", "Null", "inf", "NaN", "inity"];
+  const law = fc.property(fc.array(fc.constantFrom(...parts), { minLength: 1, maxLength: 4 }), (word) => {
+    const object = new Map([[word.join(""), word.join("")]]);
+    expect(printYaml(object, { indent: 2, indentSeq: true })).toBe(printAnyYaml(object, { indent: 2, indentSeq: true }));
+  });
+  fc.assert(law, { numRuns: 5_000 });
+});
+
 test("a string is quoted only when necessary", () => {
   const object = new Map<string, Value>([
     ["image", "registry.example/shop/web:1.5.0"],
