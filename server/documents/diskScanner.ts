@@ -2,10 +2,14 @@
 export interface DiskScanner {
   /** Starts or queues a scan of the given files, or of all files. */
   look(changed?: readonly string[]): void;
+  /** Like `look([])`, for a render after typing. */
+  lookInBackground(): void;
   /** Resolves when no scan is running. */
   done(): Promise<void>;
   /** Like `done`, with a timeout so that a hung disk cannot block queries. Late results arrive as changes. */
   soon(maxMs: number): Promise<void>;
+  /** Whether the running scans were all started by `lookInBackground`. */
+  isInBackground(): boolean;
 }
 
 /** `refresh` rereads the given files, or all files. */
@@ -13,6 +17,7 @@ export function createDiskScanner(refresh: (changed?: readonly string[]) => Prom
   let looking: Promise<void> | undefined;
   let late: Promise<void> | undefined;
   let again = false;
+  let isInForeground = false;
   let outdated: readonly string[] | undefined = [];
 
   async function lookUntilDone(): Promise<void> {
@@ -24,14 +29,22 @@ export function createDiskScanner(refresh: (changed?: readonly string[]) => Prom
     } while (again);
     looking = undefined;
     late = undefined;
+    isInForeground = false;
+  }
+
+  function queue(changed: readonly string[] | undefined): void {
+    again = true;
+    outdated = changed && outdated && [...outdated, ...changed];
+    looking ??= lookUntilDone();
   }
 
   return {
     look(changed) {
-      again = true;
-      outdated = changed && outdated && [...outdated, ...changed];
-      looking ??= lookUntilDone();
+      isInForeground = true;
+      queue(changed);
     },
+    lookInBackground: () => queue([]),
+    isInBackground: () => !isInForeground,
     done: async () => looking,
     async soon(maxMs) {
       late ??= looking && new Promise((resolve) => void setTimeout(resolve, maxMs).unref());

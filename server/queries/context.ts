@@ -30,6 +30,8 @@ export interface QueriesOptions {
   readonly files: Pick<Files, "isSaved" | "rulesOf">;
   /** Resolves when disk reads have finished or timed out. */
   readonly ready: () => Promise<void>;
+  /** Like `ready`, but does not wait for a render that typing started: the last rendering follows the edits until that one arrives. */
+  readonly readyWhileTyping: () => Promise<void>;
   /** The idle time after which typing counts as paused; 0 in non-interactive use. */
   readonly calmMs: number;
   readonly tick: () => void;
@@ -39,6 +41,8 @@ export interface QueriesOptions {
 export interface QueryContext extends QueriesOptions {
   /** The file, analyzed in its newest text. `isFinished`: the user has stopped typing. */
   upToDate(uri: string, isFinished: boolean): Promise<OpenFile | undefined>;
+  /** Like `upToDate`, without waiting for the disk or a render. */
+  analyzeNow(uri: string, isFinished: boolean): Promise<OpenFile | undefined>;
   /** Answers about the up-to-date file, or with `none` if it is not open. */
   ofFile<T>(uri: string, none: T, answer: (file: OpenFile) => T | Promise<T>, isFinished?: boolean): Promise<T>;
   ofObjectAt<T>(uri: string, offset: number, none: T, answer: (object: LocatedObject) => T | Promise<T>): Promise<T>;
@@ -56,6 +60,10 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
 
   async function upToDate(uri: string, isFinished: boolean): Promise<OpenFile | undefined> {
     await ready();
+    return analyzeNow(uri, isFinished);
+  }
+
+  async function analyzeNow(uri: string, isFinished: boolean): Promise<OpenFile | undefined> {
     tick();
     const file = open.get(uri);
     if (file !== undefined) await lookAt(file, isFinished);
@@ -100,7 +108,7 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
     });
   }
 
-  return { ...options, upToDate, ofFile, ofObjectAt, buildAt, placeAt };
+  return { ...options, upToDate, analyzeNow, ofFile, ofObjectAt, buildAt, placeAt };
 }
 
 export function isBuilt(place: ObjectPosition): place is BuiltPlace {

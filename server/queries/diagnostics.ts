@@ -13,7 +13,7 @@ const maxAhead = 10;
 export type DiagnosticQueries = Pick<Session, "diagnosticsOf" | "ruleWarningsOf" | "rulesProblemsOf">;
 
 export function createDiagnosticQueries(context: QueryContext): DiagnosticQueries {
-  const { open, analysis, builds, sources, changeEvents, ready, calmMs, isVisible, upToDate } = context;
+  const { open, analysis, builds, sources, changeEvents, readyWhileTyping, calmMs, isVisible, analyzeNow } = context;
   const { live, pruning } = sources;
 
   const answered = new WeakSet<OpenFile>();
@@ -23,7 +23,6 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
    * if the rest of the overlay affects their applier or a new object's prerequisites.
    */
   async function aheadOfBuild(uri: string): Promise<OpenFile | undefined> {
-    await ready();
     const file = open.get(uri);
     const build = file && builds.of(file);
     if (file === undefined || build === undefined || calmMs === 0 || answered.has(file) || !isVisible(file)) return undefined;
@@ -43,7 +42,8 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
 
   return {
     async diagnosticsOf(uri) {
-      const file = (await aheadOfBuild(uri)) ?? (await upToDate(uri, false));
+      await readyWhileTyping();
+      const file = (await aheadOfBuild(uri)) ?? (await analyzeNow(uri, false));
       if (file === undefined) return [];
       const build = builds.of(file);
       const own = build === undefined ? listObjectFindings(analysis, file) : listFindingsFromFile(analysis, build, file);

@@ -10,6 +10,7 @@ import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFil
 import { isReadWithGaps, mapOffsetToLastParse, mapRangeToCurrentText } from "../documents/unfinished.ts";
 import { buildHover, buildLiveObjectHover, type Hover } from "../features/hover.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
+import { listLinkedFixes } from "../fixes/fixes.ts";
 import { showsOwnManagedFields } from "../live/dumps.ts";
 import type { LocatedFix, LocatedHover, Session, VerifyReport } from "../model/session.ts";
 import { describeSkippedRole, formatNotChecked } from "../plan/skipping.ts";
@@ -27,12 +28,12 @@ const maxDetails = 5;
 export type HoverQueries = Pick<Session, "hoverAt">;
 
 export function createHoverQueries(context: QueryContext): HoverQueries {
-  const { open, analysis, builds, sources, verifications, ready, buildAt, placeAt } = context;
+  const { open, analysis, builds, sources, verifications, readyWhileTyping, buildAt, placeAt } = context;
   const { live, documentCache, pruning } = sources;
 
   return {
     async hoverAt(uri, offset) {
-      await ready();
+      await readyWhileTyping();
       const file = open.get(uri);
       const overlay = file && chooseOverlay(context, file, offset);
       const build = overlay ?? (file && buildAt(file, offset));
@@ -95,7 +96,7 @@ function buildObjectHover(
     if (placed?.range === undefined || first === undefined) return placed;
     // The finding's range may cover a different word than the hovered one.
     const { start } = shiftRange(mapRangeToCurrentText(part.lastValidParse, first.range), part.start);
-    const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined);
+    const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined, listLinkedFixes);
     return { ...placed, fixes: selectLinkedFixes(fixes), linksAt: start };
   }
   const document = sources.documentCache.document(part);

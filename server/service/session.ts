@@ -67,7 +67,7 @@ export function createSession(options: SessionOptions): Session {
   });
   const configured = (): SessionConfig => known.get();
 
-  const documentCache = createDocumentCache(graph, { recovers: keepsFresh });
+  const documentCache = createDocumentCache(graph, { recovers: keepsFresh, isBatch });
   const definitions = createCrdLookup(graph, disk, () => diskScanner.look([]));
   // A missing kind may have been installed, so reread objects when schemas change.
   const kinds = createKinds(graph, { custom: definitions.kind, log, isBatch, onChange: () => scheduleAll(maxAge.view) });
@@ -105,6 +105,7 @@ export function createSession(options: SessionOptions): Session {
     ...sources,
     companions: (file) => (together === undefined || builds.isPartial(file) ? [file] : wholes(open.inClusterOf(file))),
     oneCommand: together === "applied",
+    keepsSnapshots: options.keepsSnapshots === true,
     debounceMs,
     log,
   });
@@ -169,7 +170,11 @@ export function createSession(options: SessionOptions): Session {
   /** Renders once typing has paused. */
   function buildSoon(): void {
     clearTimeout(building);
-    building = setTimeout(buildNow, debounceMs);
+    // The render itself takes at least the rest of the debounce delay.
+    building = setTimeout(() => {
+      building = undefined;
+      diskScanner.lookInBackground();
+    }, debounceMs / 2);
   }
 
   function buildNow(): void {
@@ -246,6 +251,7 @@ export function createSession(options: SessionOptions): Session {
       changeEvents,
       files: disk,
       ready,
+      readyWhileTyping: async () => (diskScanner.isInBackground() ? undefined : ready()),
       tick,
       isVisible,
       calmMs: keepsFresh ? 2 * debounceMs : 0,

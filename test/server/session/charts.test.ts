@@ -1,6 +1,8 @@
 /** A chart whose release `.field-ownership.yaml` names: findings and hovers are located in its values and templates. */
+import { existsSync } from "node:fs";
 import { afterEach, expect, test, vi } from "vitest";
-import { pathWithHelm } from "../../support/helm.ts";
+import { folderWith } from "../../support/folder.ts";
+import { helmText, pathWithHelm } from "../../support/helm.ts";
 import { type SessionFixture, startSession } from "../../support/session.ts";
 
 // Other test files run in the same process.
@@ -65,6 +67,30 @@ test("a half-typed line in a template keeps the findings and has no fixes, until
   it.session.save(web);
   expect(await told(it, environment, prod)).toEqual([]);
   expect((await it.session.statusOf(web))?.tooltip).toMatch(/^Not checked/);
+  it.session.dispose();
+});
+
+test("diagnostics and hovers answer while Helm renders an edit, and are updated afterwards", async () => {
+  const { root, write } = folderWith();
+  const blockingHelm = `const fs = require("node:fs");
+if (process.argv.some((one) => one.startsWith("--values=") && fs.readFileSync(one.slice(9), "utf8").includes("blocks"))) {
+  fs.writeFileSync(${JSON.stringify(`${root}/started`)}, "");
+  while (!fs.existsSync(${JSON.stringify(`${root}/released`)})) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+}
+${helmText}`;
+  vi.stubEnv("PATH", pathWithHelm(blockingHelm));
+  const it = startSession(repository, { settings });
+  it.open(environment, prod);
+  expect(await told(it, environment, prod)).toHaveLength(1);
+
+  const edited = '{"replicas": 3, "blocks": true, "replicas": 5}\n';
+  it.session.change(environment, edited, 2);
+  await vi.waitUntil(() => existsSync(`${root}/started`), { timeout: 30_000 });
+  expect(await it.session.diagnosticsOf(environment)).toHaveLength(1);
+  expect((await it.session.hoverAt(environment, edited.indexOf("replicas")))?.markdown).toContain("kube-controller-manager");
+
+  write("released", "");
+  expect((await told(it, environment, edited)).filter((finding) => finding.includes("will fail"))).toEqual([]);
   it.session.dispose();
 });
 
