@@ -77,7 +77,7 @@ async function connect(server: Server | undefined, connections: Connections, lin
   // editor is active.
   const editor = vscode.window.activeTextEditor ?? vscode.window.visibleTextEditors[0];
   const uri = link === undefined ? editor?.document.uri : vscode.Uri.parse(link.uri);
-  const target = await (uri && server?.targetOf(uri));
+  const target = await (uri && server?.getTarget(uri));
   if (target === undefined) void askForManifest();
   else if ("problem" in target) void notify(`Cannot connect: ${target.problem}.`);
   else if (target.connected) void notify(`Already connected to context ${target.context} (${target.server}).`);

@@ -217,7 +217,7 @@ async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, par
   const { contexts, context: currentContext, insteadOf, isChosen, namespace } = comparedWith;
   const choose = async (context: string | undefined): Promise<void> => {
     await connections.chooseContext(insteadOf, context);
-    const target = await server.targetOf(vscode.Uri.parse(place.uri));
+    const target = await server.getTarget(vscode.Uri.parse(place.uri));
     if (!("problem" in target) && !target.connected) await vscode.commands.executeCommand(connectCommand, place);
   };
   const rows: QuickPickRow[] = [

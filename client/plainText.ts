@@ -24,7 +24,7 @@ export async function askForManifest(): Promise<void> {
  * A trace channel that logs only message names. A workspace setting could otherwise make the language client log whole messages,
  * including Secret values.
  */
-export function traceOfNames(log: vscode.LogOutputChannel): vscode.LogOutputChannel {
+export function createNameOnlyTrace(log: vscode.LogOutputChannel): vscode.LogOutputChannel {
   return { ...log, trace: (message) => log.trace(message.split(/[\n{]/, 1)[0] ?? "") };
 }
 

@@ -88,7 +88,7 @@ export async function prepareReleaseSetup(
         run: () => complete({ release: name, namespace }, label),
       }),
     );
-    const target = await server.targetOf(file);
+    const target = await server.getTarget(file);
     if (!("problem" in target) && !target.connected)
       rows.push({
         label: "Connect…",

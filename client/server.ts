@@ -66,13 +66,13 @@ import type { Connections } from "./connections.ts";
 import { languages } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { findManifestOfLiveObject, type LiveObjects } from "./liveObjects.ts";
-import { traceOfNames } from "./plainText.ts";
+import { createNameOnlyTrace } from "./plainText.ts";
 import { showStatus } from "./statusBar.ts";
 import { watchServer } from "./watchServer.ts";
 
 export interface Server extends vscode.Disposable, Pick<FeatureHost, "request"> {
   /** The cluster that a document is compared with. */
-  targetOf(uri: vscode.Uri): Promise<TargetAnswer>;
+  getTarget(uri: vscode.Uri): Promise<TargetAnswer>;
   /** Returns the status item's menu; null if the server doesn't handle the document. */
   getMenu(params: VerifyParams): Promise<Menu | null>;
   /** Returns the edits that save an applier choice in `.field-ownership.yaml`. */
@@ -149,7 +149,7 @@ export function startServer({
       documentSelector: languages.flatMap((language) => ["file", "untitled"].map((scheme) => ({ language, scheme }))),
       initializationOptions,
       outputChannel: log,
-      traceOutputChannel: traceOfNames(log),
+      traceOutputChannel: createNameOnlyTrace(log),
       revealOutputChannelOn: RevealOutputChannelOn.Never,
       synchronize: { configurationSection: section },
       middleware: {
@@ -210,7 +210,7 @@ export function startServer({
 
   return {
     request: ({ method }, params, token) => (token ? client.sendRequest(method, params, token) : client.sendRequest(method, params)),
-    targetOf(uri) {
+    getTarget(uri) {
       const params: TargetParams = { uri: client.code2ProtocolConverter.asUri(uri) };
       return client.sendRequest(targetRequest, params);
     },

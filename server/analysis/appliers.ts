@@ -12,9 +12,9 @@ import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { currentObject } from "../../shared/ownership/snapshot.ts";
 import { areSame, type Derived, type Graph } from "../common/graph.ts";
 import {
+  belongsToOtherCluster,
   findTrackingController,
   getControllerKey,
-  isOfOtherCluster,
   readDeployerConfig,
   readLiveController,
 } from "../deployers/deployedBy.ts";
@@ -127,7 +127,7 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
 
   function isElsewhere({ target }: OpenFile, deployer: DeployerObject): boolean {
     const key = deployer.sameName.size > 1 ? getControllerKey(deployer) : undefined;
-    return key !== undefined && isOfOtherCluster(deployer, live.answer(target, key));
+    return key !== undefined && belongsToOtherCluster(deployer, live.answer(target, key));
   }
 
   function deployerOf({ deployers, target }: OpenFile, answer: LiveAnswer): DeployerObject | undefined {

@@ -86,7 +86,7 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
     const diff = graph.derived<InventoryDiff>(() => {
       const [{ keys }, objects] = [inventory.get(), rendered.get()];
       if (keys.length === 0) return { missing: [] };
-      if (objects === undefined) return { missing: [], doubt: "not all of the unit's objects are known" };
+      if (objects === undefined) return { missing: [], incompleteReason: "not all of the unit's objects are known" };
       // The plan has a gap for these kinds already.
       const certain = keys.filter(({ kind }) => !summaries.get(id)?.incompleteKinds.includes(kind));
       return diffInventory(certain, objects, subject.unit?.source.kind === "chart" ? "chart" : "folder");
@@ -99,7 +99,7 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
     };
   }
 
-  function findRemovals(subject: Subject, inventory: Inventory, { missing, doubt }: InventoryDiff): Removals {
+  function findRemovals(subject: Subject, inventory: Inventory, { missing, incompleteReason }: InventoryDiff): Removals {
     const { target, deployer, controller, release } = subject;
     const config = readDeployerConfig(live, subject, controller);
     const summary = summaries.get(subject.id);
@@ -117,7 +117,7 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
       return [{ ...deployer.prunePolicy(config, object), ...location, key, live: object, source: answer.source }];
     });
     const prunes = deployer.prunePolicy(config, null).keptBecause === undefined;
-    return { objects, gap: prunes ? (describeUnread(unread) ?? inventory.gap ?? describeDoubt(doubt)) : undefined };
+    return { objects, gap: prunes ? (describeUnread(unread) ?? inventory.gap ?? describeDoubt(incompleteReason)) : undefined };
   }
 
   function comparisonFor(file: OpenFile, controller: DeployerObject | undefined): Comparison | undefined {

@@ -79,10 +79,10 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
 
   return {
     repository,
-    open,
+    unsavedTexts: open,
     hasUnknownVariables,
     readText,
-    textOf: (part) => texts.get(part.text.file) ?? "",
+    getFileText: (part) => texts.get(part.text.file) ?? "",
     async findObject(kind, name, namespace) {
       const isNamed = (object: Value): boolean => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
       const matches = (object: Value): boolean =>

@@ -1,13 +1,13 @@
 /** Constructors of apply units. They alone make ids, so that a unit has the same id however it was found. */
 import path from "node:path";
-import { type ApplyUnit, type ReleaseRequest, relativeName, startOf, type UnitSource } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, locateFileStart, type ReleaseRequest, relativeName, type UnitSource } from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import type { Declaration } from "../files/declarations.ts";
 
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {
   const name = relativeName(folder, repositoryRoots);
-  const declaredAt = startOf(path.join(folder, "kustomization.yaml"));
+  const declaredAt = locateFileStart(path.join(folder, "kustomization.yaml"));
   return { id: `kustomize:${name}`, name, tool: "kubectl", source: { kind: "kustomization", folder }, declaredAt };
 }
 
@@ -35,7 +35,7 @@ function createUnavailableUnit(
   why: { readonly reason: string; readonly nextStep: string },
 ): ApplyUnit {
   const name = relativeName(place, repositoryRoots);
-  return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...why }, declaredAt: startOf(place) };
+  return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...why }, declaredAt: locateFileStart(place) };
 }
 
 /** `parent` builds the declaring object. `isShared`: other units build it too, so the id names the parent. */

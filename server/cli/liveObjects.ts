@@ -5,7 +5,7 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { formatObjectKey, nameLiveSource } from "../../shared/ownership/words.ts";
-import type { KnownLiveObject } from "../features/liveObject.ts";
+import type { DescribedLiveObject } from "../features/liveObject.ts";
 import { processDigest } from "../files/processDigest.ts";
 import { toSavedAnswer } from "../live/liveAnswers.ts";
 import type { Plan } from "../model/plan.ts";
@@ -43,7 +43,7 @@ export const detectedApply: Omit<CheckOptions, keyof ClusterOptions | "inputs"> 
 };
 
 interface LiveObjects {
-  readonly objects: readonly KnownLiveObject[];
+  readonly objects: readonly DescribedLiveObject[];
   readonly exitCode: number;
 }
 
@@ -88,7 +88,7 @@ export async function readLiveObjects(options: ObjectOptions, original: Environm
 }
 
 function collect(plans: readonly Plan[], options: ObjectOptions, { stderr }: Environment): LiveObjects {
-  const objects: KnownLiveObject[] = [];
+  const objects: DescribedLiveObject[] = [];
   let exitCode: number = exitCodes.clean;
   for (const { snapshot, object } of plans.flatMap((plan) => plan.objects)) {
     if (snapshot === undefined) continue;

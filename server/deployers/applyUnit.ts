@@ -53,7 +53,7 @@ export interface SourceLocation {
 
 /** The unit of `kubectl apply -f`. `name` is relative to the repository. */
 export function createFilesUnit(files: readonly string[], name: string): ApplyUnit {
-  const declaredAt = startOf(files[0] ?? name);
+  const declaredAt = locateFileStart(files[0] ?? name);
   return { id: `files:${name}`, name, tool: "kubectl", source: { kind: "files", files }, declaredAt };
 }
 
@@ -61,6 +61,6 @@ export function relativeName(file: string, repositoryRoots: readonly string[]): 
   return toSlashes(getDisplayName(file, repositoryRoots)) || ".";
 }
 
-export function startOf(file: string): SourceLocation {
+export function locateFileStart(file: string): SourceLocation {
   return { file, range: { start: 0, end: 0 } };
 }

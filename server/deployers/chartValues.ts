@@ -14,7 +14,7 @@ const hasVariable = (text: string): boolean => text.includes("${");
 export function readInlineValues(part: LocatedValue | undefined, workspace: UnitWorkspace): readonly ValuesSource[] {
   if (part === undefined || !isMap(part.value)) return [];
   return [
-    { part, text: workspace.textOf(part) },
+    { part, text: workspace.getFileText(part) },
     ...findUnknownStrings(part.value, encryptedOrigin, isEncrypted),
     ...(workspace.hasUnknownVariables ? findUnknownStrings(part.value, variableOrigin, hasVariable) : []),
   ];
@@ -88,7 +88,7 @@ export function setParameter(
 
 export function toRemoteChart(source: RemoteSource, at: LocatedValue, workspace: UnitWorkspace): RemoteChart {
   const { file, value } = locateValue(at);
-  return { source, declaredAt: { file, range: value, text: workspace.textOf(at) } };
+  return { source, declaredAt: { file, range: value, text: workspace.getFileText(at) } };
 }
 
 export function toChartSource(repository: string, chart: string, version: string | undefined): RemoteSource {

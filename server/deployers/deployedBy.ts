@@ -82,7 +82,7 @@ export function readLiveController(live: LiveObjects, target: ClusterTarget, dep
 }
 
 /** Whether the live controller object matches the folders of another object with the same name, rather than this one's. */
-export function isOfOtherCluster({ value, sameName }: DeployerObject, answer: LiveAnswer | undefined): boolean {
+export function belongsToOtherCluster({ value, sameName }: DeployerObject, answer: LiveAnswer | undefined): boolean {
   if (answer === undefined || !("live" in answer)) return false;
   const folders = joinSourcePaths(answer.live.object);
   return folders !== joinSourcePaths(value) && [...sameName].some((other) => joinSourcePaths(other) === folders);

@@ -30,13 +30,13 @@ export interface DeployedRendering {
 export interface UnitWorkspace {
   readonly repository: Repository;
   /** Unsaved texts by absolute path. */
-  readonly open: ReadonlyMap<string, string>;
+  readonly unsavedTexts: ReadonlyMap<string, string>;
   /** A `${…}` that is left in the declaring object is a variable whose value is unknown. */
   readonly hasUnknownVariables: boolean;
   /** Reads a file; undefined if it does not exist. `top` is the root of the repository or checkout that must contain it. */
   readText(file: string, top: string): Promise<string | undefined>;
   /** The whole text of the file in which a value is written. */
-  textOf(part: LocatedValue): string;
+  getFileText(part: LocatedValue): string;
   /** Finds an object that the declaring one refers to: in the parent units' builds, else the nearest in the repository. */
   findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
   /** The path of a remote source in the cache. */

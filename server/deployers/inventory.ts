@@ -15,7 +15,7 @@ export interface MissingObject {
 export interface InventoryDiff {
   readonly missing: readonly MissingObject[];
   /** Why more objects may be missing. */
-  readonly doubt?: string;
+  readonly incompleteReason?: string;
 }
 
 /** The number of missing objects is limited, because each one is read from the cluster. */
@@ -26,7 +26,7 @@ export function diffInventory(applied: readonly ObjectKey[], rendered: readonly 
   const [previous, current] = [indexKeys(applied, identify), indexKeys(rendered, identify)];
   const added = rendered.filter((candidate) => !previous.has(candidate));
   if (source === "folder" && added.length === rendered.length && added.some((candidate) => !previous.kinds.has(getGroupKind(candidate))))
-    return { missing: [], doubt: "it applied none of these objects, so its folder may be in another repository" };
+    return { missing: [], incompleteReason: "it applied none of these objects, so its folder may be in another repository" };
   const unnamedKinds = new Set(rendered.filter(({ name }) => isPlaceholderName(name)).map(getGroupKind));
   const unmatched = applied.filter((key) => !current.has(key));
   const keys = unmatched.filter((key) => !unnamedKinds.has(getGroupKind(key)));
@@ -34,8 +34,9 @@ export function diffInventory(applied: readonly ObjectKey[], rendered: readonly 
     const sameKind = added.filter((candidate) => candidate.kind === key.kind && getGroupKind(candidate) === getGroupKind(key));
     return { key, successor: sameKind.find(({ name }) => name === key.name) ?? (sameKind.length === 1 ? sameKind[0] : undefined) };
   });
-  if (keys.length > maxMissing) return { missing, doubt: `${keys.length - maxMissing} more objects are missing than are listed` };
-  return keys.length < unmatched.length ? { missing, doubt: "some names are only known at apply time" } : { missing };
+  if (keys.length > maxMissing)
+    return { missing, incompleteReason: `${keys.length - maxMissing} more objects are missing than are listed` };
+  return keys.length < unmatched.length ? { missing, incompleteReason: "some names are only known at apply time" } : { missing };
 }
 
 /** Indexes object keys. A missing namespace matches any, because kustomize also sets one on cluster-scoped custom kinds. */

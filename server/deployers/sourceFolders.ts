@@ -32,9 +32,9 @@ export async function openGitFolder(
   at: LocatedValue,
   workspace: UnitWorkspace,
 ): Promise<SourceFolder> {
-  const { repository, open } = workspace;
+  const { repository, unsavedTexts } = workspace;
   const folder = mayBeOwnRepository(git.url, remotes) ? await repository.resolve(git.path) : undefined;
-  if (folder !== undefined && ((await pathExists(folder)) || [...open.keys()].some((file) => isWithin(file, folder))))
+  if (folder !== undefined && ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder))))
     return { folder, top: repository.top };
   if (git.url === undefined || (folder !== undefined && remotes.length > 0 && followsWorkingTree(git, remotes))) {
     const isDefault = git.ref === undefined || ["", "HEAD", "main", "master"].includes(git.ref);

@@ -8,17 +8,17 @@ import { mergeKind } from "../../shared/ownership/owners.ts";
 import { renameStringData } from "../../shared/ownership/secrets.ts";
 import { formatList, toOneLine } from "../../shared/ownership/words.ts";
 import { type Part, partsOf } from "../../shared/typed/atPath.ts";
-import { describeMaskTokens, isTooLargeToPrint, type KnownLiveObject, orderForReading } from "./liveObject.ts";
+import { type DescribedLiveObject, describeMaskTokens, isTooLargeToPrint, orderForReading } from "./liveObject.ts";
 
 const identityFields = setOf(fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace"));
 const clientSideOnly = setOf(fieldPath("metadata", "annotations"), fieldPath("metadata", "annotations", lastAppliedAnnotation));
 
 /** Lists the managers whose fields can be extracted. Subresource entries are skipped, because a manifest cannot write them. */
-export function listExtractableManagers({ live }: KnownLiveObject): readonly string[] {
+export function listExtractableManagers({ live }: DescribedLiveObject): readonly string[] {
   return [...new Set(live.live.managedFields.filter(({ subresource }) => subresource === "").map(({ manager }) => manager))];
 }
 
-export function extractManifest(subject: KnownLiveObject, manager: string): { readonly text: string } | { readonly problem: string } {
+export function extractManifest(subject: DescribedLiveObject, manager: string): { readonly text: string } | { readonly problem: string } {
   const { object, managedFields } = subject.live.live;
   const managerEntries = managedFields.filter((entry) => entry.manager === manager && entry.subresource === "");
   // Applying a manager's Update fields too would change who owns them.

@@ -32,7 +32,13 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import { existingPart, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { escapeMarkdown, formatCode } from "./markdown.ts";
 import { describeObjectStatus } from "./objectStatus.ts";
-import { describeCoOwners, describeFieldCounts, describeMissingManagedFields, describeSetters, type ManagedObject } from "./ownerLines.ts";
+import {
+  describeCoOwners,
+  describeFieldCounts,
+  describeFieldOwners,
+  describeMissingManagedFields,
+  type ManagedObject,
+} from "./ownerLines.ts";
 
 export interface Hover {
   readonly actions: readonly HoverAction[];
@@ -99,7 +105,7 @@ export function buildLiveObjectHover(
   const recorded: ManagedObject = { ...snapshot, live, applier: { decided: false, ask: false, candidates: [], evidence: "" } };
   const lines = identifiesObject(found.path)
     ? [describeFieldCounts(recorded, []) ?? describeMissingManagedFields(live)]
-    : describeSetters(recorded, found.path);
+    : describeFieldOwners(recorded, found.path);
   return { range: findHoverRange(object, kind.type, found, document.text), markdown: lines.join("  \n"), actions: [], findings: [] };
 }
 
@@ -181,9 +187,9 @@ function describeField(snapshot: Snapshot, path: FieldPath, findings: readonly F
   if (!isReported && effect.length === 0) {
     if (isDefault(snapshot, path)) return [...describeStaleObject(snapshot), "Kubernetes default: nobody has set it"];
     const shared = isWhole(kind.type, path, current) ? describeCoOwners(recorded, path, current) : undefined;
-    return [...describeStaleObject(snapshot), ...(shared ?? describeSetters(recorded, path))];
+    return [...describeStaleObject(snapshot), ...(shared ?? describeFieldOwners(recorded, path))];
   }
-  const [first = "", ...more] = describeSetters(recorded, path, isReported);
+  const [first = "", ...more] = describeFieldOwners(recorded, path, isReported);
   const isSaid = findings.some(({ removalResult }) => removalResult !== undefined);
   const ignored = findIgnoredField(snapshot, path);
   const ignoredNote = isReported && ignored?.isApplied ? [escapeMarkdown(ignored.because)] : [];

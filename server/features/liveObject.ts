@@ -31,7 +31,7 @@ export interface LiveDocument {
 }
 
 /** A live object, and what is known of its kind and its managers. */
-export interface KnownLiveObject extends Pick<Snapshot, "kind" | "names"> {
+export interface DescribedLiveObject extends Pick<Snapshot, "kind" | "names"> {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "name" | "namespace">;
   readonly live: Extract<LiveAnswer, { readonly live: LiveObject }>;
 }
@@ -41,7 +41,7 @@ export interface KnownLiveObject extends Pick<Snapshot, "kind" | "names"> {
  * every field gets its own comment with the raw manager names.
  */
 export function printLiveDocument(
-  subject: KnownLiveObject,
+  subject: DescribedLiveObject,
   focus: FieldPath,
   { isBlame = false }: { readonly isBlame?: boolean } = {},
 ): LiveDocument | undefined {
@@ -118,7 +118,7 @@ const emptyMap: ValueMap = new Map();
 const rarelyRead: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
 
 /** Builds the header: the object's name, its source, and a readable summary of managedFields. */
-function buildHeader({ object, live, names }: KnownLiveObject): string[] {
+function buildHeader({ object, live, names }: DescribedLiveObject): string[] {
   const { managedFields, problems } = live.live;
   const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
   const stale = live.state === "live" ? live.stale : undefined;
@@ -153,7 +153,7 @@ function formatTime(time: number): string {
 }
 
 /** Creates the function that describes a value's owners. Untracked fields get no comment. */
-function createOwnerDescriber({ live: { live }, object, kind, names }: KnownLiveObject, isBlame: boolean) {
+function createOwnerDescriber({ live: { live }, object, kind, names }: DescribedLiveObject, isBlame: boolean) {
   // The owner of a `stringData` key also owns the resulting `data` key.
   const isSecret = object.kind === "Secret";
   const managedFields = live.managedFields.map((entry) => (isSecret ? { ...entry, fields: renameStringData(entry.fields) } : entry));

@@ -16,7 +16,7 @@ export interface ManagedObject extends Pick<Snapshot, "applier" | "names" | "now
 }
 
 /** Describes a field's owners. `isReported`: a finding already names the first, so only its managedFields entry is shown. */
-export function describeSetters(subject: ManagedObject, path: FieldPath, isReported = false): string[] {
+export function describeFieldOwners(subject: ManagedObject, path: FieldPath, isReported = false): string[] {
   const { live, kind } = subject;
   if (live.managedFields.length === 0) return [describeMissingManagedFields(live)];
   const { own, others, atomicNote } = groupOwners(subject, path);

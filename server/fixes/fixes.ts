@@ -10,7 +10,7 @@ import { force } from "./force.ts";
 import { keepField } from "./keepField.ts";
 import { keepHandEdit } from "./keepHandEdit.ts";
 import { keepItemKey } from "./keepItemKey.ts";
-import { transferRecord } from "./mergeEntry.ts";
+import { mergeEntry } from "./mergeEntry.ts";
 import { removeDuplicate } from "./removeDuplicate.ts";
 import { removeField } from "./removeField.ts";
 import { removeLive } from "./removeLive.ts";
@@ -22,7 +22,7 @@ import { useLiveValue } from "./useLiveValue.ts";
 
 /** In menu order: edits that follow the cluster, then leaving a field to others, then force. */
 export const fixes: readonly Fix[] = [
-  transferRecord,
+  mergeEntry,
   keepHandEdit,
   removeLive,
   useLiveValue,

@@ -21,7 +21,7 @@ import { fitTextIntoTitle } from "./titles.ts";
  * manager rename or a migration from client-side apply. An orphaned entry from a restore or first apply is deleted instead, once the
  * applier has its own. No values change, but the next apply removes the fields that the manifest lacks; the title counts them.
  */
-export const transferRecord: Fix = {
+export const mergeEntry: Fix = {
   id: "hand-over",
   codes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field"],
   offer(target) {

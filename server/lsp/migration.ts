@@ -14,10 +14,10 @@ import { writeUndo } from "../migrate/commands.ts";
 import {
   describeMigrationVerdict,
   describeUndo,
+  formatMigrationPlan,
   type MigrationPlan,
   mergeMigrationPlans,
   planMigration,
-  planText,
 } from "../migrate/plan.ts";
 import type { NamedText } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
@@ -53,7 +53,7 @@ export async function migrateFiles(
     const plans: MigrationPlan[] = [];
     let unread: NoLiveObject | undefined;
     for await (const unitPlan of service.analyze(units, { snapshots: true, signal: abort.signal })) {
-      plans.push(planMigration(unitPlan, { folder, isForced: false, nameOf }));
+      plans.push(planMigration(unitPlan, { folder, isForced: false, getFileName: nameOf }));
       for (const { file, snapshot } of listSentObjects([unitPlan])) {
         if (snapshot === undefined) continue;
         if (states.length < maxStates) states.push(...toMigrationStates(nameOf(file), snapshot));
@@ -63,7 +63,7 @@ export async function migrateFiles(
     }
     if (abort.signal.aborted) return { problem: "Cancelled" };
     const plan = mergeMigrationPlans(plans);
-    if (plan.objects.length === 0) return unread ?? { problem: planText(plan) };
+    if (plan.objects.length === 0) return unread ?? { problem: formatMigrationPlan(plan) };
     const hasCommands = plan.commands.length > 0;
     const summary = sanitizeText(describeMigrationVerdict(plan.objects));
     if (!writesCommands || !hasCommands) return { summary, states, hasCommands };
@@ -101,7 +101,7 @@ function toMigrationStates(file: string, snapshot: Snapshot): readonly States[] 
 function printMigrationScript(plan: MigrationPlan, folder: string, undo: string): string {
   const comment = (text: string): string[] => text.split("\n").map((line) => `# ${sanitizeText(line)}`.trimEnd());
   return [
-    ...comment(planText(plan)),
+    ...comment(formatMigrationPlan(plan)),
     "",
     ...comment(`To do it, run in this order, in ${folder}:`),
     ...plan.commands,

@@ -9,7 +9,7 @@ import type { NamedText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { identifyObject } from "../views/identity.ts";
-import { holdsFileOf, mergeResults, type SourcedPlan, type UnitResult } from "../views/unitResults.ts";
+import { coversFile, mergeResults, type SourcedPlan, type UnitResult } from "../views/unitResults.ts";
 import { toFilePath } from "./editorSettings.ts";
 import type { FeatureContext } from "./feature.ts";
 
@@ -94,7 +94,7 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
     follow(uri);
     const stored = object === undefined ? undefined : checked.get(unit ?? "");
     const plans = await session.plansOf(uri, options);
-    return plans.filter((plan) => unit === undefined || plan.unit.id === unit || (stored !== undefined && holdsFileOf(stored, plan)));
+    return plans.filter((plan) => unit === undefined || plan.unit.id === unit || (stored !== undefined && coversFile(stored, plan)));
   }
 
   return {

@@ -57,11 +57,11 @@ export interface MigrationOptions {
   /** Whether the user chose to force conflicts. */
   readonly isForced: boolean;
   /** A file's name in messages and commands. */
-  readonly nameOf: (file: string) => string;
+  readonly getFileName: (file: string) => string;
 }
 
 /** The migration of a unit that was planned with snapshots. A kustomization or release migrates as one, plain files one by one. */
-export function planMigration(plan: Plan, { folder, isForced, nameOf }: MigrationOptions): MigrationPlan {
+export function planMigration(plan: Plan, { folder, isForced, getFileName }: MigrationOptions): MigrationPlan {
   const { unit, release } = plan;
   const objects = listSentObjects([plan]);
   const listSnapshots = (sent: readonly SentObject[]): readonly Snapshot[] => sent.flatMap(({ snapshot }) => snapshot ?? []);
@@ -72,7 +72,7 @@ export function planMigration(plan: Plan, { folder, isForced, nameOf }: Migratio
     const name = path.relative(folder, root) || ".";
     applies.push(planApply(name, release ? toChartSource(release, folder) : ["-k", name], listSnapshots(objects), isForced));
   } else {
-    for (const [name, fileObjects] of groupBy(objects, ({ file }) => nameOf(file)))
+    for (const [name, fileObjects] of groupBy(objects, ({ file }) => getFileName(file)))
       applies.push(planApply(name, ["-f", name === "<stdin>" ? "-" : name], listSnapshots(fileObjects), isForced));
   }
   const all = mergeMigrationPlans(applies);
@@ -164,18 +164,18 @@ function toMigratedObject(file: string, snapshot: Snapshot, migration: Migration
 }
 
 /** Whether the migration would conflict, remove fields or be rejected. */
-export function isHarmed({ conflicts, removed, refused }: MigratedObject): boolean {
+export function hasMigrationProblem({ conflicts, removed, refused }: MigratedObject): boolean {
   return conflicts.length + removed.length > 0 || refused !== undefined;
 }
 
 /** Formats the plan: the verdict first, then the affected objects. */
-export function planText({ objects, unread, absent, live }: MigrationPlan): string {
+export function formatMigrationPlan({ objects, unread, absent, live }: MigrationPlan): string {
   const unknown = `${formatCount(unread, "object")} could not be read`;
   if (absent > 0 && live + unread === 0)
     return "Nothing to migrate: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
   if (objects.length === 0)
     return unread === 0 ? "Nothing to migrate: no object was applied client-side" : `The result of the migration is not known: ${unknown}`;
-  const listed = objects.filter((object) => isHarmed(object) || object.notPredicted !== undefined);
+  const listed = objects.filter((object) => hasMigrationProblem(object) || object.notPredicted !== undefined);
   const others = objects.length - listed.length;
   return [
     describeMigrationVerdict(objects),

@@ -2,7 +2,7 @@ import { decodeLive } from "../../shared/ownership/snapshot.ts";
 import { locateRemoval } from "../analysis/removalFindings.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
-import { sortByDataLoss } from "../rules/removesObject.ts";
+import { compareByDataLoss } from "../rules/removesObject.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 
 /** `applied`: the plain file or the rendering that is analyzed. `texts`: the unit's files. */
@@ -15,7 +15,7 @@ export function planDeletions(
   const removals = pruning.of(applied);
   if (removals === undefined) return {};
   const files = new Map([...new Set(removals.objects.map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]));
-  const objects = removals.objects.toSorted(sortByDataLoss).map((removal): PlannedObject => {
+  const objects = removals.objects.toSorted(compareByDataLoss).map((removal): PlannedObject => {
     const { key, live, keptBecause, file, successor } = removal;
     const finding = successor === undefined ? locateRemoval(files.get(file) ?? applied, removal) : undefined;
     const findings = finding === undefined ? [] : [{ ...finding, file, related: [] }];

@@ -12,7 +12,7 @@ import type { SnapshotSources } from "../analysis/snapshots.ts";
 import { raceAbort } from "../common/orAborted.ts";
 import { isCompared } from "../documents/documentCache.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
-import type { KnownLiveObject } from "../features/liveObject.ts";
+import type { DescribedLiveObject } from "../features/liveObject.ts";
 import { buildMigrationDocuments } from "../features/migration.ts";
 import { showsOwnManagedFields } from "../live/dumps.ts";
 import { type AnswerWithObject, toSavedAnswer } from "../live/liveAnswers.ts";
@@ -34,7 +34,7 @@ export async function openLiveDocument(
   const { key, id } = summary;
   const object = sources.documentCache.document(part).objects[item];
   const path = object && pathAt(object, offset, sources.kinds.info(file.target, key.apiVersion, key.kind).type)?.path;
-  const answer = (known: KnownLiveObject): LiveObjectAnswer => presentLiveObject(known, id, path ?? [], manager);
+  const answer = (known: DescribedLiveObject): LiveObjectAnswer => presentLiveObject(known, id, path ?? [], manager);
 
   if (object !== undefined && showsOwnManagedFields(sources.live, file, summary)) {
     const kind = sources.kinds.info(file.target, object.apiVersion, object.kind);

@@ -37,7 +37,7 @@ export function describeRemoval(
   source: LiveSource | undefined,
 ): Statement & Pick<Finding, "path" | "severity"> {
   const path = fieldPath("metadata", "name");
-  const deleted = objects.filter(({ keptBecause }) => keptBecause === undefined).sort(sortByDataLoss);
+  const deleted = objects.filter(({ keptBecause }) => keptBecause === undefined).sort(compareByDataLoss);
   const [first] = deleted;
   if (first === undefined) {
     const reason = objects[0]?.keptBecause;
@@ -61,7 +61,7 @@ export function explainRemoval(object: RemovedObject): readonly string[] {
 }
 
 /** Sorts objects that hold data first. */
-export function sortByDataLoss(a: RemovedObject, b: RemovedObject): number {
+export function compareByDataLoss(a: RemovedObject, b: RemovedObject): number {
   return Number(describeLoss(b) !== undefined) - Number(describeLoss(a) !== undefined);
 }
 

@@ -2,7 +2,7 @@
 import path from "node:path";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { getEntryPath } from "../catalog/units.ts";
-import { startOf } from "../deployers/applyUnit.ts";
+import { locateFileStart } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
 import type { NamedText, Plan } from "../model/plan.ts";
 import { assemblePlan } from "../plan/fragment.ts";
@@ -14,13 +14,13 @@ export function planMisconfigured(files: Files, { unit }: Selection): Plan | und
   if (unit.source.kind === "files") return undefined;
   for (const file of [getEntryPath(unit), unit.declaredAt.file]) {
     const reason = path.isAbsolute(file) ? files.rulesOf(file)?.error : undefined;
-    if (reason !== undefined) return assemblePlan(unit, [{ leftOut: [{ ...startOf(file), reason, broken: true }] }]);
+    if (reason !== undefined) return assemblePlan(unit, [{ leftOut: [{ ...locateFileStart(file), reason, broken: true }] }]);
   }
   return undefined;
 }
 
 export function planCrashed({ unit }: Selection, error: unknown): Plan {
-  const { message, nextStep, file, range } = describeCrash(error, startOf(unit.declaredAt.file));
+  const { message, nextStep, file, range } = describeCrash(error, locateFileStart(unit.declaredAt.file));
   return assemblePlan(unit, [{ gaps: [{ reason: message, nextStep, file, range }] }]);
 }
 
@@ -28,7 +28,9 @@ export function planCrashed({ unit }: Selection, error: unknown): Plan {
 export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, inputs: readonly NamedText[]): Plan {
   if (unit.source.kind !== "kustomization") return plan;
   const unused = inputs.flatMap(({ name, path: file = name, isNamed }) =>
-    isNamed && !rendering.files.has(file) ? { ...startOf(file), reason: `${unit.name} does not apply this file`, broken: false } : [],
+    isNamed && !rendering.files.has(file)
+      ? { ...locateFileStart(file), reason: `${unit.name} does not apply this file`, broken: false }
+      : [],
   );
   const leftOut = [...plan.leftOut, ...unused];
   if (inputs.length === 0 || rendering.objects.length + plan.objects.length + plan.gaps.length > 0) return { ...plan, leftOut };

@@ -3,10 +3,15 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { LiveObjectAnswer } from "../../shared/messages.ts";
 import { toOneLine } from "../../shared/ownership/words.ts";
 import { extractManifest, listExtractableManagers } from "../features/extractManifest.ts";
-import { type KnownLiveObject, printLiveDocument } from "../features/liveObject.ts";
+import { type DescribedLiveObject, printLiveDocument } from "../features/liveObject.ts";
 
 /** Prints the live object or, with `manager`, extracts that manager's fields. `manager` is the one-line name from an earlier answer. */
-export function presentLiveObject(subject: KnownLiveObject, id: string, path: FieldPath, manager: string | undefined): LiveObjectAnswer {
+export function presentLiveObject(
+  subject: DescribedLiveObject,
+  id: string,
+  path: FieldPath,
+  manager: string | undefined,
+): LiveObjectAnswer {
   const title = toOneLine(`${subject.object.kind} ${subject.object.name}`);
   const names = listExtractableManagers(subject);
   const shown =

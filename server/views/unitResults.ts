@@ -24,8 +24,8 @@ export function mergeResults(
   const rendered = open.filter(({ plan }) => plan.unit.source.kind !== "files");
   for (const newer of open) {
     const { plan } = newer;
-    if (rendered.some((other) => holdsFileOf(other.plan, plan))) continue;
-    const earlier = checked.find(({ unit }) => unit.id === plan.unit.id) ?? checked.find((candidate) => holdsFileOf(candidate, plan));
+    if (rendered.some((other) => coversFile(other.plan, plan))) continue;
+    const earlier = checked.find(({ unit }) => unit.id === plan.unit.id) ?? checked.find((candidate) => coversFile(candidate, plan));
     // The editor reads only some live objects of a large or hidden file, and does not render units that a file merely declares.
     const isIncomplete = plan.objects.length === 0 || plan.objects.some(({ live }) => live?.state === "pending");
     if (earlier !== undefined && isIncomplete && isCurrent(earlier)) continue;
@@ -41,7 +41,7 @@ export function mergeResults(
 }
 
 /** The editor plans a plain manifest by itself; a workspace check plans it with its folder or its deployer. */
-export function holdsFileOf(checked: Plan, { unit }: Plan): boolean {
+export function coversFile(checked: Plan, { unit }: Plan): boolean {
   return unit.source.kind === "files" && checked.objects.some(({ file }) => file === unit.declaredAt.file);
 }
 

@@ -3,7 +3,7 @@ import { expect, test, vi } from "vitest";
 import type * as vscode from "vscode";
 import { registerCommands } from "../../client/commands.ts";
 import { showLiveObjects } from "../../client/liveObjects.ts";
-import { traceOfNames } from "../../client/plainText.ts";
+import { createNameOnlyTrace } from "../../client/plainText.ts";
 import { showStatus } from "../../client/statusBar.ts";
 
 const { shown, commands } = vi.hoisted(() => ({ shown: [] as unknown[], commands: new Map<string, (params: object) => Promise<void>>() }));
@@ -85,7 +85,7 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
 
 test("the protocol trace contains no document text, in any format", () => {
   const lines: string[] = [];
-  const log = traceOfNames({ trace: (line: string) => lines.push(line) } as never);
+  const log = createNameOnlyTrace({ trace: (line: string) => lines.push(line) } as never);
   log.trace('Sending notification \'textDocument/didOpen\'.\nParams: {"text": "password"}');
   log.trace('{"isLSPMessage":true,"message":{"params":{"text":"password"}}}');
   expect(lines).toEqual(["Sending notification 'textDocument/didOpen'.", ""]);

@@ -2,7 +2,7 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
-import { type KnownLiveObject, printLiveDocument } from "../../features/liveObject.ts";
+import { type DescribedLiveObject, printLiveDocument } from "../../features/liveObject.ts";
 import type { CliCommand } from "../command.ts";
 import { createOutputFlags } from "../flagGroups.ts";
 import { combineFlags } from "../flags.ts";
@@ -30,12 +30,12 @@ export const blameCommand: CliCommand<ObjectOptions & { readonly output: "text" 
   },
 };
 
-function toText(known: KnownLiveObject): string {
+function toText(known: DescribedLiveObject): string {
   const text = printLiveDocument(known, [], { isBlame: true })?.text ?? `# ${known.object.name} is too large to print: use -o json\n`;
   return text.split("\n").map(sanitizeLine).join("\n");
 }
 
-function toJson({ object: { apiVersion, kind, name }, live: { live }, kind: { type } }: KnownLiveObject): object {
+function toJson({ object: { apiVersion, kind, name }, live: { live }, kind: { type } }: DescribedLiveObject): object {
   const fields = [...listFieldOwners(live, type)]
     .map(({ path, managers }) => ({
       path: printPath(path),

@@ -4,12 +4,12 @@ import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { writeUndo } from "../../migrate/commands.ts";
 import {
   describeUndo,
-  isHarmed,
+  formatMigrationPlan,
+  hasMigrationProblem,
   type MigratedObject,
   type MigrationPlan,
   mergeMigrationPlans,
   planMigration,
-  planText,
 } from "../../migrate/plan.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { MigrateOptions } from "../arguments.ts";
@@ -54,7 +54,7 @@ async function migrate(options: MigrateOptions, environment: Environment): Promi
     whole: true,
     snapshots: true,
     reduce(unitPlan, nameOf) {
-      const migration = planMigration(unitPlan, { folder: environment.cwd, isForced: options.forceConflicts, nameOf });
+      const migration = planMigration(unitPlan, { folder: environment.cwd, isForced: options.forceConflicts, getFileName: nameOf });
       migrations.push(migration);
       return dropMigratedObjects(unitPlan, migration);
     },
@@ -73,7 +73,7 @@ async function migrate(options: MigrateOptions, environment: Environment): Promi
   return chooseExitCode(
     run,
     options,
-    objects.some((object) => isHarmed(object) || (options.strict && object.notPredicted !== undefined)),
+    objects.some((object) => hasMigrationProblem(object) || (options.strict && object.notPredicted !== undefined)),
   );
 }
 
@@ -98,6 +98,6 @@ function dropMigratedObjects(plan: Plan, { objects }: MigrationPlan): Plan {
 /** Formats the plan: the verdict first, then the steps. */
 function printMigrationPlan(plan: MigrationPlan, undo: string | undefined): string {
   const steps = undo === undefined ? [] : [describeUndo(plan, undo), ["To do it, run in this order:", ...plan.commands].join("\n")];
-  const lines = [planText(plan), ...steps].join("\n\n").split("\n");
+  const lines = [formatMigrationPlan(plan), ...steps].join("\n\n").split("\n");
   return `${lines.map(sanitizeLine).join("\n")}\n`;
 }

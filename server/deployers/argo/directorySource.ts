@@ -23,7 +23,7 @@ export async function renderDirectorySource({ source, workspace }: SourceRequest
   const objects: RenderedObject[] = [];
   const gaps: Refusal[] = [];
   let valueCount = 0;
-  await walkFolder(folder, at, workspace.open, async ({ file, name, type }) => {
+  await walkFolder(folder, at, workspace.unsavedTexts, async ({ file, name, type }) => {
     if (type === "folder") return valueAt(options?.value, "recurse") === true;
     if (!/\.(?:ya?ml|json|jsonnet)$/.test(name) || exclude?.test(name) || include?.test(name) === false) return false;
     const text = await workspace.readText(file, top);

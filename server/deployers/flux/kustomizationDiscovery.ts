@@ -87,7 +87,7 @@ async function scanManifests(
   const isIgnored = createIgnoreTest(top, specIgnore, at, workspace);
   const isInArtifact = async (file: string): Promise<boolean> => (await pathExists(file)) && !(await isIgnored(file));
   const resources: string[] = [];
-  await walkFolder(folder, at, workspace.open, async ({ file, name, type }) => {
+  await walkFolder(folder, at, workspace.unsavedTexts, async ({ file, name, type }) => {
     const isManifest = type === "file" && /\.ya?ml$/.test(name) && !(await isIgnored(file));
     const isResource = isManifest || (type === "folder" && (await hasKustomization(file, isInArtifact)));
     if (isResource) resources.push(`./${name}`);

@@ -2,13 +2,13 @@
 import path from "node:path";
 import type { Files } from "../../files/files.ts";
 import { listFolderAndAncestors } from "../../files/findFiles.ts";
-import { type ApplyUnit, type ReleaseRequest, relativeName, startOf } from "../applyUnit.ts";
+import { type ApplyUnit, locateFileStart, type ReleaseRequest, relativeName } from "../applyUnit.ts";
 import { toRelease } from "./configuredRelease.ts";
 
 /** The unit of `helm upgrade --install`. */
 export function createReleaseUnit(release: ReleaseRequest, repositoryRoots: readonly string[]): ApplyUnit {
   const { name, namespace, chart, remote, rules } = release;
-  const { file, range } = remote?.declaredAt ?? startOf(findChartFile(chart));
+  const { file, range } = remote?.declaredAt ?? locateFileStart(findChartFile(chart));
   const id = ["helm", relativeName(path.dirname(file), repositoryRoots), rules?.context, namespace, name].filter(Boolean).join(":");
   return { id, name, tool: "helm", source: { kind: "chart", release }, declaredAt: { file, range } };
 }
@@ -35,5 +35,5 @@ export function findUnreleasedChart(file: string, files: Files): readonly ApplyU
     reason: "no release of this chart is known",
     nextStep: "Check it with --helm, or name its release in .field-ownership.yaml",
   } as const;
-  return [{ id: `helm:${name}`, name, tool: "helm", source, declaredAt: startOf(path.join(chart, "Chart.yaml")) }];
+  return [{ id: `helm:${name}`, name, tool: "helm", source, declaredAt: locateFileStart(path.join(chart, "Chart.yaml")) }];
 }

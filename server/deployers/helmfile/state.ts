@@ -25,7 +25,7 @@ export interface HelmfileState {
 export async function readState(document: LocatedValue, workspace: UnitWorkspace): Promise<HelmfileState> {
   const { file, value } = locateValue(document);
   const { top } = workspace.repository;
-  const text = workspace.textOf(document);
+  const text = workspace.getFileText(document);
   const builtFrom = [...text.slice(0, value.start).matchAll(/^# {2}Source: (.*)$/gm)].at(-1)?.[1];
   const source = builtFrom === undefined ? file : path.resolve(top, builtFrom);
   const folder = path.dirname(source);
