@@ -1,8 +1,9 @@
-/** Each case runs in a process of its own, since the cache changes V8's flags. */
+/** Each case runs in a process of its own, since the cache is written at exit. */
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { warmUpRuns } from "../../../server/cli/codeCache.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const codeCache = new URL("../../../server/cli/codeCache.ts", import.meta.url).href;
@@ -19,12 +20,15 @@ function install() {
   };
 }
 
-test("the first run writes the cache, and the next one keeps it", () => {
+test("the first runs write the cache, and later ones only if it is a day old", () => {
   const { run, findCache } = install();
+  for (let count = 0; count < warmUpRuns; count++) expect(run()).toBe("first");
+  const warm = readFileSync(findCache());
   expect(run()).toBe("first");
-  const { ino, mtimeMs } = statSync(findCache());
+  expect(readFileSync(findCache()).equals(warm)).toBe(true);
+  utimesSync(findCache(), 0, 0);
   expect(run()).toBe("first");
-  expect(statSync(findCache())).toMatchObject({ ino, mtimeMs });
+  expect(readFileSync(findCache()).equals(warm)).toBe(false);
 });
 
 test("an updated bundle of the same length is compiled again", () => {
