@@ -145,7 +145,7 @@ async function errorsOf(contents: ReadonlyMap<string, string>): Promise<readonly
   const errors: string[] = [];
   for (const file of contents.keys()) {
     await again.settled(file);
-    const findings = await again.diagnosticsOf(file);
+    const findings = await again.getDiagnostics(file);
     errors.push(...findings.filter(({ severity }) => severity === "error").map(({ message }) => message));
   }
   again.dispose();

@@ -13,7 +13,7 @@ import { nameInNamespace } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
 import { areSame, type Derived, type Graph, type Input, isSameText } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { createPerDocumentCache, isCompared, longText } from "../documents/documentCache.ts";
+import { createPerDocumentCache, isCompared, longTextLength } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { holdsDespiteGaps } from "../documents/unfinished.ts";
 import { describeObjectStatus, type ObjectStatus } from "../features/objectStatus.ts";
@@ -22,8 +22,8 @@ import { check } from "../rules/check.ts";
 import { sameObjectTwice } from "../rules/sameObjectTwice.ts";
 import {
   type ApplySet,
-  applySetOf,
-  createApplySet,
+  buildApplySet,
+  collectApplySetNames,
   type DuplicateObject,
   emptyApplySet,
   isSameApplySet,
@@ -41,8 +41,8 @@ import {
 } from "./snapshots.ts";
 
 /** The analysis of one YAML document. Offsets are relative to the document. */
-export interface PartAnalysis {
-  readonly findings: readonly PartFinding[];
+export interface DocumentAnalysis {
+  readonly findings: readonly DocumentFinding[];
   /** By the object's index in the document; undefined for a saved live object. */
   readonly outcomes: readonly (ObjectOutcome | undefined)[];
   /** The display status of each object, by index; undefined while the document is only partly parsed. */
@@ -51,11 +51,11 @@ export interface PartAnalysis {
   readonly isAbsent: boolean;
 }
 
-export interface PartFinding {
+export interface DocumentFinding {
   readonly finding: Finding;
   readonly item: number;
   /** Related objects in other documents. `uri` is set if the object is in another file. */
-  readonly elsewhere?: readonly { readonly place: ObjectLocation; readonly message: string; readonly uri?: string }[];
+  readonly relatedObjects?: readonly { readonly location: ObjectLocation; readonly message: string; readonly uri?: string }[];
 }
 
 export interface Analysis {
@@ -64,9 +64,9 @@ export interface Analysis {
   /** Call when a file closes, to drop cached data that may belong to it. */
   closed(): void;
   /** Returns the analysis of each document in the file. */
-  of(file: OpenFile): readonly PartAnalysis[];
+  getFile(file: OpenFile): readonly DocumentAnalysis[];
   /** Analyzes one document without touching the others. */
-  ofPart(file: OpenFile, part: YamlDocument): PartAnalysis;
+  getDocument(file: OpenFile, part: YamlDocument): DocumentAnalysis;
   /** A token whose identity changes whenever any result for the file may have changed. */
   dependencies(file: OpenFile): unknown;
   objects(file: OpenFile, part: YamlDocument): readonly LocatedObject[];
@@ -88,15 +88,15 @@ export interface AnalysisOptions extends SnapshotSources {
 }
 
 /** The derived values of one document. */
-interface LookedDocument {
+interface DerivedDocument {
   readonly facts: Derived<readonly (SnapshotFacts | undefined)[]>;
-  readonly analysis: Derived<PartAnalysis>;
+  readonly analysis: Derived<DocumentAnalysis>;
 }
 
 /** The derived values of one file: its analyses per document and combined. */
-interface LookedFile {
-  readonly each: Derived<readonly Derived<PartAnalysis>[]>;
-  readonly all: Derived<readonly PartAnalysis[]>;
+interface DerivedFile {
+  readonly perDocument: Derived<readonly Derived<DocumentAnalysis>[]>;
+  readonly all: Derived<readonly DocumentAnalysis[]>;
 }
 
 /** The apply set shared by all files of one command. */
@@ -104,19 +104,19 @@ interface SharedApplySet {
   readonly found: Derived<ApplySet>;
   readonly published: Input<ApplySet>;
   /** The running pass over all documents of the set, shared between its files. */
-  look: Promise<boolean> | undefined;
+  pass: Promise<boolean> | undefined;
 }
 
 /** How long a slice of work may keep other requests waiting. */
 const sliceMs = 10;
-const maxExplained = 1_000;
+const maxLoggedReasons = 1_000;
 
 export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis {
   const { documentCache, appliers, companions, oneCommand } = options;
-  const documents = new WeakMap<YamlDocument, LookedDocument>();
+  const documents = new WeakMap<YamlDocument, DerivedDocument>();
   /** The last logged reason why each object was not checked, to avoid repeating it. */
-  const explained = createLruCache<string, string>(maxExplained);
-  const snapshotsOf = createPerDocumentCache<PartAnalysis, readonly (Snapshot | undefined)[]>(
+  const loggedReasons = createLruCache<string, string>(maxLoggedReasons);
+  const snapshotCache = createPerDocumentCache<DocumentAnalysis, readonly (Snapshot | undefined)[]>(
     options.keepsSnapshots,
     (_, snapshots) => snapshots.find(Boolean)?.document.text.length ?? 0,
   );
@@ -128,85 +128,88 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     return objects.map((summary, item) => ({ file, part, item, summary, range: ranges[item] ?? { start: 0, end: 0 } }));
   }
 
-  const lookAt = memoize((file: OpenFile): LookedFile => {
-    const each = graph.derived(() => file.parts.map((part) => documentOf(file, part).analysis), areSame);
-    return { each, all: graph.derived(() => each.get().map((analysis) => analysis.get()), areSame) };
+  const deriveFile = memoize((file: OpenFile): DerivedFile => {
+    const perDocument = graph.derived(() => file.parts.map((part) => getDerivedDocument(file, part).analysis), areSame);
+    return { perDocument, all: graph.derived(() => perDocument.get().map((analysis) => analysis.get()), areSame) };
   });
 
-  const dependenciesOf = memoize((file: OpenFile) =>
-    graph.derived<readonly unknown[]>(() => [file.role, file.ruleWarnings, options.pruning.of(file), lookAt(file).all.get()], areSame),
+  const deriveDependencies = memoize((file: OpenFile) =>
+    graph.derived<readonly unknown[]>(
+      () => [file.role, file.ruleWarnings, options.pruning.getRemovals(file), deriveFile(file).all.get()],
+      areSame,
+    ),
   );
 
   /** Keyed by the last valid parse, so that a document keeps its results while the user types. */
-  function documentOf(file: OpenFile, part: YamlDocument): LookedDocument {
-    const read = documentCache.readFor(part);
-    const known = documents.get(read) ?? lookAtDocument(file, read);
-    documents.set(read, known);
-    return known;
+  function getDerivedDocument(file: OpenFile, part: YamlDocument): DerivedDocument {
+    const analyzed = documentCache.getAnalyzed(part);
+    const derived = documents.get(analyzed) ?? deriveDocument(file, analyzed);
+    documents.set(analyzed, derived);
+    return derived;
   }
 
-  function lookAtDocument(file: OpenFile, part: YamlDocument): LookedDocument {
-    const who = graph.derived(() => objects(file, part).map((object) => resolveObjectApplier(options, object)), isSameText);
+  function deriveDocument(file: OpenFile, part: YamlDocument): DerivedDocument {
+    const resolvedAppliers = graph.derived(() => objects(file, part).map((object) => resolveObjectApplier(options, object)), isSameText);
     const facts = graph.derived(
       () => {
-        const applySet = togetherWith(file).published.get();
+        const applySet = getSharedApplySet(file).published.get();
         return objects(file, part).map((object, item) => {
-          const found = who.get()[item];
+          const found = resolvedAppliers.get()[item];
           return found && collectSnapshotFacts(options, object, found, applySet);
         });
       },
       (before, after) => before.length === after.length && before.every((one, item) => isSameFacts(one, after[item])),
     );
-    return { facts, analysis: graph.derived(() => analyse(file, part, facts.get())) };
+    return { facts, analysis: graph.derived(() => analyze(file, part, facts.get())) };
   }
 
-  const togetherWith = (file: OpenFile): SharedApplySet => lookTogether(companions(file)[0] ?? file);
+  const getSharedApplySet = (file: OpenFile): SharedApplySet => deriveApplySet(companions(file)[0] ?? file);
 
   /** Files that are applied together share one state, keyed by the first file. */
-  const lookTogether = memoize((first: OpenFile): SharedApplySet => {
-    const named = graph.derived(() => createApplySet(companions(first), documentCache, oneCommand), isSameNames);
+  const deriveApplySet = memoize((first: OpenFile): SharedApplySet => {
+    const names = graph.derived(() => collectApplySetNames(companions(first), documentCache, oneCommand), isSameNames);
     return {
-      found: graph.derived(() => applySetOf(named.get(), companions(first), documentCache, oneCommand), isSameApplySet),
+      found: graph.derived(() => buildApplySet(names.get(), companions(first), documentCache, oneCommand), isSameApplySet),
       published: graph.input(emptyApplySet, isSameApplySet),
-      look: undefined,
+      pass: undefined,
     };
   });
 
-  function snapshotsFrom(
+  function buildSnapshots(
     file: OpenFile,
     part: YamlDocument,
     facts: readonly (SnapshotFacts | undefined)[],
   ): readonly (Snapshot | undefined)[] {
     return objects(file, part).map((object, item) => {
-      const known = facts[item];
-      return known && buildSnapshot(options, object, known);
+      const objectFacts = facts[item];
+      return objectFacts && buildSnapshot(options, object, objectFacts);
     });
   }
 
-  function analyse(file: OpenFile, part: YamlDocument, facts: readonly (SnapshotFacts | undefined)[]): PartAnalysis {
+  function analyze(file: OpenFile, part: YamlDocument, facts: readonly (SnapshotFacts | undefined)[]): DocumentAnalysis {
     const { gaps } = part;
-    const all = snapshotsFrom(file, part, facts);
+    const all = buildSnapshots(file, part, facts);
     const findings = all.flatMap((snapshot, item) => {
       if (snapshot === undefined) return [];
-      const told = check(snapshot).filter((finding) => gaps === undefined || holdsDespiteGaps(snapshot, finding, gaps));
-      return told.map((finding) => toPartFinding(finding, file, item, facts[item]?.duplicate));
+      const validFindings = check(snapshot).filter((finding) => gaps === undefined || holdsDespiteGaps(snapshot, finding, gaps));
+      return validFindings.map((finding) => toDocumentFinding(finding, file, item, facts[item]?.duplicate));
     });
-    for (const snapshot of all) if (snapshot !== undefined) explain(file, snapshot);
-    const whole = all.map((snapshot) => (gaps === undefined ? snapshot : undefined));
+    for (const snapshot of all) if (snapshot !== undefined) logNotChecked(file, snapshot);
+    const fullyParsed = all.map((snapshot) => (gaps === undefined ? snapshot : undefined));
     const statuses = objects(file, part).map(({ summary }, item) => {
-      const snapshot = isCompared(summary, file.role) ? whole[item] : undefined;
+      const snapshot = isCompared(summary, file.role) ? fullyParsed[item] : undefined;
       return snapshot && describeObjectStatus(snapshot);
     });
     const isAbsent = all.every((snapshot) => snapshot?.live.state === "absent");
     const withErrors = new Set(findings.filter(({ finding }) => finding.severity === "error").map(({ item }) => item));
     const outcomes = all.map((snapshot, item) => snapshot && summarizeOutcome(snapshot, gaps === undefined, withErrors.has(item)));
     const found = { findings, outcomes, statuses, isAbsent };
-    snapshotsOf.set(found, all);
+    snapshotCache.set(found, all);
     return found;
   }
 
   /** Logs why an object has no prediction, for troubleshooting. */
-  function explain({ uri, path = uri }: OpenFile, snapshot: Snapshot): void {
+  function logNotChecked({ uri, path = uri }: OpenFile, snapshot: Snapshot): void {
     const { live } = snapshot;
     if (live.state === "pending") return;
     const { verdict, uncertain } = getOutcome(snapshot);
@@ -215,16 +218,16 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     const reasons = failure !== undefined ? [failure.message] : verdict === "undecided" ? uncertain : [];
     const id = `${uri}\n${nameInNamespace(snapshot)}`;
     const text = reasons.join("; ");
-    if (text !== "" && text !== explained.get(id)) options.log("info", `${path}: ${nameInNamespace(snapshot)} is not checked: ${text}`);
-    explained.set(id, text);
+    if (text !== "" && text !== loggedReasons.get(id)) options.log("info", `${path}: ${nameInNamespace(snapshot)} is not checked: ${text}`);
+    loggedReasons.set(id, text);
   }
 
   function snapshots(file: OpenFile, part: YamlDocument): readonly (Snapshot | undefined)[] {
-    const { facts, analysis } = documentOf(file, part);
+    const { facts, analysis } = getDerivedDocument(file, part);
     const found = analysis.get();
-    const known = snapshotsOf.get(found) ?? snapshotsFrom(file, documentCache.readFor(part), facts.get());
-    snapshotsOf.set(found, known);
-    return known;
+    const result = snapshotCache.get(found) ?? buildSnapshots(file, documentCache.getAnalyzed(part), facts.get());
+    snapshotCache.set(found, result);
+    return result;
   }
 
   /** All waiters for a file share one time slice; with one each, N waiters would delay a response by N slices. */
@@ -240,7 +243,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   }
 
   /** Runs the steps in time slices. Returns false if an edit made the work obsolete. */
-  async function inSlices(file: OpenFile, steps: Iterable<void>): Promise<boolean> {
+  async function runInSlices(file: OpenFile, steps: Iterable<void>): Promise<boolean> {
     const { version } = file;
     for (const _ of steps) {
       if (performance.now() < sliceEnd) continue;
@@ -250,52 +253,60 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     return true;
   }
 
-  function* findings(file: OpenFile): Iterable<void> {
+  function* analyzeInSteps(file: OpenFile): Iterable<void> {
     // Analyze each document right after parsing it. Building the full list first would parse most documents twice.
-    for (const part of file.parts) if (part.lastValidParse === undefined) yield void documentOf(file, part).analysis.get();
-    for (const analysis of lookAt(file).each.get()) if (!analysis.isFresh()) yield void analysis.get();
+    for (const part of file.parts) if (part.lastValidParse === undefined) yield void getDerivedDocument(file, part).analysis.get();
+    for (const analysis of deriveFile(file).perDocument.get()) if (!analysis.isFresh()) yield void analysis.get();
   }
 
-  function* summaries(files: readonly OpenFile[]): Iterable<void> {
+  function* summarizeInSteps(files: readonly OpenFile[]): Iterable<void> {
     for (const { parts } of files) for (const part of parts) if (part.summary === undefined) yield void documentCache.summary(part);
   }
 
   /** Publishes cross-document results. Returns false if an edit made them obsolete. */
   async function publish(file: OpenFile): Promise<boolean> {
-    const all = togetherWith(file);
+    const all = getSharedApplySet(file);
     if (!all.found.isFresh()) {
-      all.look ??= inSlices(file, summaries(companions(file))).finally(() => {
-        all.look = undefined;
+      all.pass ??= runInSlices(file, summarizeInSteps(companions(file))).finally(() => {
+        all.pass = undefined;
       });
-      if (!(await all.look)) return false;
+      if (!(await all.pass)) return false;
     }
     all.published.set(all.found.get());
-    appliers.count(file);
+    appliers.countVotes(file);
     return true;
   }
 
   return {
     objects,
     snapshots,
-    closed: snapshotsOf.clear,
-    of: (file) => lookAt(file).all.get(),
-    ofPart: (file, part) => documentOf(file, part).analysis.get(),
-    dependencies: (file) => dependenciesOf(file).get(),
+    closed: snapshotCache.clear,
+    getFile: (file) => deriveFile(file).all.get(),
+    getDocument: (file, part) => getDerivedDocument(file, part).analysis.get(),
+    dependencies: (file) => deriveDependencies(file).get(),
     snapshot: ({ file, part, item, summary }) => (isCompared(summary, file.role) ? snapshots(file, part)[item] : undefined),
     async bringUpToDate(file) {
       do {
-        if (file.parts.some((part) => part.text.length > longText && part.summary === undefined))
+        if (file.parts.some((part) => part.text.length > longTextLength && part.summary === undefined))
           await waitForDebounce(file, options.debounceMs);
         // Compute findings while each document is still parsed, then redo those that depend on cross-document results.
-      } while (!(await inSlices(file, findings(file))) || !(await publish(file)) || !(await inSlices(file, findings(file))));
+      } while (
+        !(await runInSlices(file, analyzeInSteps(file))) ||
+        !(await publish(file)) ||
+        !(await runInSlices(file, analyzeInSteps(file)))
+      );
     },
   };
 }
 
-function toPartFinding(finding: Finding, file: OpenFile, item: number, duplicate: DuplicateObject | undefined): PartFinding {
+function toDocumentFinding(finding: Finding, file: OpenFile, item: number, duplicate: DuplicateObject | undefined): DocumentFinding {
   if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, item };
   const { first } = duplicate;
-  return { finding, item, elsewhere: [{ place: first, message: "the first one", ...(first.file !== file && { uri: first.file.uri }) }] };
+  return {
+    finding,
+    item,
+    relatedObjects: [{ location: first, message: "the first one", ...(first.file !== file && { uri: first.file.uri }) }],
+  };
 }
 
 /** Resolves once the file has not been edited for `debounceMs`. */

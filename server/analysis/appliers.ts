@@ -28,21 +28,21 @@ import type { LiveStore } from "../live/liveStore.ts";
 import type { Releases } from "../live/releases.ts";
 
 export interface Appliers {
-  of(object: LocatedObject): Applier;
+  resolve(object: LocatedObject): Applier;
   /** Returns the Flux or Argo CD object that applies the object, if there is exactly one candidate. */
-  deployerOf(file: OpenFile, answer: LiveAnswer): DeployerObject | undefined;
+  findDeployer(file: OpenFile, answer: LiveAnswer): DeployerObject | undefined;
   /** Whether the deployer applies the file to a different cluster. */
-  isElsewhere(file: OpenFile, deployer: DeployerObject): boolean;
+  appliesToOtherCluster(file: OpenFile, deployer: DeployerObject): boolean;
   /** Recounts a file's votes after all its objects are analyzed. Until then the previous count applies. */
-  count(file: OpenFile): void;
+  countVotes(file: OpenFile): void;
   /** Call on save: drops cached appliers of objects that the file no longer contains. */
-  forgetGone(file: OpenFile): void;
+  forgetRemovedObjects(file: OpenFile): void;
   /** Call on close. The file's vote is kept while its folder has open files, so that their results don't change. */
   closed(file: OpenFile, open: readonly OpenFile[]): void;
   /** Removes the vote of a file that no longer exists. */
-  gone(file: OpenFile): void;
+  removeVote(file: OpenFile): void;
   /** Resets all inferences after a switch to another cluster. */
-  startOver(): void;
+  reset(): void;
 }
 
 export interface AppliersOptions {
@@ -74,7 +74,7 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
     };
   }
 
-  function folderOf(file: OpenFile) {
+  function getFolder(file: OpenFile) {
     const folder = folders.get(getFolderKey(file)) ?? createFolder();
     folders.set(getFolderKey(file), folder);
     return folder;
@@ -84,9 +84,9 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
    * Infers the applier from the object's own managedFields. Uses the saved text and is cached until the live object's managers
    * change, so that the result doesn't flicker during typing.
    */
-  function own(file: OpenFile, { id, key }: ObjectSummary): Applier {
+  function inferFromOwnEntries(file: OpenFile, { id, key }: ObjectSummary): Applier {
     const ofFile = inferredIn(file);
-    const known =
+    const derived =
       ofFile.get(id) ??
       graph.derived<InferredApplier>((before) => {
         const answer = live.answer(file.target, key);
@@ -94,8 +94,8 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
         if (before?.applier.decided === true && before.managers === managers) return before;
         return { applier: infer(file, { id, key }, answer, undefined), managers };
       });
-    ofFile.set(id, known);
-    return known.get().applier;
+    ofFile.set(id, derived);
+    return derived.get().applier;
   }
 
   function infer(file: OpenFile, { id, key }: Pick<ObjectSummary, "id" | "key">, answer: LiveAnswer, vote: Vote | undefined): Applier {
@@ -112,10 +112,10 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
     });
   }
 
-  const votersOf = memoize((file: OpenFile) =>
+  const deriveVoters = memoize((file: OpenFile) =>
     graph.derived<readonly Applier[]>(() => {
-      const objects = documentCache.objectsOf(file).flatMap((ofPart) => ofPart.filter((object) => isCompared(object, file.role)));
-      return [...new Set(objects.filter((object) => !isOfOtherRelease(file, object)).map((object) => own(file, object)))];
+      const objects = documentCache.listObjects(file).flatMap((ofPart) => ofPart.filter((object) => isCompared(object, file.role)));
+      return [...new Set(objects.filter((object) => !isOfOtherRelease(file, object)).map((object) => inferFromOwnEntries(file, object)))];
     }, areSame),
   );
 
@@ -125,12 +125,12 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
     return owner !== undefined && owner.name !== unit.source.release.name;
   }
 
-  function isElsewhere({ target }: OpenFile, deployer: DeployerObject): boolean {
+  function appliesToOtherCluster({ target }: OpenFile, deployer: DeployerObject): boolean {
     const key = deployer.sameName.size > 1 ? getControllerKey(deployer) : undefined;
     return key !== undefined && belongsToOtherCluster(deployer, live.answer(target, key));
   }
 
-  function deployerOf({ deployers, target }: OpenFile, answer: LiveAnswer): DeployerObject | undefined {
+  function findDeployer({ deployers, target }: OpenFile, answer: LiveAnswer): DeployerObject | undefined {
     const object = "live" in answer ? answer.live.object : undefined;
     const isInCluster = (one: DeployerObject): boolean => readLiveController(live, target, one) !== undefined;
     const tracked = findTrackingController(deployers, object);
@@ -140,37 +140,37 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
     return running.length === 1 ? running[0] : findTrackingController(running, object);
   }
 
-  function countAs(file: OpenFile, now: readonly Applier[]): void {
-    const { votes, byFile, vote } = folderOf(file);
+  function replaceVotes(file: OpenFile, current: readonly Applier[]): void {
+    const { votes, byFile, vote } = getFolder(file);
     const before = byFile.get(file.uri) ?? [];
-    if (before === now) return;
+    if (before === current) return;
     for (const applier of before) votes.remove(applier);
-    for (const applier of now) votes.add(applier);
-    byFile.set(file.uri, now);
+    for (const applier of current) votes.add(applier);
+    byFile.set(file.uri, current);
     vote.set(votes.result());
   }
 
   return {
-    deployerOf,
-    isElsewhere,
-    of({ file, part, item, summary }) {
+    findDeployer,
+    appliesToOtherCluster,
+    resolve({ file, part, item, summary }) {
       const answer = live.answer(file.target, summary.key);
-      const deployer = deployerOf(file, answer);
-      if (deployer !== undefined && isElsewhere(file, deployer))
+      const deployer = findDeployer(file, answer);
+      if (deployer !== undefined && appliesToOtherCluster(file, deployer))
         return {
           decided: false,
           ask: false,
           candidates: [],
           evidence: `${describeController(deployer)} applies another folder in this cluster`,
         };
-      const recorded = own(file, summary);
+      const recorded = inferFromOwnEntries(file, summary);
       const manifest = documentCache.document(part).objects[item]?.value ?? null;
       const config = releases.complete(readDeployerConfig(live, file, deployer), { target: file.target, key: summary.key });
       const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
       // Helm has no client-side apply in kubectl's sense: that method means `helm template | kubectl apply`.
       const isPiped = deployer === undefined && file.applier.with === "client-side";
-      const found = (isPiped ? undefined : findUnitApplier(request, recorded, () => folderOf(file).vote.get())) ?? recorded;
-      const vote = found.decided ? undefined : folderOf(file).vote.get();
+      const found = (isPiped ? undefined : findUnitApplier(request, recorded, () => getFolder(file).vote.get())) ?? recorded;
+      const vote = found.decided ? undefined : getFolder(file).vote.get();
       const createdBy = found.decided ? undefined : found.createdBy;
       const isFirst = !found.decided && (answer.state === "absent" || createdBy !== undefined);
       const inferred = isFirst ? inferFirstApplier(vote, createdBy) : vote === undefined ? found : infer(file, summary, answer, vote);
@@ -179,22 +179,24 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
       return resolveApplier(chosen, request, isMethodConfigured);
     },
-    count(file) {
-      if (!closed.has(file)) countAs(file, votersOf(file).get());
+    countVotes(file) {
+      if (!closed.has(file)) replaceVotes(file, deriveVoters(file).get());
     },
-    forgetGone(file) {
-      const named = new Set([...file.savedParts, ...file.parts].flatMap((part) => documentCache.summary(part).objects.map(({ id }) => id)));
-      for (const id of inferredIn(file).keys()) if (!named.has(id)) inferredIn(file).delete(id);
+    forgetRemovedObjects(file) {
+      const declaredIds = new Set(
+        [...file.savedParts, ...file.parts].flatMap((part) => documentCache.summary(part).objects.map(({ id }) => id)),
+      );
+      for (const id of inferredIn(file).keys()) if (!declaredIds.has(id)) inferredIn(file).delete(id);
     },
     closed(file, open) {
       closed.add(file);
       if (!open.some((other) => getFolderKey(other) === getFolderKey(file))) folders.delete(getFolderKey(file));
     },
-    gone(file) {
+    removeVote(file) {
       closed.add(file);
-      countAs(file, []);
+      replaceVotes(file, []);
     },
-    startOver() {
+    reset() {
       for (const { vote } of folders.values()) vote.set(undefined);
       folders.clear();
     },

@@ -9,7 +9,7 @@ import { getObjectId } from "../documents/targets.ts";
 export interface ApplySet {
   /** Duplicate objects, keyed by analyzed document and then by object index. */
   readonly duplicates: ReadonlyMap<YamlDocument, ReadonlyMap<number, DuplicateObject>>;
-  /** The namespaces and kinds that the set creates; see `ObjectSummary.brings`. */
+  /** The namespaces and kinds that the set creates; see `ObjectSummary.providedIds`. */
   readonly provided: ReadonlySet<string>;
 }
 
@@ -32,59 +32,59 @@ export interface DuplicateObject {
 export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set() };
 
 /** The part of an apply set that depends only on object names, which few edits change. */
-export interface NamedTogether extends Pick<ApplySet, "provided"> {
+export interface ApplySetNames extends Pick<ApplySet, "provided"> {
   /** IDs of objects that are declared more than once. */
-  readonly several: ReadonlySet<string>;
+  readonly duplicateIds: ReadonlySet<string>;
 }
 
 /** `oneCommand`: a single command applies all files, except those listed in a kustomization. */
-export function createApplySet(files: readonly OpenFile[], documentCache: DocumentCache, oneCommand: boolean): NamedTogether {
+export function collectApplySetNames(files: readonly OpenFile[], documentCache: DocumentCache, oneCommand: boolean): ApplySetNames {
   const provided = new Set<string>();
   const seen = new Set<string>();
-  const several = new Set<string>();
+  const duplicateIds = new Set<string>();
   for (const file of files) {
     const isManifest = file.role.kind === "manifest";
-    for (const summary of documentCache.objectsOf(file).flat()) {
-      if (isManifest) for (const id of summary.brings) provided.add(id);
+    for (const summary of documentCache.listObjects(file).flat()) {
+      if (isManifest) for (const id of summary.providedIds) provided.add(id);
       const id = getIdInApplySet(file, summary, oneCommand);
-      if (seen.has(id) && isCompared(summary, file.role)) several.add(id);
+      if (seen.has(id) && isCompared(summary, file.role)) duplicateIds.add(id);
       seen.add(id);
     }
   }
-  return { provided, several };
+  return { provided, duplicateIds };
 }
 
-export function isSameNames(a: NamedTogether, b: NamedTogether): boolean {
-  return isSameSet(a.provided, b.provided) && isSameSet(a.several, b.several);
+export function isSameNames(a: ApplySetNames, b: ApplySetNames): boolean {
+  return isSameSet(a.provided, b.provided) && isSameSet(a.duplicateIds, b.duplicateIds);
 }
 
-export function applySetOf(
-  { provided, several }: NamedTogether,
+export function buildApplySet(
+  { provided, duplicateIds }: ApplySetNames,
   files: readonly OpenFile[],
   documentCache: DocumentCache,
   oneCommand: boolean,
 ): ApplySet {
-  if (several.size === 0) return { provided, duplicates: emptyApplySet.duplicates };
-  const places = new Map<string, ObjectLocation[]>([...several].map((id) => [id, []]));
+  if (duplicateIds.size === 0) return { provided, duplicates: emptyApplySet.duplicates };
+  const locations = new Map<string, ObjectLocation[]>([...duplicateIds].map((id) => [id, []]));
   for (const file of files) {
     for (const part of file.parts) {
       for (const [item, summary] of documentCache.summary(part).objects.entries()) {
-        if (isCompared(summary, file.role)) places.get(getIdInApplySet(file, summary, oneCommand))?.push({ file, part, item });
+        if (isCompared(summary, file.role)) locations.get(getIdInApplySet(file, summary, oneCommand))?.push({ file, part, item });
       }
     }
   }
-  return { provided, duplicates: indexDuplicates(places.values(), documentCache) };
+  return { provided, duplicates: indexDuplicates(locations.values(), documentCache) };
 }
 
 function indexDuplicates(all: Iterable<readonly ObjectLocation[]>, documentCache: DocumentCache): ApplySet["duplicates"] {
   const duplicates = new Map<YamlDocument, Map<number, DuplicateObject>>();
-  for (const places of all) {
-    const [first] = places;
-    if (first === undefined || places.length < 2) continue;
-    for (const [index, { part, item }] of places.entries()) {
-      const read = documentCache.readFor(part);
-      const ofPart = duplicates.get(read) ?? new Map<number, DuplicateObject>();
-      duplicates.set(read, ofPart.set(item, { first, before: places[index - 1], after: places.length - 1 - index }));
+  for (const locations of all) {
+    const [first] = locations;
+    if (first === undefined || locations.length < 2) continue;
+    for (const [index, { part, item }] of locations.entries()) {
+      const analyzed = documentCache.getAnalyzed(part);
+      const ofPart = duplicates.get(analyzed) ?? new Map<number, DuplicateObject>();
+      duplicates.set(analyzed, ofPart.set(item, { first, before: locations[index - 1], after: locations.length - 1 - index }));
     }
   }
   return duplicates;
@@ -109,10 +109,10 @@ export function isSameApplySet(a: ApplySet, b: ApplySet): boolean {
 
 export function isSameDuplicate(a: DuplicateObject | undefined, b: DuplicateObject | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
-  return isSamePlace(a.first, b.first) && isSamePlace(a.before, b.before) && a.after > 0 === b.after > 0;
+  return isSameLocation(a.first, b.first) && isSameLocation(a.before, b.before) && a.after > 0 === b.after > 0;
 }
 
-function isSamePlace(a: ObjectLocation | undefined, b: ObjectLocation | undefined): boolean {
+function isSameLocation(a: ObjectLocation | undefined, b: ObjectLocation | undefined): boolean {
   return a?.part === b?.part && a?.item === b?.item;
 }
 

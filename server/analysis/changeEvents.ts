@@ -7,13 +7,13 @@ import type { Analysis } from "./analysis.ts";
 export interface ChangeEvents {
   listen(listener: (uris: readonly string[]) => void): () => void;
   /** Records that the file's current results were delivered. */
-  told(file: OpenFile): void;
+  markDelivered(file: OpenFile): void;
   /** Call on edit. No event is needed, since the editor requests fresh results itself. */
   edited(file: OpenFile): void;
   /** Queues an event for a change that findings do not depend on. */
-  note(uri: string): void;
-  /** Like `note`, but after a delay. Does nothing if one is already scheduled for the file. */
-  noteLater(uri: string, ms: number): void;
+  notify(uri: string): void;
+  /** Like `notify`, but after a delay. Does nothing if one is already scheduled for the file. */
+  notifyLater(uri: string, ms: number): void;
   dispose(): void;
 }
 
@@ -25,77 +25,77 @@ export interface ChangeEventsOptions {
 }
 
 /** Changes within this window are batched into one event. */
-const gatherMs = 15;
+const batchMs = 15;
 
 export function createChangeEvents(graph: Graph, { analysis, files, ready }: ChangeEventsOptions): ChangeEvents {
   const listeners = new Set<(uris: readonly string[]) => void>();
   /** The dependencies of each file's last delivered results. Files that were never queried need no event. */
-  const given = new WeakMap<OpenFile, unknown>();
-  const noted = new Set<string>();
-  const later = new Map<string, ReturnType<typeof setTimeout>>();
+  const delivered = new WeakMap<OpenFile, unknown>();
+  const changedUris = new Set<string>();
+  const delayedTimers = new Map<string, ReturnType<typeof setTimeout>>();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  let [isLooking, isOutdated, isDisposed] = [false, false, false];
+  let [isEmitting, isOutdated, isDisposed] = [false, false, false];
 
-  async function look(): Promise<void> {
-    isLooking = true;
+  async function emitChanges(): Promise<void> {
+    isEmitting = true;
     do {
       isOutdated = false;
       await ready();
       for (const file of files()) {
         await analysis.bringUpToDate(file);
-        if (!given.has(file)) continue;
+        if (!delivered.has(file)) continue;
         const dependencies = analysis.dependencies(file);
-        if (given.get(file) !== dependencies) noted.add(file.uri);
-        given.set(file, dependencies);
+        if (delivered.get(file) !== dependencies) changedUris.add(file.uri);
+        delivered.set(file, dependencies);
       }
-      const uris = [...noted];
-      noted.clear();
+      const uris = [...changedUris];
+      changedUris.clear();
       if (uris.length > 0) for (const listener of listeners) listener(uris);
     } while (isOutdated && !isDisposed);
-    isLooking = false;
+    isEmitting = false;
   }
 
-  function plan(): void {
+  function schedule(): void {
     isOutdated = true;
-    if (listeners.size === 0 || isLooking || isDisposed) return;
+    if (listeners.size === 0 || isEmitting || isDisposed) return;
     timer ??= setTimeout(() => {
       timer = undefined;
-      void look();
-    }, gatherMs);
+      void emitChanges();
+    }, batchMs);
   }
-  const stop = graph.onChange(plan);
+  const stop = graph.onChange(schedule);
 
-  function note(uri: string): void {
-    noted.add(uri);
-    plan();
+  function notify(uri: string): void {
+    changedUris.add(uri);
+    schedule();
   }
 
   return {
-    note,
+    notify,
     listen(listener) {
       listeners.add(listener);
-      plan();
+      schedule();
       return () => listeners.delete(listener);
     },
-    told(file) {
+    markDelivered(file) {
       const dependencies = analysis.dependencies(file);
       // Results delivered earlier for this file are now outdated.
-      if (given.has(file) && given.get(file) !== dependencies) note(file.uri);
-      given.set(file, dependencies);
+      if (delivered.has(file) && delivered.get(file) !== dependencies) notify(file.uri);
+      delivered.set(file, dependencies);
     },
-    edited: (file) => void given.delete(file),
-    noteLater(uri, ms) {
-      if (later.has(uri)) return;
+    edited: (file) => void delivered.delete(file),
+    notifyLater(uri, ms) {
+      if (delayedTimers.has(uri)) return;
       const waiting = setTimeout(() => {
-        later.delete(uri);
-        note(uri);
+        delayedTimers.delete(uri);
+        notify(uri);
       }, ms);
-      later.set(uri, waiting);
+      delayedTimers.set(uri, waiting);
     },
     dispose() {
       isDisposed = true;
       stop();
-      for (const waiting of [timer, ...later.values()]) clearTimeout(waiting);
+      for (const waiting of [timer, ...delayedTimers.values()]) clearTimeout(waiting);
       listeners.clear();
     },
   };

@@ -13,14 +13,14 @@ import { listObjects } from "./fileObjects.ts";
 import { indexFindings, locateDocumentFindings, locateFix, touches } from "./locations.ts";
 
 /** The maximum number of findings whose fixes are listed in one menu. */
-const maxAsked = 50;
+const maxFindingsPerMenu = 50;
 
 /** Simulating a fix parses its document again, so a selection in a long document gets the fixes of fewer findings. */
 const maxSimulatedText = 500_000;
 
 /** Whether applying the file would conflict, in which case a fix may offer a command that names the file. */
-export function holdsConflict(analysis: Analysis, file: OpenFile): boolean {
-  return analysis.of(file).some(({ outcomes }) => outcomes.some((outcome) => outcome?.verdict === "conflict"));
+export function hasConflict(analysis: Analysis, file: OpenFile): boolean {
+  return analysis.getFile(file).some(({ outcomes }) => outcomes.some((outcome) => outcome?.verdict === "conflict"));
 }
 
 /** Returns the distinct fixes for findings in a range. `saved`: the source that a command can name, if the text is saved. */
@@ -32,26 +32,26 @@ export function listFixesInRange(
   listOffers: typeof listSimulatedFixes = listSimulatedFixes,
 ): readonly LocatedFix[] {
   const fixes = new Map<string, LocatedFix>();
-  const all = analysis.of(file);
-  let whole: { readonly saved: SavedFile | undefined } | undefined;
+  const all = analysis.getFile(file);
+  let cached: { readonly saved: SavedFile | undefined } | undefined;
   const asSaved = (): SavedFile | undefined => {
-    whole ??= { saved: describeSavedFile(analysis, file, saved) };
-    return whole.saved;
+    cached ??= { saved: describeSavedFile(analysis, file, saved) };
+    return cached.saved;
   };
   const conflicting = (): readonly Snapshot[] =>
     file.parts
       .filter((_, index) => all[index]?.outcomes.some((outcome) => outcome?.verdict === "conflict"))
-      .slice(0, maxAsked)
+      .slice(0, maxFindingsPerMenu)
       .flatMap((part) => analysis.snapshots(file, part).filter((snapshot) => snapshot !== undefined));
   for (const [index, part] of file.parts.entries()) {
     if (!touches({ start: part.start, end: part.start + part.text.length }, range)) continue;
     const found = locateDocumentFindings(all[index], part, index);
-    const among = indexFindings(found);
-    const limit = Math.min(maxAsked, Math.ceil(maxSimulatedText / part.text.length));
-    const asked = found.filter((finding) => touches(finding.range, range)).slice(0, limit);
-    for (const target of asked.length === 0 ? [] : listFixTargets(analysis, file, part, asked)) {
+    const findingsByKey = indexFindings(found);
+    const limit = Math.min(maxFindingsPerMenu, Math.ceil(maxSimulatedText / part.text.length));
+    const selected = found.filter((finding) => touches(finding.range, range)).slice(0, limit);
+    for (const target of selected.length === 0 ? [] : listFixTargets(analysis, file, part, selected)) {
       for (const offer of listOffers({ ...target, file: asSaved, conflicting })) {
-        const fix = locateFix(file, part, offer, among);
+        const fix = locateFix(file, part, offer, findingsByKey);
         fixes.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
       }
     }
@@ -60,10 +60,10 @@ export function listFixesInRange(
 }
 
 /** Returns a file's safe fixes, grouped by document. */
-export function listSafeFixes(analysis: Analysis, file: OpenFile, asked: boolean): readonly LocatedFix[] {
-  const all = analysis.of(file);
+export function listSafeFixes(analysis: Analysis, file: OpenFile, isExplicit: boolean): readonly LocatedFix[] {
+  const all = analysis.getFile(file);
   return file.parts.flatMap(
-    (part, index) => findSafeFix(analysis, file, index, locateDocumentFindings(all[index], part, index), asked) ?? [],
+    (part, index) => findSafeFix(analysis, file, index, locateDocumentFindings(all[index], part, index), isExplicit) ?? [],
   );
 }
 
@@ -73,10 +73,10 @@ export function findSafeFix(
   file: OpenFile,
   document: number,
   found: readonly LocatedFinding[],
-  asked: boolean,
+  isExplicit: boolean,
 ): LocatedFix | undefined {
   const part = file.parts[document];
-  const fixed = part === undefined || found.length === 0 ? undefined : fixAll(listFixTargets(analysis, file, part, found), asked);
+  const fixed = part === undefined || found.length === 0 ? undefined : fixAll(listFixTargets(analysis, file, part, found), isExplicit);
   return part && fixed && locateFix(file, part, { ...fixed, id: "fix-all", title: "", preferred: true }, indexFindings(found));
 }
 
@@ -105,10 +105,10 @@ function listFixTargets(analysis: Analysis, file: OpenFile, part: YamlDocument, 
  */
 function describeSavedFile(analysis: Analysis, file: OpenFile, source: SavedFile["source"] | undefined): SavedFile | undefined {
   const isAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
-  const isUnfit = source === undefined || !isAlone || file.parts.length > maxAsked || file.parts.some(isUnreadable);
-  const placed = isUnfit ? [] : listObjects(analysis, file);
-  const objects = placed.flatMap((object) => analysis.snapshot(object) ?? []);
-  return source === undefined || objects.length === 0 || objects.length < placed.length ? undefined : { source, objects };
+  const cannotBeNamed = source === undefined || !isAlone || file.parts.length > maxFindingsPerMenu || file.parts.some(isUnreadable);
+  const located = cannotBeNamed ? [] : listObjects(analysis, file);
+  const objects = located.flatMap((object) => analysis.snapshot(object) ?? []);
+  return source === undefined || objects.length === 0 || objects.length < located.length ? undefined : { source, objects };
 }
 
 /** kubectl stops at such a document and applies nothing after it. */

@@ -19,6 +19,6 @@ export function findObjectAt(analysis: Analysis, file: OpenFile, offset: number)
 }
 
 export function listObjectFindings(analysis: Analysis, file: OpenFile): readonly LocatedFinding[] {
-  const found = analysis.of(file);
+  const found = analysis.getFile(file);
   return file.parts.flatMap((part, index) => locateDocumentFindings(found[index], part, index));
 }

@@ -5,19 +5,19 @@ import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapRangeToCurrentText } from "../documents/unfinished.ts";
 import type { Offer } from "../fixes/fix.ts";
 import type { LocatedFinding, LocatedFix, LocatedNote } from "../model/session.ts";
-import type { PartAnalysis } from "./analysis.ts";
+import type { DocumentAnalysis } from "./analysis.ts";
 import type { ObjectLocation } from "./applySet.ts";
 
 /** Returns a document's findings with file offsets. `index` is the document's position in the file. */
-export function locateDocumentFindings(found: PartAnalysis | undefined, part: YamlDocument, index: number): readonly LocatedFinding[] {
-  const placed = (range: Range): Range => shiftRange(mapRangeToCurrentText(part.lastValidParse, range), part.start);
-  return (found?.findings ?? []).flatMap(({ finding, item, elsewhere = [] }) => {
+export function locateDocumentFindings(found: DocumentAnalysis | undefined, part: YamlDocument, index: number): readonly LocatedFinding[] {
+  const toFileRange = (range: Range): Range => shiftRange(mapRangeToCurrentText(part.lastValidParse, range), part.start);
+  return (found?.findings ?? []).flatMap(({ finding, item, relatedObjects = [] }) => {
     const object = part.summary?.objects[item]?.key;
     if (object === undefined) return [];
-    const related: LocatedNote[] = finding.related.map(({ message, range }) => ({ message, range: placed(range) }));
-    for (const { place, message, uri } of elsewhere)
-      related.push({ message, range: locateFirstLine(place), ...(uri !== undefined && { uri }) });
-    return [{ ...finding, object, document: index, item, range: placed(finding.range), related }];
+    const related: LocatedNote[] = finding.related.map(({ message, range }) => ({ message, range: toFileRange(range) }));
+    for (const { location, message, uri } of relatedObjects)
+      related.push({ message, range: locateFirstLine(location), ...(uri !== undefined && { uri }) });
+    return [{ ...finding, object, document: index, item, range: toFileRange(finding.range), related }];
   });
 }
 
@@ -33,10 +33,16 @@ export function indexFindings(findings: readonly LocatedFinding[]): ReadonlyMap<
   return new Map(findings.map((finding) => [getFindingKey(finding), finding]));
 }
 
-/** Converts a fix to file offsets. `among`: the document's findings. */
-export function locateFix(file: OpenFile, part: YamlDocument, offer: Offer, among: ReadonlyMap<string, LocatedFinding>): LocatedFix {
+/** Converts a fix to file offsets. `findingsByKey`: the document's findings. */
+export function locateFix(
+  file: OpenFile,
+  part: YamlDocument,
+  offer: Offer,
+  findingsByKey: ReadonlyMap<string, LocatedFinding>,
+): LocatedFix {
   const findings = offer.resolves.flatMap(
-    ({ snapshot, code, path }) => among.get(getFindingKey({ item: snapshot.document.objects.indexOf(snapshot.object), code, path })) ?? [],
+    ({ snapshot, code, path }) =>
+      findingsByKey.get(getFindingKey({ item: snapshot.document.objects.indexOf(snapshot.object), code, path })) ?? [],
   );
   return {
     id: offer.id,
@@ -56,8 +62,8 @@ function getFindingKey({ item, code, path }: Pick<LocatedFinding, "item" | "code
   return `${item} ${code} ${printPath(path)}`;
 }
 
-export function shiftRange({ start, end }: Range, by: number): Range {
-  return { start: start + by, end: end + by };
+export function shiftRange({ start, end }: Range, delta: number): Range {
+  return { start: start + delta, end: end + delta };
 }
 
 export function touches(a: Range, b: Range): boolean {

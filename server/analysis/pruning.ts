@@ -1,7 +1,7 @@
 /**
- * The objects that a deployer applied and its unit no longer has. They stand in no file, so the whole unit is rendered and compared with its
- * inventory. The missing objects are then read, since an annotation on each may keep it.
- * Invariants: no other answer waits for this, and a folder is not rendered until its inventory is known.
+ * Finds the objects that a deployer applied and its unit no longer has. They are in no file, so the whole unit is
+ * rendered and compared with its inventory. The missing objects are then read, since an annotation on each may keep
+ * it. Invariants: no other answer waits for this, and a folder is not rendered until its inventory is known.
  */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
@@ -27,12 +27,12 @@ import { createRemovalFindings, type Removal, type RemovalFindings, summarizeUni
 export interface Pruning extends RemovalFindings {
   /** Renders a file's unit and reads its inventory, unless they are known. */
   render(file: OpenFile): Promise<void>;
-  /** A text changed, here or on disk. Returns whether anything must be rendered again. */
-  outdate(): boolean;
+  /** Call when a text changed, in the editor or on disk. Returns whether anything must be rendered again. */
+  invalidate(): boolean;
   /** The objects that a file's unit no longer has, which the caller reads. */
   missing(file: OpenFile): readonly TargetedKey[];
   /** Keeps its identity while its content is the same. Undefined where no deployer applies the file. */
-  of(file: OpenFile): Removals | undefined;
+  getRemovals(file: OpenFile): Removals | undefined;
   /** Returns the live objects that the given object replaces. */
   replacedBy(file: OpenFile, key: ObjectKey): readonly Value[];
 }
@@ -49,7 +49,7 @@ export interface PruningOptions {
   readonly inventories: Inventories;
   readonly documentCache: DocumentCache;
   /** The unit with all its objects; undefined where some cannot be rendered. `unfinished`: the user is in the middle of a line. */
-  readonly renderWhole: (file: OpenFile, controller: DeployerObject | undefined) => Promise<RenderedUnit | "unfinished" | undefined>;
+  readonly renderUnit: (file: OpenFile, controller: DeployerObject | undefined) => Promise<RenderedUnit | "unfinished" | undefined>;
 }
 
 /** One unit in one cluster. */
@@ -69,19 +69,19 @@ interface Comparison extends Subject {
   readonly removals: Derived<Removals>;
 }
 
-export function createPruning(graph: Graph, { live, inventories, documentCache, renderWhole }: PruningOptions): Pruning {
+export function createPruning(graph: Graph, { live, inventories, documentCache, renderUnit }: PruningOptions): Pruning {
   const summaries = graph.table<UnitSummary>((before, after) => before.findCause === after.findCause && isSameText(before, after));
   /** Undefined where a rendering is out of date. */
   const renderings = new Map<string, Promise<void> | undefined>();
   /** Shared between all files of a controller. */
-  const comparisonsOf = memoize((_: DeployerObject | OpenFile) => new Map<string, Comparison>());
+  const getComparisonCache = memoize((_: DeployerObject | OpenFile) => new Map<string, Comparison>());
 
   function compare(subject: Subject): Comparison {
     const { id, target, deployer, controller, release } = subject;
     const rendered = graph.derived(() => summaries.get(id)?.objects, isSameText);
     const inventory = graph.derived<Inventory>(() => {
-      if (release !== undefined) return inventories.ofRelease(target, release, rendered.get() ?? []);
-      return controller === undefined ? { keys: [] } : inventories.ofController(target, deployer, controller);
+      if (release !== undefined) return inventories.getForRelease(target, release, rendered.get() ?? []);
+      return controller === undefined ? { keys: [] } : inventories.getForController(target, deployer, controller);
     }, isSameText);
     const diff = graph.derived<InventoryDiff>(() => {
       const [{ keys }, objects] = [inventory.get(), rendered.get()];
@@ -113,14 +113,14 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
       const cause = summary.findCause?.(key);
-      const location = { ...(cause ?? summary.home), successor: cause === undefined ? successor : undefined };
+      const location = { ...(cause ?? summary.defaultLocation), successor: cause === undefined ? successor : undefined };
       return [{ ...deployer.prunePolicy(config, object), ...location, key, live: object, source: answer.source }];
     });
     const prunes = deployer.prunePolicy(config, null).keptBecause === undefined;
     return { objects, gap: prunes ? (describeUnread(unread) ?? inventory.gap ?? describeDoubt(incompleteReason)) : undefined };
   }
 
-  function comparisonFor(file: OpenFile, controller: DeployerObject | undefined): Comparison | undefined {
+  function getComparison(file: OpenFile, controller: DeployerObject | undefined): Comparison | undefined {
     const { target, unit } = file;
     const config = readDeployerConfig(live, file, controller);
     const deployer = findDeployer(config);
@@ -130,48 +130,48 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
     const chart = unit?.source.kind === "chart" ? unit.id : "";
     const id =
       controller === undefined ? file.uri : [controller.file, deployer.kind, controller.namespace, controller.name, chart].join("\n");
-    const [cache, key] = [comparisonsOf(controller ?? file), [targetId(target), release?.namespace, release?.name, chart].join("\n")];
+    const [cache, key] = [getComparisonCache(controller ?? file), [targetId(target), release?.namespace, release?.name, chart].join("\n")];
     const comparison = cache.get(key) ?? compare({ id, target, unit, deployer, controller, release });
     cache.set(key, comparison);
     return comparison;
   }
 
   /** Of the controllers that may apply a file, the first that has applied something in this cluster. */
-  const chosenFor = memoize((file: OpenFile) =>
+  const deriveComparison = memoize((file: OpenFile) =>
     graph.derived(() => {
       if (file.role.kind !== "manifest") return undefined;
-      const all = (file.deployers.length > 0 ? file.deployers : [undefined]).flatMap((controller) => comparisonFor(file, controller) ?? []);
+      const all = (file.deployers.length > 0 ? file.deployers : [undefined]).flatMap((controller) => getComparison(file, controller) ?? []);
       return all.find(({ inventory }) => inventory.get().keys.length > 0) ?? all[0];
     }),
   );
-  const of = (file: OpenFile): Removals | undefined => chosenFor(file).get()?.removals.get();
+  const getRemovals = (file: OpenFile): Removals | undefined => deriveComparison(file).get()?.removals.get();
 
   return {
-    of,
-    ...createRemovalFindings(documentCache, (file) => of(file)?.objects ?? []),
+    getRemovals,
+    ...createRemovalFindings(documentCache, (file) => getRemovals(file)?.objects ?? []),
     async render(file) {
-      const comparison = chosenFor(file).get();
+      const comparison = deriveComparison(file).get();
       if (comparison === undefined) return;
       const { id, target, controller, release, inventory } = comparison;
       if (release === undefined && inventory.get().keys.length === 0) return;
       const rendering: Promise<void> =
         renderings.get(id) ??
-        renderWhole(file, controller).then((whole) => {
-          if (renderings.get(id) !== rendering || whole === "unfinished") return;
-          if (whole === undefined) summaries.delete(id);
-          else summaries.set(id, summarizeUnit(whole));
+        renderUnit(file, controller).then((renderedUnit) => {
+          if (renderings.get(id) !== rendering || renderedUnit === "unfinished") return;
+          if (renderedUnit === undefined) summaries.delete(id);
+          else summaries.set(id, summarizeUnit(renderedUnit));
         });
       renderings.set(id, rendering);
       await rendering;
       if (release !== undefined) await inventories.search(target, release, summaries.get(id)?.objects ?? []);
     },
-    outdate() {
+    invalidate() {
       for (const id of renderings.keys()) renderings.set(id, undefined);
       return renderings.size > 0;
     },
-    missing: (file) => (chosenFor(file).get()?.diff.get().missing ?? []).map(({ key }) => ({ target: file.target, key })),
+    missing: (file) => (deriveComparison(file).get()?.diff.get().missing ?? []).map(({ key }) => ({ target: file.target, key })),
     replacedBy: (file, { kind, name, namespace }) =>
-      (of(file)?.objects ?? []).flatMap(({ successor, live }) =>
+      (getRemovals(file)?.objects ?? []).flatMap(({ successor, live }) =>
         successor?.kind === kind && successor.name === name && (namespace === undefined || namespace === successor.namespace) ? [live] : [],
       ),
   };

@@ -17,7 +17,7 @@ import { createDisablingValueFinder } from "../render/helm/disablingValue.ts";
 import { createTextFinding } from "../rules/check.ts";
 import { describeRemoval, explainRemoval, removesObject } from "../rules/removesObject.ts";
 
-/** Without a range, the finding stands at the head of the file. */
+/** Without a range, the finding is shown at the top of the file. */
 type RemovalLocation = Pick<SourceLocation, "file"> & Partial<SourceLocation>;
 
 export interface Removal extends MissingObject, RemovedObject, RemovalLocation {
@@ -28,8 +28,8 @@ export interface UnitSummary {
   readonly objects: readonly RenderedKey[];
   /** The apply may send more objects of these kinds. */
   readonly incompleteKinds: readonly string[];
-  /** Stands for the whole unit. */
-  readonly home: RemovalLocation;
+  /** Where a finding about the whole unit is shown. */
+  readonly defaultLocation: RemovalLocation;
   /** The value that keeps a chart from rendering an object. */
   readonly findCause: ((key: ObjectKey) => SourceLocation | undefined) | undefined;
 }
@@ -39,8 +39,8 @@ export interface RemovalFindings {
   /** An object that another one replaces is reported at that one instead, by the rule. */
   findingsIn(file: OpenFile, applied: OpenFile): readonly LocatedFinding[];
   hoverAt(file: OpenFile, applied: OpenFile, offset: number): LocatedHover | undefined;
-  /** How many objects are deleted, and in words. */
-  deletedOf(applied: OpenFile): { readonly count: number; readonly reason: string } | undefined;
+  /** The number of deleted objects, and a sentence that describes them. */
+  summarizeDeletions(applied: OpenFile): { readonly count: number; readonly reason: string } | undefined;
 }
 
 export function summarizeUnit({ path, rendering, release, unit }: RenderedUnit): UnitSummary {
@@ -48,18 +48,18 @@ export function summarizeUnit({ path, rendering, release, unit }: RenderedUnit):
   const objects = rendering.objects.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file }));
   const file = files.has(path) ? path : release === undefined ? objects[0]?.file : undefined;
   // The templates are read only once an object is missing.
-  const finderOf = memoize((chart: NonNullable<typeof release>) => createDisablingValueFinder(chart, files));
+  const getFinder = memoize((chart: NonNullable<typeof release>) => createDisablingValueFinder(chart, files));
   return {
     objects,
     incompleteKinds: rendering.leftOut?.flatMap(({ kinds = [] }) => kinds) ?? [],
-    home: file === undefined ? unit.declaredAt : { file },
-    findCause: release && ((key) => finderOf(release)(key)),
+    defaultLocation: file === undefined ? unit.declaredAt : { file },
+    findCause: release && ((key) => getFinder(release)(key)),
   };
 }
 
 export function createRemovalFindings(
   documentCache: DocumentCache,
-  removalsOf: (applied: OpenFile) => readonly Removal[],
+  getRemovals: (applied: OpenFile) => readonly Removal[],
 ): RemovalFindings {
   /** Whether the user may just have removed the object by editing this file. */
   function wasRemovedIn(file: OpenFile, { key, range }: Removal): boolean {
@@ -77,14 +77,14 @@ export function createRemovalFindings(
       one.successor === undefined
         ? one.file === file.path || wasRemovedIn(file, one)
         : one.successor.file !== file.path && wasRemovedIn(file, one);
-    return removalsOf(applied).flatMap((removal) => (isHere(removal) ? (locateRemoval(file, removal) ?? []) : []));
+    return getRemovals(applied).flatMap((removal) => (isHere(removal) ? (locateRemoval(file, removal) ?? []) : []));
   }
 
   return {
     findingsIn,
     hoverAt(file, applied, offset) {
       const finding = findingsIn(file, applied).find(({ range }) => range.start <= offset && offset <= range.end);
-      const removal = removalsOf(applied).find(({ key }) => key === finding?.object);
+      const removal = getRemovals(applied).find(({ key }) => key === finding?.object);
       if (finding === undefined || removal === undefined) return undefined;
       return {
         markdown: explainRemoval(removal).map(escapeMarkdown).join("  \n"),
@@ -94,8 +94,8 @@ export function createRemovalFindings(
         linksAt: offset,
       };
     },
-    deletedOf(applied) {
-      const deleted = removalsOf(applied).filter(({ keptBecause }) => keptBecause === undefined);
+    summarizeDeletions(applied) {
+      const deleted = getRemovals(applied).filter(({ keptBecause }) => keptBecause === undefined);
       return deleted.length === 0 ? undefined : { count: deleted.length, reason: composeHeadline(describeRemoval(deleted, undefined)) };
     },
   };

@@ -36,7 +36,7 @@ export interface SnapshotSources {
   readonly documentCache: DocumentCache;
   readonly appliers: Appliers;
   readonly namespaces: Namespaces;
-  readonly definitions: CrdLookup;
+  readonly crds: CrdLookup;
   readonly history: History;
   readonly pruning: Pruning;
   /** See `Snapshot.namespaceFlag`. */
@@ -58,7 +58,7 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceTrou
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
-  readonly known: StoredAnswer;
+  readonly stored: StoredAnswer;
   readonly duplicate: DuplicateObject | undefined;
   /** When these facts were computed. */
   readonly now: number;
@@ -75,16 +75,16 @@ export function resolveObjectApplier({ live, appliers }: SnapshotSources, object
   if (isReadOnlyView(live, file, summary)) return undefined;
   if (isCompared(summary, file.role)) {
     const answer = live.answer(file.target, summary.key);
-    const deployer = appliers.deployerOf(file, answer);
+    const deployer = appliers.findDeployer(file, answer);
     return {
-      applier: appliers.of(object),
+      applier: appliers.resolve(object),
       deployer: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
       times: "live" in answer ? listShownTimestamps(answer) : [],
     };
   }
-  const { nameless } = summary;
-  if (file.role.kind !== "manifest" || nameless === undefined) return undefined;
-  return { applier: { decided: false, ask: false, candidates: [], evidence: nameless }, deployer: -1, times: [] };
+  const { namelessReason } = summary;
+  if (file.role.kind !== "manifest" || namelessReason === undefined) return undefined;
+  return { applier: { decided: false, ask: false, candidates: [], evidence: namelessReason }, deployer: -1, times: [] };
 }
 
 /** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
@@ -99,30 +99,29 @@ export function collectSnapshotFacts(
   { applier, deployer, times }: ResolvedApplier,
   { duplicates, provided }: ApplySet,
 ): SnapshotFacts {
-  const { live, definitions, namespaces, pruning } = sources;
+  const { live, crds, namespaces, pruning } = sources;
   const now = sources.clock();
   const { file, part, item, summary } = object;
-  const { key, nameless } = summary;
+  const { key, namelessReason } = summary;
   // An object whose name is not yet known can be validated, but has no live object to compare with.
-  if (nameless !== undefined)
-    return { applier, config: {}, known: { state: "off", message: nameless }, duplicate: undefined, now, ages: "" };
-  const known = live.known(file.target, key);
+  if (namelessReason !== undefined)
+    return { applier, config: {}, stored: { state: "off", message: namelessReason }, duplicate: undefined, now, ages: "" };
+  const stored = live.stored(file.target, key);
   const replaces = pruning.replacedBy(file, key);
-  const state = "state" in known ? known.state : "live";
+  const state = "state" in stored ? stored.state : "live";
   // Don't report a missing namespace while it is unknown whether the workspace creates it.
-  const isProvided = (name: string): boolean => provided.has(namespaceId(name)) || definitions.hasNamespace(name) !== false;
-  const trouble = state === "absent" ? namespaces.trouble({ target: file.target, key }, isProvided) : undefined;
-  const isDefined = (): boolean =>
-    provided.has(kindId(key.apiVersion, key.kind)) || definitions.hasKind(key.apiVersion, key.kind) !== false;
+  const isProvided = (name: string): boolean => provided.has(namespaceId(name)) || crds.hasNamespace(name) !== false;
+  const namespaceProblem = state === "absent" ? namespaces.findProblem({ target: file.target, key }, isProvided) : undefined;
+  const isDefined = (): boolean => provided.has(kindId(key.apiVersion, key.kind)) || crds.hasKind(key.apiVersion, key.kind) !== false;
   return {
     applier,
-    known,
+    stored,
     duplicate: duplicates.get(part)?.get(item),
     now,
     ages: times.map((time) => formatAge(time, now)).join(),
     config: sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployer]), { target: file.target, key }),
     ...(replaces.length > 0 && { replaces }),
-    ...(trouble !== undefined && { namespaceTrouble: trouble }),
+    ...(namespaceProblem !== undefined && { namespaceTrouble: namespaceProblem }),
     ...(state === "noSuchKind" && isDefined() && !skipsCrd(sources, object) && { definesKind: true }),
   };
 }
@@ -136,7 +135,7 @@ function skipsCrd({ live, documentCache }: SnapshotSources, { file, summary }: L
 export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return (
-    (a.known === b.known || ("state" in a.known && a.known.state === "off" && isSameText(a.known, b.known))) &&
+    (a.stored === b.stored || ("state" in a.stored && a.stored.state === "off" && isSameText(a.stored, b.stored))) &&
     a.applier === b.applier &&
     isSameConfig(a.config, b.config) &&
     areSame(a.replaces ?? [], b.replaces ?? []) &&
@@ -157,8 +156,8 @@ export function buildSnapshot(
   const written = document.objects[item];
   if (written === undefined) return undefined;
   const { levels, ignores, names, target, rendered } = file;
-  const { applier, duplicate, known, now, definesKind } = facts;
-  const answer = "state" in known && known.state === "off" ? known : live.answer(target, summary.key);
+  const { applier, duplicate, stored, now, definesKind } = facts;
+  const answer = "state" in stored && stored.state === "off" ? stored : live.answer(target, summary.key);
   const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
   const compared = chooseLiveAnswer(answer, applier);
   return {
@@ -168,7 +167,7 @@ export function buildSnapshot(
     kind: kinds.info(target, written.apiVersion, written.kind),
     live: compared,
     applier,
-    earlier: () => history.valuesOf(file, summary),
+    earlier: () => history.getEarlierValues(file, summary),
     levels,
     ignores,
     names,
@@ -225,9 +224,9 @@ function chooseLiveAnswer(answer: LiveAnswer, applier: Applier): LiveAnswer {
 }
 
 /** Whether Flux substitutes variables in the object, which can opt out. */
-function isSubstituted({ definitions }: SnapshotSources, { path }: OpenFile, { source: { text, root }, value }: ManifestObject): boolean {
+function isSubstituted({ crds }: SnapshotSources, { path }: OpenFile, { source: { text, root }, value }: ManifestObject): boolean {
   if (path === undefined || !text.slice(root.start, root.end).includes("${")) return false;
-  return !optsOutOfVariables(value) && definitions.hasVariables(path);
+  return !optsOutOfVariables(value) && crds.hasVariables(path);
 }
 
 function findDuplicates(

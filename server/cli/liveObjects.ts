@@ -78,7 +78,7 @@ export async function readLiveObjects(options: ObjectOptions, original: Environm
     environment,
   );
   if ("problem" in session) return fail(session.problem);
-  const plans = await session.plansOf(stubUri, { snapshots: true }).finally(() => session.dispose());
+  const plans = await session.getPlans(stubUri, { snapshots: true }).finally(() => session.dispose());
   if (!areSaved) return collect(plans, options, environment);
   const objects = written.flatMap(({ name, value }, index) => {
     const snapshot = plans[0]?.objects[index]?.snapshot;

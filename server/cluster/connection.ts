@@ -101,7 +101,7 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     if (signal.aborted) return notWaitedFor;
     if (ready === undefined) return { state: "slow", message: `${place} was not asked within ${signInMs / 1000} s: ${endpoint.waitsFor}` };
     if ("state" in ready) return ready;
-    const end = await turns.take(signal);
+    const end = await turns.acquire(signal);
     if (end === undefined) return notWaitedFor;
     const late = AbortSignal.timeout(ms);
     const stop = AbortSignal.any([signal, late]);
@@ -196,18 +196,18 @@ function createHealth(limits: Limits): Health {
 
   function rest(answer: Failed, leastMs?: number): Failed {
     failure = answer;
-    return { ...answer, retryAfterMs: backoff.begin(leastMs) };
+    return { ...answer, retryAfterMs: backoff.recordFailure(leastMs) };
   }
 
   const answered = (): void => {
     lateInARow = 0;
     failure = undefined;
-    backoff.end();
+    backoff.reset();
   };
 
   return {
     resting(using) {
-      const left = backoff.left();
+      const left = backoff.remainingMs();
       if (failure === undefined || left === 0 || (failure.state === "signedOut" && using !== refusedOnes)) return undefined;
       return { ...failure, retryAfterMs: left };
     },

@@ -61,20 +61,20 @@ export function createPluginCredentials(plugin: Plugin, named: string, limits: L
     const ended = await runPlugin(plugin, limits.pluginMs, stopping.signal);
     running = undefined;
     if ("value" in ended) {
-      backoff.end();
+      backoff.reset();
       kept = ended.value;
       return kept;
     }
     failure = { state: "signedOut", message: `${named} ${ended.problem}` };
     // A plugin that timed out may have opened a sign-in page, so back off for the maximum time.
     const wasLong = performance.now() - began >= limits.pluginMs;
-    return { ...failure, retryAfterMs: backoff.begin(wasLong ? limits.maxPluginRestMs : 0) };
+    return { ...failure, retryAfterMs: backoff.recordFailure(wasLong ? limits.maxPluginRestMs : 0) };
   }
 
   return {
     async get() {
       if (kept !== undefined && (kept.expires === undefined || kept.expires > Date.now())) return kept;
-      const left = backoff.left();
+      const left = backoff.remainingMs();
       if (failure !== undefined && left > 0) return { ...failure, retryAfterMs: left };
       running ??= run();
       return running;
@@ -84,7 +84,7 @@ export function createPluginCredentials(plugin: Plugin, named: string, limits: L
       refusedAt = performance.now();
       kept = undefined;
     },
-    forget: () => backoff.end(),
+    forget: () => backoff.reset(),
     stop: () => stopping.abort(),
   };
 }

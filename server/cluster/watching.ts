@@ -86,7 +86,7 @@ export function createWatching(connection: Connection, objects: LiveObjects, slo
         if (watches.size === 0) stop.abort();
       });
     }
-    const release = await slots.take(stop.signal);
+    const release = await slots.acquire(stop.signal);
     if (release === undefined) return onNews();
     /** Counts the stream's events. */
     let heard = 0;

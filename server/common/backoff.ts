@@ -1,26 +1,26 @@
 /** Exponential backoff after failures. */
 export interface Backoff {
   /** The remaining delay in whole ms; 0 if there is none. */
-  left(): number;
+  remainingMs(): number;
   /** Records a failure and returns the delay, at least `leastMs`. Failures during a delay do not count again. */
-  begin(leastMs?: number): number;
+  recordFailure(leastMs?: number): number;
   /** Resets the backoff after a success or a retry by the user. */
-  end(): void;
+  reset(): void;
 }
 
 export function createBackoff(firstMs: number, maxMs: number): Backoff {
   let failures = 0;
   let until = 0;
-  const left = (): number => Math.ceil(Math.max(0, until - performance.now()));
+  const remainingMs = (): number => Math.ceil(Math.max(0, until - performance.now()));
   return {
-    left,
-    begin(leastMs = 0) {
-      if (left() === 0) failures++;
+    remainingMs,
+    recordFailure(leastMs = 0) {
+      if (remainingMs() === 0) failures++;
       const ms = computeBackoffMs(failures - 1, firstMs, maxMs);
       until = Math.max(until, performance.now() + Math.max(leastMs, ms));
-      return left();
+      return remainingMs();
     },
-    end() {
+    reset() {
       failures = 0;
       until = 0;
     },

@@ -34,9 +34,12 @@ export interface Table<T> {
 export type IsSame<T> = (before: T, after: T) => boolean;
 
 export interface Graph {
-  /** `changesPerKey`: the input changes on every keystroke. Values that depend on no such input skip revalidation during typing. */
-  input<T>(initial: T, isSame?: IsSame<T>, changesPerKey?: boolean): Input<T>;
-  elsewhere(): ExternalInput;
+  /**
+   * `isVolatile`: the input changes on every keystroke. Values that depend on no such input skip revalidation
+   * during typing.
+   */
+  input<T>(initial: T, isSame?: IsSame<T>, isVolatile?: boolean): Input<T>;
+  external(): ExternalInput;
   /** Looking up a missing key allocates nothing, since every keystroke may look up a different name. */
   table<T>(isSame?: IsSame<T>): Table<T>;
   /** `compute` receives the previous value. */
@@ -48,7 +51,7 @@ export interface Graph {
 /** A graph node that derived values can depend on. */
 interface Source {
   /** Whether the node depends on an input that changes on every keystroke. */
-  changesPerKey: boolean;
+  isVolatile: boolean;
   /** The revision in which the value last changed. */
   changedAt: number;
   /** Brings the value up to date. A no-op for inputs. */
@@ -56,28 +59,28 @@ interface Source {
 }
 
 /** The revisions of a derived value that was never computed, and of one that is being computed. */
-const never = 0;
-const underWay = -1;
+const neverComputed = 0;
+const computing = -1;
 
 export function createGraph(): Graph {
   /** The dependencies collected so far by the running computation. */
   let reads: Source[] | undefined;
   let revision = 1;
-  /** The last revision in which an input changed that does not change at each keystroke. */
-  let calmRevision = 1;
+  /** The last revision in which a non-volatile input changed. */
+  let stableRevision = 1;
   const listeners = new Set<() => void>();
 
   /** A class, so that the many instances share their methods. */
   class Cell<T> implements Input<T>, Source {
     changedAt = revision;
-    readonly changesPerKey: boolean;
+    readonly isVolatile: boolean;
     private value: T;
     private readonly isSame: IsSame<T>;
 
-    constructor(value: T, isSame: IsSame<T>, changesPerKey: boolean) {
+    constructor(value: T, isSame: IsSame<T>, isVolatile: boolean) {
       this.value = value;
       this.isSame = isSame;
-      this.changesPerKey = changesPerKey;
+      this.isVolatile = isVolatile;
     }
 
     get(): T {
@@ -90,23 +93,23 @@ export function createGraph(): Graph {
       if (this.isSame(this.value, value)) return;
       this.value = value;
       this.changedAt = ++revision;
-      if (!this.changesPerKey) calmRevision = revision;
+      if (!this.isVolatile) stableRevision = revision;
       for (const listener of listeners) listener();
     }
 
     refresh(): void {}
   }
 
-  const input = <T>(initial: T, isSame: IsSame<T> = Object.is, changesPerKey = false): Input<T> => new Cell(initial, isSame, changesPerKey);
+  const input = <T>(initial: T, isSame: IsSame<T> = Object.is, isVolatile = false): Input<T> => new Cell(initial, isSame, isVolatile);
 
-  function elsewhere(): ExternalInput {
+  function external(): ExternalInput {
     const changes = input({});
     return { read: () => void changes.get(), changed: () => changes.set({}) };
   }
 
   function table<T>(isSame: IsSame<T> = Object.is): Table<T> {
     const cells = new Map<string, Input<T | undefined>>();
-    const added = elsewhere();
+    const added = external();
     const remove = (key: string): void => {
       const cell = cells.get(key);
       cells.delete(key);
@@ -133,9 +136,9 @@ export function createGraph(): Graph {
   }
 
   class Memo<T> implements Derived<T>, Source {
-    changedAt = never;
-    changesPerKey = false;
-    private checkedAt = never;
+    changedAt = neverComputed;
+    isVolatile = false;
+    private checkedAt = neverComputed;
     private value: T | undefined;
     private sources: readonly Source[] = [];
     private readonly compute: (before: T | undefined) => T;
@@ -153,13 +156,13 @@ export function createGraph(): Graph {
     }
 
     isFresh(): boolean {
-      return this.checkedAt === revision || (!this.changesPerKey && this.checkedAt >= calmRevision);
+      return this.checkedAt === revision || (!this.isVolatile && this.checkedAt >= stableRevision);
     }
 
     refresh(): void {
       if (this.isFresh()) return;
-      if (this.checkedAt === underWay) throw new Error("a derived value rests on itself");
-      if (this.changedAt === never || this.isOutdated()) this.renew();
+      if (this.checkedAt === computing) throw new Error("a derived value rests on itself");
+      if (this.changedAt === neverComputed || this.isOutdated()) this.recompute();
       else this.checkedAt = revision;
     }
 
@@ -169,35 +172,35 @@ export function createGraph(): Graph {
         source.refresh();
         if (source.changedAt > this.checkedAt) return true;
         // The source's dependencies may have changed even though its value did not.
-        this.changesPerKey ||= source.changesPerKey;
+        this.isVolatile ||= source.isVolatile;
       }
       return false;
     }
 
-    private renew(): void {
+    private recompute(): void {
       const [outer, before] = [reads, this.checkedAt];
       const sources: Source[] = [];
       reads = sources;
-      this.checkedAt = underWay;
+      this.checkedAt = computing;
       try {
         const next = this.compute(this.value);
-        if (this.changedAt === never || !this.isSame(this.value as T, next)) {
+        if (this.changedAt === neverComputed || !this.isSame(this.value as T, next)) {
           this.value = next;
           this.changedAt = revision;
         }
         this.sources = [...new Set(sources)];
-        this.changesPerKey = this.sources.some(({ changesPerKey }) => changesPerKey);
+        this.isVolatile = this.sources.some(({ isVolatile }) => isVolatile);
         this.checkedAt = revision;
       } finally {
         reads = outer;
-        if (this.checkedAt === underWay) this.checkedAt = before;
+        if (this.checkedAt === computing) this.checkedAt = before;
       }
     }
   }
 
   return {
     input,
-    elsewhere,
+    external,
     table,
     derived: (compute, isSame = Object.is) => new Memo(compute, isSame),
     onChange(listener) {

@@ -1,4 +1,4 @@
-/** Maps items with at most `limit` under way, and yields the results in the order of the items. */
+/** Maps items with at most `limit` in flight, and yields the results in the order of the items. */
 export async function* mapConcurrently<Item, Result>(
   items: Iterable<Item>,
   limit: number,

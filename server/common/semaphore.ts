@@ -1,7 +1,7 @@
 /** Limits concurrency. Waiters are served in FIFO order. */
 export interface Semaphore {
   /** Acquires a slot and resolves to its release function, or to undefined if `signal` aborts first. */
-  take(signal?: AbortSignal): Promise<(() => void) | undefined>;
+  acquire(signal?: AbortSignal): Promise<(() => void) | undefined>;
   /** Runs `work` while holding a slot. */
   run<T>(work: () => Promise<T>): Promise<T>;
 }
@@ -10,39 +10,39 @@ export function createSemaphore(max: number): Semaphore {
   const waiting = new Set<() => void>();
   let running = 0;
 
-  function end(): void {
+  function release(): void {
     running--;
     const [next] = waiting;
     next?.();
   }
 
-  function take(signal?: AbortSignal): Promise<(() => void) | undefined> {
+  function acquire(signal?: AbortSignal): Promise<(() => void) | undefined> {
     return new Promise((resolve) => {
-      const leave = (): void => {
+      const onAbort = (): void => {
         waiting.delete(start);
         resolve(undefined);
       };
       const start = (): void => {
         waiting.delete(start);
-        signal?.removeEventListener("abort", leave);
+        signal?.removeEventListener("abort", onAbort);
         running++;
-        resolve(end);
+        resolve(release);
       };
-      if (signal?.aborted) return leave();
+      if (signal?.aborted) return onAbort();
       if (running < max) return start();
       waiting.add(start);
-      signal?.addEventListener("abort", leave, { once: true });
+      signal?.addEventListener("abort", onAbort, { once: true });
     });
   }
 
   return {
-    take,
+    acquire,
     async run(work) {
-      const done = await take();
+      const releaseSlot = await acquire();
       try {
         return await work();
       } finally {
-        done?.();
+        releaseSlot?.();
       }
     },
   };

@@ -1,54 +1,54 @@
 /** Serializes disk scans. A request during a scan queues another, since the running scan may have missed the change. */
 export interface DiskScanner {
   /** Starts or queues a scan of the given files, or of all files. */
-  look(changed?: readonly string[]): void;
-  /** Like `look([])`, for a render after typing. */
-  lookInBackground(): void;
+  scan(changed?: readonly string[]): void;
+  /** Like `scan([])`, for a render after typing. */
+  scanInBackground(): void;
   /** Resolves when no scan is running. */
-  done(): Promise<void>;
-  /** Like `done`, with a timeout so that a hung disk cannot block queries. Late results arrive as changes. */
-  soon(maxMs: number): Promise<void>;
-  /** Whether the running scans were all started by `lookInBackground`. */
+  whenIdle(): Promise<void>;
+  /** Like `whenIdle`, with a timeout so that a hung disk cannot block queries. Late results arrive as changes. */
+  whenIdleOrTimeout(maxMs: number): Promise<void>;
+  /** Whether the running scans were all started by `scanInBackground`. */
   isInBackground(): boolean;
 }
 
 /** `refresh` rereads the given files, or all files. */
 export function createDiskScanner(refresh: (changed?: readonly string[]) => Promise<void>): DiskScanner {
-  let looking: Promise<void> | undefined;
-  let late: Promise<void> | undefined;
-  let again = false;
+  let running: Promise<void> | undefined;
+  let timeout: Promise<void> | undefined;
+  let needsRescan = false;
   let isInForeground = false;
   let outdated: readonly string[] | undefined = [];
 
-  async function lookUntilDone(): Promise<void> {
+  async function scanUntilIdle(): Promise<void> {
     do {
-      again = false;
-      const these = outdated;
+      needsRescan = false;
+      const batch = outdated;
       outdated = [];
-      await refresh(these);
-    } while (again);
-    looking = undefined;
-    late = undefined;
+      await refresh(batch);
+    } while (needsRescan);
+    running = undefined;
+    timeout = undefined;
     isInForeground = false;
   }
 
   function queue(changed: readonly string[] | undefined): void {
-    again = true;
+    needsRescan = true;
     outdated = changed && outdated && [...outdated, ...changed];
-    looking ??= lookUntilDone();
+    running ??= scanUntilIdle();
   }
 
   return {
-    look(changed) {
+    scan(changed) {
       isInForeground = true;
       queue(changed);
     },
-    lookInBackground: () => queue([]),
+    scanInBackground: () => queue([]),
     isInBackground: () => !isInForeground,
-    done: async () => looking,
-    async soon(maxMs) {
-      late ??= looking && new Promise((resolve) => void setTimeout(resolve, maxMs).unref());
-      await Promise.race([looking, late]);
+    whenIdle: async () => running,
+    async whenIdleOrTimeout(maxMs) {
+      timeout ??= running && new Promise((resolve) => void setTimeout(resolve, maxMs).unref());
+      await Promise.race([running, timeout]);
     },
   };
 }

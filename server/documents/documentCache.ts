@@ -29,25 +29,25 @@ import {
 
 export interface DocumentCache {
   /** Parses the document's current text. */
-  written(part: YamlDocument): ManifestDocument;
+  parse(part: YamlDocument): ManifestDocument;
   /** Returns the parse to analyze: the last valid one while the user is typing. */
   document(part: YamlDocument): ManifestDocument;
   /** The summary's kind comes from the current text, its objects from the analyzed parse. */
   summary(part: YamlDocument): DocumentSummary;
   /** Lists the objects of each document. The result keeps its identity until an edit changes them. */
-  objectsOf(file: OpenFile): readonly (readonly ObjectSummary[])[];
+  listObjects(file: OpenFile): readonly (readonly ObjectSummary[])[];
   /** Returns the document to analyze: `part` itself or its last valid parse. */
-  readFor(part: YamlDocument): YamlDocument;
+  getAnalyzed(part: YamlDocument): YamlDocument;
   /** Returns every declaration of the object `id` in these documents, in text order. */
   valuesIn(parts: readonly YamlDocument[], id: string): readonly Value[];
   /** Call on every edit: only single edits reveal what is being typed. Long texts are skipped. */
-  typed(file: OpenFile): void;
+  onEdit(file: OpenFile): void;
   /** Keeps analyzing the previous version of these half-typed documents until typing pauses. */
   hold(file: OpenFile, parts: readonly YamlDocument[]): void;
   /** Call when typing in the file pauses. */
-  paused(file: OpenFile): void;
+  onTypingPaused(file: OpenFile): void;
   /** Call on save: every document that parses then counts as finished. */
-  saved(file: OpenFile): void;
+  onSave(file: OpenFile): void;
 }
 
 /** The number of parsed documents to cache, whatever their size. */
@@ -55,7 +55,7 @@ export const maxParsed = 32;
 /** The text length that a parsed document counts as. In a batch run shorter ones count as less, down to the minimum. */
 const [slotLength, minLength] = [16 * 1024, 512];
 /** Documents longer than this are parsed only when typing pauses. */
-export const longText: number = 1024 * 1024;
+export const longTextLength: number = 1024 * 1024;
 
 interface DocumentCacheOptions {
   /** Analyze the valid remainder of a document with syntax errors, for interactive use. */
@@ -65,24 +65,24 @@ interface DocumentCacheOptions {
 
 /** A cache of what is computed from whole documents. A batch run passes over all of them several times, so it keeps more small ones. */
 export function createPerDocumentCache<K, V>(isBatch: boolean, getLength: (key: K, value: V) => number): LruCache<K, V> {
-  const least = isBatch ? minLength : slotLength;
-  return createWeightedLruCache(maxParsed * slotLength, (key, value) => Math.min(slotLength, Math.max(least, getLength(key, value))));
+  const minWeight = isBatch ? minLength : slotLength;
+  return createWeightedLruCache(maxParsed * slotLength, (key, value) => Math.min(slotLength, Math.max(minWeight, getLength(key, value))));
 }
 
 export function createDocumentCache(graph: Graph, { recovers, isBatch = false }: DocumentCacheOptions): DocumentCache {
   const parsed = createPerDocumentCache<YamlDocument, ManifestDocument>(isBatch, ({ text }) => text.length);
 
-  function written(part: YamlDocument): ManifestDocument {
-    const known = parsed.get(part);
-    if (known !== undefined) return known;
+  function parse(part: YamlDocument): ManifestDocument {
+    const existing = parsed.get(part);
+    if (existing !== undefined) return existing;
     const fresh = part.text.includes("apiVersion") ? hideSecrets(parseDocument(part.text)) : summarizeNonManifest(part.text);
     parsed.set(part, fresh);
     return fresh;
   }
 
-  const holdsObjects = (part: YamlDocument): boolean => written(part).objects.length > 0;
+  const holdsObjects = (part: YamlDocument): boolean => parse(part).objects.length > 0;
 
-  function lastValidParseOf(part: YamlDocument): LastValidParse | undefined {
+  function getLastValidParse(part: YamlDocument): LastValidParse | undefined {
     if (part.lastValidParse === undefined) {
       part.lastValidParse = findLastValidParse(part) ?? null;
       // Cut the chain, or every earlier version of the text would stay in memory.
@@ -93,79 +93,84 @@ export function createDocumentCache(graph: Graph, { recovers, isBatch = false }:
 
   function findLastValidParse(part: YamlDocument): LastValidParse | undefined {
     const { before } = part;
-    const { kind, objects } = written(part);
-    if (before !== undefined) part.typed = findLastEditedLine(before, part);
-    const wasRead = before !== undefined && isWhole(before);
-    const isFinished = kind === "empty" || (objects.length > 0 && !(wasRead && part.typed !== undefined && awaitsValue(part, part.typed)));
-    if (wasRead && !isFinished) return updateLastValidParse(before, part, holdsObjects);
+    const { kind, objects } = parse(part);
+    if (before !== undefined) part.editedLine = findLastEditedLine(before, part);
+    const wasParsed = before !== undefined && isFullyParsed(before);
+    const isFinished =
+      kind === "empty" || (objects.length > 0 && !(wasParsed && part.editedLine !== undefined && awaitsValue(part, part.editedLine)));
+    if (wasParsed && !isFinished) return updateLastValidParse(before, part, holdsObjects);
     return kind === "broken" && recovers ? recoverValidPart(part) : undefined;
   }
 
   /** Whether all of the document's objects are known, from its current text or its last valid parse. */
-  const isWhole = (part: YamlDocument): boolean => summary(part).objects.length > 0 && !isReadWithGaps(part);
+  const isFullyParsed = (part: YamlDocument): boolean => summary(part).objects.length > 0 && !isReadWithGaps(part);
 
-  const readFor = (part: YamlDocument): YamlDocument => lastValidParseOf(part)?.part ?? part;
+  const getAnalyzed = (part: YamlDocument): YamlDocument => getLastValidParse(part)?.part ?? part;
 
   function summary(part: YamlDocument): DocumentSummary {
     if (part.summary !== undefined) return part.summary;
-    const lastValidParse = lastValidParseOf(part);
-    const { objects, ranges } = lastValidParse === undefined ? summarizeDocument(written(part)) : summary(lastValidParse.part);
+    const lastValidParse = getLastValidParse(part);
+    const { objects, ranges } = lastValidParse === undefined ? summarizeDocument(parse(part)) : summary(lastValidParse.part);
     const before = part.before?.summary?.objects;
     part.summary = {
-      kind: written(part).kind,
+      kind: parse(part).kind,
       objects: before !== undefined && isSameText(before, objects) ? before : objects,
       ranges: ranges.map((range) => mapRangeToCurrentText(lastValidParse, range)),
     };
     return part.summary;
   }
 
-  const named = memoize((file: OpenFile) => graph.derived(() => file.parts.map((part) => summary(part).objects), areSame));
+  const deriveObjects = memoize((file: OpenFile) => graph.derived(() => file.parts.map((part) => summary(part).objects), areSame));
 
   /** Maps each object ID to the documents that declare it. */
-  const indexOf = memoize((parts: readonly YamlDocument[]) => {
+  const indexByObjectId = memoize((parts: readonly YamlDocument[]) => {
     const index = new Map<string, YamlDocument[]>();
     for (const part of parts) {
       for (const { id } of summary(part).objects) {
-        const known = index.get(id);
-        if (known === undefined) index.set(id, [part]);
-        else known.push(part);
+        const existing = index.get(id);
+        if (existing === undefined) index.set(id, [part]);
+        else existing.push(part);
       }
     }
     return index;
   });
 
   return {
-    written,
-    document: (part) => written(readFor(part)),
+    parse,
+    document: (part) => parse(getAnalyzed(part)),
     summary,
-    objectsOf: (file) => named(file).get(),
-    readFor,
+    listObjects: (file) => deriveObjects(file).get(),
+    getAnalyzed,
     valuesIn(parts, id) {
-      return (indexOf(parts).get(id) ?? []).flatMap((part) => {
+      return (indexByObjectId(parts).get(id) ?? []).flatMap((part) => {
         const { objects } = summary(part);
-        return written(readFor(part))
+        return parse(getAnalyzed(part))
           .objects.filter((_, item) => objects[item]?.id === id)
           .map(({ value }) => value);
       });
     },
-    typed({ parts }) {
-      for (const part of parts) if (part.before !== undefined && part.text.length < longText) lastValidParseOf(part);
+    onEdit({ parts }) {
+      for (const part of parts) if (part.before !== undefined && part.text.length < longTextLength) getLastValidParse(part);
     },
     hold(file, parts) {
-      readAs(file, (part) => {
-        if (!parts.includes(part) || part.before === undefined || !isWhole(part.before)) return undefined;
+      replaceLastValidParses(file, (part) => {
+        if (!parts.includes(part) || part.before === undefined || !isFullyParsed(part.before)) return undefined;
         return { ...updateLastValidParse(part.before, part, holdsObjects), isHeld: true };
       });
     },
-    paused: (file) => readAs(file, ({ lastValidParse }) => (lastValidParse?.isHeld === true ? null : undefined)),
-    saved: (file) => readAs(file, (part) => (lastValidParseOf(part) !== undefined && written(part).kind !== "broken" ? null : undefined)),
+    onTypingPaused: (file) => replaceLastValidParses(file, ({ lastValidParse }) => (lastValidParse?.isHeld === true ? null : undefined)),
+    onSave: (file) =>
+      replaceLastValidParses(file, (part) => (getLastValidParse(part) !== undefined && parse(part).kind !== "broken" ? null : undefined)),
   };
 }
 
-/** From now on something else is read of some of its documents: `lastValidParseOf` gives what; undefined leaves one as it is. */
-function readAs(file: OpenFile, lastValidParseOf: (part: YamlDocument) => LastValidParse | null | undefined): void {
+/**
+ * Replaces the last valid parse of some of a file's documents. The callback returns undefined to leave a document as
+ * it is.
+ */
+function replaceLastValidParses(file: OpenFile, getLastValidParse: (part: YamlDocument) => LastValidParse | null | undefined): void {
   const parts = file.parts.map((part): YamlDocument => {
-    const lastValidParse = lastValidParseOf(part);
+    const lastValidParse = getLastValidParse(part);
     return lastValidParse === undefined ? part : { ...part, lastValidParse, summary: undefined };
   });
   if (!areSame(file.parts, parts)) file.parts = parts;
@@ -173,7 +178,7 @@ function readAs(file: OpenFile, lastValidParseOf: (part: YamlDocument) => LastVa
 
 /** Whether an object is compared with the live object of its name, in a file of this role. */
 export function isCompared(object: ObjectSummary, role: FileRole): boolean {
-  return role.kind === "manifest" && object.nameless === undefined;
+  return role.kind === "manifest" && object.namelessReason === undefined;
 }
 
 /** Values files, package.json and all the other YAML and JSON of a workspace are not worth parsing. */
@@ -199,24 +204,24 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
   // Cluster-scoped kinds ignore the namespace, so it is not part of their identity.
   const namespace = findBundledKind(apiVersion, kind)?.namespaced === false ? undefined : object.namespace;
   const key = { apiVersion, kind, namespace, name: name ?? "" };
-  const open = [apiVersion, kind, namespace ?? "", name ?? ""].find(isPlaceholderName);
+  const placeholder = [apiVersion, kind, namespace ?? "", name ?? ""].find(isPlaceholderName);
   return {
     key,
     id: getObjectId(key),
     directives,
-    nameless: explainMissingName(open, name, generateName) ?? describeHook(value),
-    brings: listProvidedIds(key, value),
+    namelessReason: explainMissingName(placeholder, name, generateName) ?? describeHook(value),
+    providedIds: listProvidedIds(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
     isDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),
   };
 }
 
-/** The ID of a namespace in `ObjectSummary.brings`. */
+/** The ID of a namespace in `ObjectSummary.providedIds`. */
 export function namespaceId(name: string): string {
   return `namespace ${name}`;
 }
 
-/** The ID of a kind in `ObjectSummary.brings`. */
+/** The ID of a kind in `ObjectSummary.providedIds`. */
 export function kindId(apiVersion: string, kind: string): string {
   return `kind ${apiVersion} ${kind}`;
 }
@@ -227,8 +232,12 @@ function listProvidedIds({ apiVersion, kind, name }: ObjectKey, value: Value): r
   return readCrdKindNames(value).map((defined) => kindId(defined.apiVersion, defined.kind));
 }
 
-function explainMissingName(open: string | undefined, name: string | undefined, generateName: string | undefined): string | undefined {
-  if (open !== undefined) return `"${open}" is filled in before the file is applied`;
+function explainMissingName(
+  placeholder: string | undefined,
+  name: string | undefined,
+  generateName: string | undefined,
+): string | undefined {
+  if (placeholder !== undefined) return `"${placeholder}" is filled in before the file is applied`;
   if (name !== undefined) return undefined;
   return generateName === undefined ? "the object has no name" : "the server generates its name (generateName)";
 }

@@ -7,7 +7,7 @@ import type { ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
 
 export interface History {
   /** Returns the same array until the file is saved again, so that callers can memoize on it. */
-  valuesOf(file: OpenFile, object: ObjectSummary): readonly Value[];
+  getEarlierValues(file: OpenFile, object: ObjectSummary): readonly Value[];
 }
 
 const maxCachedObjects = 64;
@@ -15,7 +15,7 @@ const maxCachedObjects = 64;
 export function createHistory(documentCache: DocumentCache): History {
   const cache = createLruCache<string, { readonly texts: OpenFile["earlierParts"]; readonly values: readonly Value[] }>(maxCachedObjects);
   return {
-    valuesOf({ uri, earlierParts: texts }, object) {
+    getEarlierValues({ uri, earlierParts: texts }, object) {
       const id = `${uri}\n${object.id}`;
       const cached = cache.get(id);
       if (cached?.texts === texts) return cached.values;

@@ -1,6 +1,6 @@
 /**
- * An open file: its text as documents, and what is said of it elsewhere. A document that an edit did not touch stays the same `YamlDocument`, whatever
- * moved above it, so what was found out about it stays too; nothing here is parsed.
+ * An open file: its text split into documents, and its configuration. A document that an edit did not touch keeps its
+ * identity even if it moved, so its cached results stay valid. Nothing here is parsed.
  */
 
 import { copyDocumentText, findDocumentStarts } from "../../shared/manifest/documents.ts";
@@ -26,7 +26,7 @@ export interface YamlDocument {
   /** The version before the edit, kept until this one is parsed. */
   before?: YamlDocument | undefined;
   /** The most recently edited line. */
-  typed?: Range;
+  editedLine?: Range;
   /** Analyzed instead of this document while it is unfinished; null if there is none, undefined until determined. */
   lastValidParse?: LastValidParse | null | undefined;
   /** The ranges that error recovery dropped, if this document replaces a text with syntax errors. */
@@ -39,7 +39,7 @@ export interface LastValidParse {
   /** The document to analyze. */
   readonly part: YamlDocument;
   /** The unfinished range in the current text. */
-  readonly typed: Range;
+  readonly unfinished: Range;
   /** The end of the unfinished range in `part`. It starts at the same offset in both texts. */
   readonly readEnd: number;
   /** Set if this parse is used only until typing pauses. */
@@ -60,9 +60,9 @@ export interface ObjectSummary {
   readonly id: string;
   readonly directives: ManifestObject["directives"];
   /** Why no live object of this name can be looked up; undefined where one can. */
-  readonly nameless: string | undefined;
+  readonly namelessReason: string | undefined;
   /** The namespace or kinds that it creates; see `namespaceId` and `kindId`. */
-  readonly brings: readonly string[];
+  readonly providedIds: readonly string[];
   /** Whether the object has a UID, which only the API server sets. */
   readonly hasUid: boolean;
   /** It has a status and managedFields, as `kubectl get --show-managed-fields` prints them. */
@@ -111,21 +111,21 @@ export class OpenFile implements FileConfig {
   version: number;
   /** `performance.now()` of the last edit. */
   editedAt: number = Number.NEGATIVE_INFINITY;
-  private readonly surroundings: Derived<FileConfig>;
+  private readonly config: Derived<FileConfig>;
   private readonly documents: Input<readonly YamlDocument[]>;
   private readonly saved: Input<Saved>;
-  private readonly top: Input<Directives>;
+  private readonly headDirectives: Input<Directives>;
 
-  constructor(graph: Graph, { uri, path, text, version }: SourceFile, surroundings: Derived<FileConfig>) {
+  constructor(graph: Graph, { uri, path, text, version }: SourceFile, config: Derived<FileConfig>) {
     const parts = splitIntoParts(text, [], false);
     this.uri = uri;
     this.path = path;
     this.text = text;
     this.version = version;
-    this.surroundings = surroundings;
+    this.config = config;
     this.documents = graph.input(parts, Object.is, true);
     this.saved = graph.input({ parts, earlier: [parts] });
-    this.top = graph.input(readFileDirectives(text), isSameHead);
+    this.headDirectives = graph.input(readFileDirectives(text), isSameHead);
   }
 
   get parts(): readonly YamlDocument[] {
@@ -148,43 +148,43 @@ export class OpenFile implements FileConfig {
   }
   /** Directive comments above the first separator. They apply to documents without directives of their own. */
   get head(): Directives {
-    return this.top.get();
+    return this.headDirectives.get();
   }
 
   get role(): FileRole {
-    return this.surroundings.get().role;
+    return this.config.get().role;
   }
   get target(): ClusterTarget {
-    return this.surroundings.get().target;
+    return this.config.get().target;
   }
   get applier(): ConfiguredApplier {
-    return this.surroundings.get().applier;
+    return this.config.get().applier;
   }
   get ruleWarnings(): readonly string[] {
-    return this.surroundings.get().ruleWarnings;
+    return this.config.get().ruleWarnings;
   }
   get levels(): Levels {
-    return this.surroundings.get().levels;
+    return this.config.get().levels;
   }
   get ignores(): readonly Ignore[] {
-    return this.surroundings.get().ignores;
+    return this.config.get().ignores;
   }
   get names(): Names {
-    return this.surroundings.get().names;
+    return this.config.get().names;
   }
   get deployers(): readonly DeployerObject[] {
-    return this.surroundings.get().deployers;
+    return this.config.get().deployers;
   }
   get unit(): ApplyUnit | undefined {
-    return this.surroundings.get().unit;
+    return this.config.get().unit;
   }
 
   get renderFacts(): FileConfig["renderFacts"] {
-    return this.surroundings.get().renderFacts;
+    return this.config.get().renderFacts;
   }
 
   get rendered(): Snapshot["rendered"] {
-    return this.surroundings.get().rendered;
+    return this.config.get().rendered;
   }
 
   change(text: string, version: number): void {
@@ -192,7 +192,7 @@ export class OpenFile implements FileConfig {
     this.text = text;
     this.version = version;
     this.editedAt = performance.now();
-    this.top.set(readFileDirectives(text));
+    this.headDirectives.set(readFileDirectives(text));
   }
 
   /** Records a save. The history keeps the version at opening and the last few saves. */
@@ -241,15 +241,15 @@ function splitIntoParts(text: string, before: readonly YamlDocument[], edited: b
   let tail = 0;
   while (tail < max - head && isSame(before.at(-1 - tail), starts.length - 1 - tail)) tail++;
   return starts.map((start, index) => {
-    const same = index < head ? before[index] : index >= starts.length - tail ? before[index - starts.length + before.length] : undefined;
-    if (same === undefined) {
+    const reused = index < head ? before[index] : index >= starts.length - tail ? before[index - starts.length + before.length] : undefined;
+    if (reused === undefined) {
       const part: YamlDocument = { start, text: copyDocumentText(text, start, starts[index + 1]), edited };
-      const was = before.length === starts.length ? before[index] : undefined;
+      const previous = before.length === starts.length ? before[index] : undefined;
       // Skip versions that were never parsed, or every keystroke's text would stay in memory.
-      if (was !== undefined) part.before = was.lastValidParse === undefined ? (was.before ?? was) : was;
+      if (previous !== undefined) part.before = previous.lastValidParse === undefined ? (previous.before ?? previous) : previous;
       return part;
     }
-    same.start = start;
-    return same;
+    reused.start = start;
+    return reused;
   });
 }

@@ -21,15 +21,15 @@ export interface OpenFiles {
   /** Call after the surrounding files were reread from disk. */
   filesChanged(): void;
   /** Whether any file's target cluster changed since the last call. */
-  haveMoved(): boolean;
+  haveTargetsChanged(): boolean;
   /** Returns the files with the same target cluster, including `file`, in opening order. */
-  inClusterOf(file: OpenFile): readonly OpenFile[];
+  listInSameCluster(file: OpenFile): readonly OpenFile[];
   /** Returns all objects parsed so far, plus the deployer objects that identify their cluster. */
   objects(): readonly TargetedKey[];
 }
 
 export interface AppliedAs extends Pick<FileConfig, "rendered" | "renderFacts" | "unit"> {
-  readonly by: DeployerObject | undefined;
+  readonly deployer: DeployerObject | undefined;
   /** Replaces what `.field-ownership.yaml` says of the path. */
   readonly rules: FileRules | undefined;
   /** The default namespace, as set by the Flux or Argo CD object. */
@@ -41,38 +41,38 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
   // Wrap the collection instead of copying it: a copy per opened file is quadratic with thousands of files.
   const list = graph.input({ files: open });
   const listChanged = (): void => list.set({ files: open });
-  const around = graph.elsewhere();
-  const meant = new WeakMap<OpenFile, string>();
+  const diskState = graph.external();
+  const lastTargetIds = new WeakMap<OpenFile, string>();
 
-  function surroundingsOf(path: string | undefined, given?: FileRules): FileConfig {
-    around.read();
+  function readConfig(path: string | undefined, given?: FileRules): FileConfig {
+    diskState.read();
     const rules = given ?? (path === undefined ? undefined : disk.rulesOf(path));
     return {
       role: path === undefined ? { kind: "manifest" } : disk.roleOf(path),
-      target: targets.of(path, rules),
+      target: targets.resolve(path, rules),
       applier: targets.applier(path, rules),
       ruleWarnings: [...(rules?.warnings ?? []), ...disk.refusals()],
       levels: targets.levels(path, rules),
       ignores: targets.ignores(rules),
       names: { aliases: rules?.aliases ?? {}, us: rules?.us ?? [] },
-      deployers: path === undefined ? [] : disk.appliedFoldersOf(path).flatMap(({ by }) => by ?? []),
+      deployers: path === undefined ? [] : disk.appliedFoldersOf(path).flatMap(({ by: deployer }) => deployer ?? []),
     };
   }
 
   /** Thousands of files can have equal configuration, so share one instance. */
   let latest: FileConfig | undefined;
-  function shared(next: FileConfig): FileConfig {
-    if (latest === undefined || !areAlike(latest, next)) latest = next;
+  function intern(next: FileConfig): FileConfig {
+    if (latest === undefined || !isSameConfig(latest, next)) latest = next;
     return latest;
   }
 
   const clusters = graph.derived(() => {
     const found = new Map<string, OpenFile[]>();
     for (const file of list.get().files.values()) {
-      const cluster = clusterOf(file);
-      const known = found.get(cluster);
-      if (known === undefined) found.set(cluster, [file]);
-      else known.push(file);
+      const cluster = getClusterId(file);
+      const group = found.get(cluster);
+      if (group === undefined) found.set(cluster, [file]);
+      else group.push(file);
     }
     return found;
   });
@@ -81,14 +81,14 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
     get: (uri) => open.get(uri),
     all: () => [...open.values()],
     add(source, role, applied) {
-      const surroundings = graph.derived(() => {
-        const found = surroundingsOf(source.path, applied?.()?.rules);
-        if (role === undefined) return shared(found);
-        const { by, namespace, rendered, renderFacts, unit } = { ...applied?.() };
+      const config = graph.derived(() => {
+        const found = readConfig(source.path, applied?.()?.rules);
+        if (role === undefined) return intern(found);
+        const { deployer, namespace, rendered, renderFacts, unit } = { ...applied?.() };
         const target = namespace === undefined ? found.target : { ...found.target, namespace };
-        return shared({ ...found, role, target, rendered, renderFacts, unit, deployers: by === undefined ? [] : [by] });
-      }, areAlike);
-      const file = new OpenFile(graph, source, surroundings);
+        return intern({ ...found, role, target, rendered, renderFacts, unit, deployers: deployer === undefined ? [] : [deployer] });
+      }, isSameConfig);
+      const file = new OpenFile(graph, source, config);
       open.set(source.uri, file);
       listChanged();
       return file;
@@ -97,7 +97,7 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
       new OpenFile(
         graph,
         { uri: path, path, text, version: 0 },
-        graph.derived(() => surroundingsOf(path)),
+        graph.derived(() => readConfig(path)),
       ),
     remove(uri) {
       const file = open.get(uri);
@@ -111,19 +111,19 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
       open.clear();
       listChanged();
     },
-    filesChanged: around.changed,
-    haveMoved() {
-      let moved = false;
+    filesChanged: diskState.changed,
+    haveTargetsChanged() {
+      let hasChanged = false;
       for (const file of open.values()) {
         // A file whose configuration is not loaded yet has no results to invalidate.
         if (file.role.kind === "unread") continue;
         const id = targetId(file.target);
-        moved ||= (meant.get(file) ?? id) !== id;
-        meant.set(file, id);
+        hasChanged ||= (lastTargetIds.get(file) ?? id) !== id;
+        lastTargetIds.set(file, id);
       }
-      return moved;
+      return hasChanged;
     },
-    inClusterOf: (file) => clusters.get().get(clusterOf(file)) ?? [],
+    listInSameCluster: (file) => clusters.get().get(getClusterId(file)) ?? [],
     objects: () =>
       [...open.values()].flatMap(({ target, parts, deployers }) => [
         ...parts.flatMap(({ summary }) => summary?.objects.map(({ key }) => ({ target, key })) ?? []),
@@ -145,10 +145,10 @@ export function listDeployerObjects({ target, deployers }: Pick<OpenFile, "targe
 }
 
 /** Compares deployer objects by identity, since they all serialize to the same JSON. */
-function areAlike(before: FileConfig, after: FileConfig): boolean {
+function isSameConfig(before: FileConfig, after: FileConfig): boolean {
   return areSame(before.deployers, after.deployers) && isSameText(before, after);
 }
 
-function clusterOf({ target: { kubeconfig, context } }: OpenFile): string {
+function getClusterId({ target: { kubeconfig, context } }: OpenFile): string {
   return targetId({ kubeconfig, context, namespace: undefined });
 }

@@ -20,7 +20,7 @@ export interface TargetedKey {
 
 export interface Targets {
   /** Returns a file's target. `rules`: its `.field-ownership.yaml` entries. A file without a path uses the settings. */
-  of(path: string | undefined, rules: FileRules | undefined): ClusterTarget;
+  resolve(path: string | undefined, rules: FileRules | undefined): ClusterTarget;
   /** Returns the applier that the project config and settings specify for a file. */
   applier(path: string | undefined, rules: FileRules | undefined): ConfiguredApplier;
   /** The severities that rules and settings choose. */
@@ -49,19 +49,19 @@ export interface TargetsOptions {
 export function createTargets(graph: Graph, { configured, flags, clock }: TargetsOptions): Targets {
   const today = graph.derived(() => new Date(clock()).toISOString().slice(0, 10));
 
-  function folderOf(path: string | undefined): FolderSettings | undefined {
+  function findFolder(path: string | undefined): FolderSettings | undefined {
     if (path === undefined) return undefined;
-    const around = configured().folders.filter((folder) => isWithin(path, folder.path));
-    return around.sort((a, b) => b.path.length - a.path.length)[0];
+    const containing = configured().folders.filter((folder) => isWithin(path, folder.path));
+    return containing.sort((a, b) => b.path.length - a.path.length)[0];
   }
 
-  const settingsOf = (path: string | undefined): Settings => folderOf(path)?.settings ?? configured().settings;
+  const getSettings = (path: string | undefined): Settings => findFolder(path)?.settings ?? configured().settings;
 
   /** Returns the origin of the kubeconfig or context if the user did not choose it. */
-  function choice(path: string | undefined, own: Settings, context: string | undefined, rules: FileRules | undefined) {
+  function describeChooser(path: string | undefined, own: Settings, context: string | undefined, rules: FileRules | undefined) {
     const of = own["cluster.chosenByWorkspace"];
     const place =
-      folderOf(path)?.path ??
+      findFolder(path)?.path ??
       configured()
         .folders.map((folder) => folder.path)
         .join(", ");
@@ -71,43 +71,49 @@ export function createTargets(graph: Graph, { configured, flags, clock }: Target
     return of === undefined ? {} : { chosenBy: { place, of } };
   }
 
-  const first = <T>(flagOrSetting: T | undefined, rule: T | undefined): T | undefined =>
+  const byPrecedence = <T>(flagOrSetting: T | undefined, rule: T | undefined): T | undefined =>
     flags ? (flagOrSetting ?? rule) : (rule ?? flagOrSetting);
 
   return {
-    of(path, rules) {
-      const own = settingsOf(path);
-      const set = own["cluster.namespace"] || undefined;
-      const namespace = first(set, rules?.namespace);
-      const origin = namespace !== undefined && namespace !== set ? { namespaceFrom: "path" as const } : {};
+    resolve(path, rules) {
+      const own = getSettings(path);
+      const fromSettings = own["cluster.namespace"] || undefined;
+      const namespace = byPrecedence(fromSettings, rules?.namespace);
+      const origin = namespace !== undefined && namespace !== fromSettings ? { namespaceFrom: "path" as const } : {};
       if (!configured().trusted) return { kubeconfig: undefined, context: undefined, namespace, ...origin };
-      const context = first(own["cluster.context"] || undefined, rules?.context);
+      const context = byPrecedence(own["cluster.context"] || undefined, rules?.context);
       const chosen = configured().contexts.get(context ?? "");
       if (chosen !== undefined) {
         // The override was picked from the user's own kubeconfig, so ignore the workspace's.
         const kubeconfig = own["cluster.chosenByWorkspace"] === "kubeconfig" ? undefined : own["cluster.kubeconfig"] || undefined;
         return { kubeconfig, context: chosen, namespace, ...origin, insteadOf: context ?? "" };
       }
-      return { kubeconfig: own["cluster.kubeconfig"] || undefined, context, namespace, ...origin, ...choice(path, own, context, rules) };
+      return {
+        kubeconfig: own["cluster.kubeconfig"] || undefined,
+        context,
+        namespace,
+        ...origin,
+        ...describeChooser(path, own, context, rules),
+      };
     },
     applier(path, rules) {
-      const own = toConfiguredApplier(settingsOf(path));
-      const ruled: ConfiguredApplier = {
+      const own = toConfiguredApplier(getSettings(path));
+      const fromProjectConfig: ConfiguredApplier = {
         manager: rules?.manager,
         with: rules?.applyWith,
         force: rules?.force,
         partial: rules?.partial,
         evidence: `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`,
       };
-      return flags ? mergeApplierConfigs(own, ruled) : mergeApplierConfigs(ruled, own);
+      return flags ? mergeApplierConfigs(own, fromProjectConfig) : mergeApplierConfigs(fromProjectConfig, own);
     },
     levels(path, rules) {
-      const chosen = Object.entries(settingsOf(path)["rules.severities"]).filter(([, level]) => isLevel(level));
+      const chosen = Object.entries(getSettings(path)["rules.severities"]).filter(([, level]) => isLevel(level));
       return { ...(Object.fromEntries(chosen) as Levels), ...rules?.severities };
     },
     ignores(rules) {
-      const holding = (rules?.ignores ?? []).filter(({ until }) => until === undefined || until >= today.get());
-      return holding.map(({ code, field }) => ({ code, field }));
+      const unexpired = (rules?.ignores ?? []).filter(({ until }) => until === undefined || until >= today.get());
+      return unexpired.map(({ code, field }) => ({ code, field }));
     },
   };
 }
@@ -118,8 +124,8 @@ function isLevel(text: string): text is Level {
 
 /** An ID that is equal for targets with the same cluster, user, namespace and origin. */
 export function targetId({ kubeconfig, context, namespace, chosenBy, insteadOf }: ClusterTarget): string {
-  const choice = insteadOf === undefined ? (chosenBy?.place ?? "") : "chosen in the editor";
-  return [kubeconfig ?? "", context ?? "", namespace ?? "", choice].join("\n");
+  const describeChooser = insteadOf === undefined ? (chosenBy?.place ?? "") : "chosen in the editor";
+  return [kubeconfig ?? "", context ?? "", namespace ?? "", describeChooser].join("\n");
 }
 
 /** Identifies an object across clusters. */
@@ -133,10 +139,10 @@ export function getObjectId({ apiVersion, kind, namespace, name }: ObjectKey): s
 }
 
 function toConfiguredApplier(settings: Settings): ConfiguredApplier {
-  const { "apply.manager": manager, "apply.with": way, "apply.force": force } = settings;
+  const { "apply.manager": manager, "apply.with": method, "apply.force": force } = settings;
   return {
     manager: manager === "auto" ? undefined : manager,
-    with: way === "auto" ? undefined : way,
+    with: method === "auto" ? undefined : method,
     force: force === "auto" ? undefined : force === "on",
     partial: undefined,
     evidence: "as configured",
@@ -144,12 +150,12 @@ function toConfiguredApplier(settings: Settings): ConfiguredApplier {
 }
 
 /** Merges two applier configurations; `first` takes precedence. */
-function mergeApplierConfigs(first: ConfiguredApplier, second: ConfiguredApplier): ConfiguredApplier {
+function mergeApplierConfigs(byPrecedence: ConfiguredApplier, second: ConfiguredApplier): ConfiguredApplier {
   return {
-    manager: first.manager ?? second.manager,
-    with: first.with ?? second.with,
-    force: first.force ?? second.force,
-    partial: first.partial ?? second.partial,
-    evidence: first.manager === undefined ? second.evidence : first.evidence,
+    manager: byPrecedence.manager ?? second.manager,
+    with: byPrecedence.with ?? second.with,
+    force: byPrecedence.force ?? second.force,
+    partial: byPrecedence.partial ?? second.partial,
+    evidence: byPrecedence.manager === undefined ? second.evidence : byPrecedence.evidence,
   };
 }

@@ -24,16 +24,17 @@ import type { LastValidParse, YamlDocument } from "./openFile.ts";
 /** Maps a range in the last valid parse to the current text. */
 export function mapRangeToCurrentText(lastValidParse: LastValidParse | null | undefined, { start, end }: Range): Range {
   if (lastValidParse == null) return { start, end };
-  const { typed, readEnd } = lastValidParse;
-  const toTyped = (offset: number): number => (offset >= readEnd ? offset - readEnd + typed.end : Math.min(offset, typed.end));
-  return { start: toTyped(start), end: toTyped(end) };
+  const { unfinished, readEnd } = lastValidParse;
+  const toCurrentOffset = (offset: number): number =>
+    offset >= readEnd ? offset - readEnd + unfinished.end : Math.min(offset, unfinished.end);
+  return { start: toCurrentOffset(start), end: toCurrentOffset(end) };
 }
 
 /** Maps an offset in the current text to the last valid parse. */
 export function mapOffsetToLastParse(lastValidParse: LastValidParse | null | undefined, offset: number): number {
   if (lastValidParse == null) return offset;
-  const { typed, readEnd } = lastValidParse;
-  return offset >= typed.end ? offset - typed.end + readEnd : Math.min(offset, readEnd);
+  const { unfinished, readEnd } = lastValidParse;
+  return offset >= unfinished.end ? offset - unfinished.end + readEnd : Math.min(offset, readEnd);
 }
 
 /** Whether error recovery dropped part of the document. */
@@ -41,36 +42,40 @@ export function isReadWithGaps({ lastValidParse }: YamlDocument): boolean {
   return lastValidParse?.part.gaps !== undefined;
 }
 
-/** `before`: the document before the edit. `holds`: whether a document parses and contains objects. */
-export function updateLastValidParse(before: YamlDocument, part: YamlDocument, holds: (part: YamlDocument) => boolean): LastValidParse {
+/** `before`: the document before the edit. `hasObjects`: whether a document parses and contains objects. */
+export function updateLastValidParse(
+  before: YamlDocument,
+  part: YamlDocument,
+  hasObjects: (part: YamlDocument) => boolean,
+): LastValidParse {
   const edit = findTypedSpan(before.text, part.text);
-  const known = before.lastValidParse;
-  if (known == null) return { part: before, typed: edit, readEnd: edit.endBefore };
+  const previous = before.lastValidParse;
+  if (previous == null) return { part: before, unfinished: edit, readEnd: edit.endBefore };
   const growth = edit.end - edit.endBefore;
-  const [isAbove, isBelow] = [edit.endBefore < known.typed.start, edit.start > known.typed.end];
+  const [isAbove, isBelow] = [edit.endBefore < previous.unfinished.start, edit.start > previous.unfinished.end];
   if (isAbove || isBelow) {
-    const { text } = known.part;
+    const { text } = previous.part;
     const inserted = part.text.slice(edit.start, edit.end);
     const edited =
-      text.slice(0, mapOffsetToLastParse(known, edit.start)) + inserted + text.slice(mapOffsetToLastParse(known, edit.endBefore));
+      text.slice(0, mapOffsetToLastParse(previous, edit.start)) + inserted + text.slice(mapOffsetToLastParse(previous, edit.endBefore));
     const next: YamlDocument = { text: edited, start: part.start, edited: true, lastValidParse: null };
-    const by = isAbove ? growth : 0;
-    const typed = { start: known.typed.start + by, end: known.typed.end + by };
-    if (holds(next)) return { part: next, typed, readEnd: known.readEnd + by };
+    const shift = isAbove ? growth : 0;
+    const typed = { start: previous.unfinished.start + shift, end: previous.unfinished.end + shift };
+    if (hasObjects(next)) return { part: next, unfinished: typed, readEnd: previous.readEnd + shift };
   }
-  const end = Math.max(known.typed.end, edit.endBefore);
-  const typed = { start: Math.min(known.typed.start, edit.start), end: end + growth };
-  return { part: known.part, typed, readEnd: mapOffsetToLastParse(known, end) };
+  const end = Math.max(previous.unfinished.end, edit.endBefore);
+  const typed = { start: Math.min(previous.unfinished.start, edit.start), end: end + growth };
+  return { part: previous.part, unfinished: typed, readEnd: mapOffsetToLastParse(previous, end) };
 }
 
 /** Recovers the valid part of a document that has never parsed. */
 export function recoverValidPart({ text, start }: YamlDocument): LastValidParse | undefined {
   const recovered = recover(text);
   // If the namespace line was dropped, the remainder could identify a different object.
-  if (recovered === undefined || recovered.gaps.some((gap) => namespaceLine.test(linesOf(text, gap)))) return undefined;
-  const nothing = { start: text.length, end: text.length };
+  if (recovered === undefined || recovered.gaps.some((gap) => namespaceLine.test(sliceFromLineStart(text, gap)))) return undefined;
+  const emptyRange = { start: text.length, end: text.length };
   const part: YamlDocument = { text: recovered.text, start, edited: true, lastValidParse: null, gaps: recovered.gaps };
-  return { part, typed: nothing, readEnd: text.length };
+  return { part, unfinished: emptyRange, readEnd: text.length };
 }
 
 /** Returns the line on which the last edit ended. */
@@ -94,30 +99,30 @@ export function awaitsValue({ text }: YamlDocument, { start, end }: Range): bool
 }
 
 /** Whether a finding reports malformed input, as any half-typed word would trigger. */
-export function isAboutForm({ code }: Pick<Finding, "code">): boolean {
-  return formRules.some((rule) => rule.code === code);
+export function isMalformedInputFinding({ code }: Pick<Finding, "code">): boolean {
+  return malformedInputRules.some((rule) => rule.code === code);
 }
 
-const formRules = [wrongType, yamlProblem, unknownField, invalidField, duplicateItem, missingMergeKey];
+const malformedInputRules = [wrongType, yamlProblem, unknownField, invalidField, duplicateItem, missingMergeKey];
 
 /** Whether a finding is still valid although error recovery dropped part of its document. */
 export function holdsDespiteGaps(snapshot: Snapshot, finding: Finding, gaps: readonly Range[]): boolean {
-  return !isAboutForm(finding) && !mayMiss(snapshot, finding.path, gaps);
+  return !isMalformedInputFinding(finding) && !mayBeIncomplete(snapshot, finding.path, gaps);
 }
 
 /** Whether a field is absent or may be incomplete after error recovery. */
-function mayMiss(snapshot: Snapshot, path: FieldPath, gaps: readonly Range[]): boolean {
+function mayBeIncomplete(snapshot: Snapshot, path: FieldPath, gaps: readonly Range[]): boolean {
   const { document, object, kind } = snapshot;
   if (path.length === 0) return gaps.length > 0;
   // A finding on a list item may depend on the other items.
-  if (path.at(-1)?.kind !== "field" && mayMiss(snapshot, path.slice(0, -1), gaps)) return true;
-  const places = locate(object, path, kind.type);
+  if (path.at(-1)?.kind !== "field" && mayBeIncomplete(snapshot, path.slice(0, -1), gaps)) return true;
+  const locations = locate(object, path, kind.type);
   const value = valueAtPath(object.value, path, kind.type) ?? null;
-  const isWhole = value !== null && !isMap(value) && !isList(value);
+  const isScalar = value !== null && !isMap(value) && !isList(value);
   return (
-    places.length === 0 ||
-    places.some(({ entry: { start, end } }) => {
-      const reach = isWhole ? end : end + document.text.slice(end).search(/\S|$/);
+    locations.length === 0 ||
+    locations.some(({ entry: { start, end } }) => {
+      const reach = isScalar ? end : end + document.text.slice(end).search(/\S|$/);
       return gaps.some((gap) => gap.start < reach && gap.end > start);
     })
   );
@@ -126,7 +131,7 @@ function mayMiss(snapshot: Snapshot, path: FieldPath, gaps: readonly Range[]): b
 const namespaceLine = /^[ \t]*(?:(?:n|na|nam|name|names[a-z]*)[ \t\r]*$|["']?namespace\b)/m;
 
 /** Returns a range's text, extended back to the start of its first line. */
-function linesOf(text: string, { start, end }: Range): string {
+function sliceFromLineStart(text: string, { start, end }: Range): string {
   return text.slice(text.lastIndexOf("\n", start - 1) + 1, end);
 }
 

@@ -12,7 +12,7 @@ import { describeRelease } from "./releases.ts";
 
 interface TargetSources {
   readonly files: Pick<Files, "rulesOf" | "savedMentioning">;
-  readonly targets: Pick<Targets, "of">;
+  readonly targets: Pick<Targets, "resolve">;
   readonly clusters: Pick<Clusters, "loadAllowed">;
   /** `--kube-version` and `--api-versions`. As in Helm, the second adds to the others. */
   readonly given?: Capabilities | undefined;
@@ -37,7 +37,7 @@ export function createChartTargets({ files, targets, clusters, given }: TargetSo
     const entry = getEntryPath(unit);
     const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.rulesOf(entry);
     // A broken `.field-ownership.yaml` may have named another cluster.
-    return { target: targets.of(entry, rules), loadCluster: () => (rules?.error === undefined ? clusters.loadAllowed() : undefined) };
+    return { target: targets.resolve(entry, rules), loadCluster: () => (rules?.error === undefined ? clusters.loadAllowed() : undefined) };
   }
 
   return {

@@ -8,7 +8,7 @@ import type { FolderSettings, SessionOptions } from "../model/session.ts";
 import { createConsent, switchedOff, untrusted } from "./consent.ts";
 
 /** The interval at which kubeconfigs are polled for changes. */
-const lookMs = 2_000;
+const kubeconfigPollMs = 2_000;
 
 export interface Clusters {
   /** Loads the cluster client; undefined in offline mode. */
@@ -18,9 +18,9 @@ export interface Clusters {
   /** Returns the cluster client only if it was already loaded. */
   loaded(): Promise<Cluster> | undefined;
   /** Resolves a target and reports whether access to it is allowed. */
-  targetOf(target: ClusterTarget): Promise<TargetAnswer>;
+  resolveTarget(target: ClusterTarget): Promise<TargetAnswer>;
   /** The contexts that a file could be compared with: those of the user's own kubeconfig. */
-  contextsFor(target: ClusterTarget): Promise<readonly string[]>;
+  listContexts(target: ClusterTarget): Promise<readonly string[]>;
   /** Calls `onChange` when a target resolves differently than when it was queried. Returns an unsubscribe function. */
   watch(targets: () => readonly ClusterTarget[], onChange: () => void): () => void;
   connect(identities: readonly string[]): void;
@@ -30,24 +30,29 @@ export interface Clusters {
 
 export function createClusters({ cluster, connected, settings, folders = [], ...options }: SessionOptions): Clusters {
   const targetChanges = createTargetChanges();
-  const consent = createConsent({ connected, mode: settings["cluster.connect"], folders: pathsOf(folders), onAsk: targetChanges.note });
+  const consent = createConsent({
+    connected,
+    mode: settings["cluster.connect"],
+    folders: listPaths(folders),
+    onQuery: targetChanges.record,
+  });
   let { trusted } = options;
   let mode = settings["cluster.connect"];
-  let room: Promise<Cluster> | undefined;
+  let loading: Promise<Cluster> | undefined;
 
-  const load = cluster && ((): Promise<Cluster> => (room ??= cluster().then(consent.lock)));
+  const load = cluster && ((): Promise<Cluster> => (loading ??= cluster().then(consent.guard)));
 
   return {
     load,
     loadAllowed: () => (trusted && mode !== "off" ? load?.() : undefined),
-    loaded: () => room,
-    async targetOf(target) {
+    loaded: () => loading,
+    async resolveTarget(target) {
       if (!trusted) return { problem: untrusted };
       const loaded = mode === "off" ? undefined : await load?.();
       if (loaded === undefined) return { problem: switchedOff };
       const description = loaded.describe(target);
       if ("problem" in description) return description;
-      const { context, server, identity, allowed } = consent.of(target, description);
+      const { context, server, identity, allowed } = consent.describe(target, description);
       const { chosenBy } = target;
       const lines = [
         ...(chosenBy === undefined ? [] : [describeWorkspaceChoice(chosenBy)]),
@@ -62,24 +67,24 @@ export function createClusters({ cluster, connected, settings, folders = [], ...
         detail: lines.map(toOneLine).join("\n"),
       };
     },
-    async contextsFor({ kubeconfig, chosenBy }) {
+    async listContexts({ kubeconfig, chosenBy }) {
       if (!trusted || mode === "off") return [];
       return (await load?.())?.contexts(chosenBy?.of === "kubeconfig" ? undefined : kubeconfig) ?? [];
     },
     watch(targets, onChange) {
-      const look = async (): Promise<void> => {
-        const cluster = await room;
+      const poll = async (): Promise<void> => {
+        const cluster = await loading;
         if (cluster === undefined) return;
         const distinct = new Map(targets().map((target) => [targetId(target), target])).values();
-        if ([...distinct].filter((target) => targetChanges.isOther(target, cluster.describe(target))).length > 0) onChange();
+        if ([...distinct].filter((target) => targetChanges.hasChanged(target, cluster.describe(target))).length > 0) onChange();
       };
-      const looking = setInterval(() => void look().catch(() => undefined), lookMs);
-      return () => clearInterval(looking);
+      const timer = setInterval(() => void poll().catch(() => undefined), kubeconfigPollMs);
+      return () => clearInterval(timer);
     },
     connect: consent.connect,
     configure(next, nextFolders) {
       mode = next["cluster.connect"];
-      consent.configure(mode, pathsOf(nextFolders));
+      consent.configure(mode, listPaths(nextFolders));
     },
     trust() {
       trusted = true;
@@ -87,7 +92,7 @@ export function createClusters({ cluster, connected, settings, folders = [], ...
   };
 }
 
-function pathsOf(folders: readonly FolderSettings[]): readonly string[] {
+function listPaths(folders: readonly FolderSettings[]): readonly string[] {
   return folders.map(({ path }) => path);
 }
 
@@ -126,27 +131,27 @@ function truncate(text: string): string {
 
 interface TargetChanges {
   /** Records how a target resolved when it was queried. */
-  note(target: ClusterTarget, description: TargetDescription): void;
+  record(target: ClusterTarget, description: TargetDescription): void;
   /** Whether a target now resolves differently. A change must be seen twice, since the kubeconfig may be half written. */
-  isOther(target: ClusterTarget, description: TargetDescription): boolean;
+  hasChanged(target: ClusterTarget, description: TargetDescription): boolean;
 }
 
 export function createTargetChanges(): TargetChanges {
-  const asked = new Map<string, string>();
-  const seen = new Map<string, string>();
+  const recorded = new Map<string, string>();
+  const lastPolled = new Map<string, string>();
   return {
-    note(target, description) {
+    record(target, description) {
       // Keep the first description: objects read under it may still be on display.
-      if (!asked.has(targetId(target))) asked.set(targetId(target), JSON.stringify(description));
+      if (!recorded.has(targetId(target))) recorded.set(targetId(target), JSON.stringify(description));
     },
-    isOther(target, description) {
+    hasChanged(target, description) {
       const id = targetId(target);
-      const before = asked.get(id);
-      const meaning = JSON.stringify(description);
-      const twice = seen.get(id) === meaning;
-      seen.set(id, meaning);
-      if (before === undefined || before === meaning || !twice) return false;
-      asked.delete(id);
+      const before = recorded.get(id);
+      const current = JSON.stringify(description);
+      const isSeenTwice = lastPolled.get(id) === current;
+      lastPolled.set(id, current);
+      if (before === undefined || before === current || !isSeenTwice) return false;
+      recorded.delete(id);
       return true;
     },
   };

@@ -12,13 +12,13 @@ export const untrusted = "The workspace isn't trusted: no kubeconfig is read and
 
 export interface Consent {
   /** Describes the connection that a target needs, and whether the user allowed it. */
-  of(target: ClusterTarget, description: ResolvedTarget): Connectable & { readonly allowed: boolean };
+  describe(target: ClusterTarget, description: ResolvedTarget): Connectable & { readonly allowed: boolean };
   /** Replaces the set of approved connections. */
   connect(identities: readonly string[]): void;
   /** Mode `auto` allows all of the user's own contexts. `folders`: the workspace folders. */
   configure(mode: Mode, folders: readonly string[]): void;
   /** Wraps a cluster client so that every call checks consent. */
-  lock(cluster: Cluster): Cluster;
+  guard(cluster: Cluster): Cluster;
 }
 
 /** A target that was successfully resolved from a kubeconfig. */
@@ -32,36 +32,36 @@ export interface ConsentOptions {
   readonly mode: Mode;
   readonly folders: readonly string[];
   /** Called with the resolved description whenever a target is queried. */
-  readonly onAsk: (target: ClusterTarget, description: TargetDescription) => void;
+  readonly onQuery: (target: ClusterTarget, description: TargetDescription) => void;
 }
 
-export function createConsent({ connected: initial, onAsk, ...options }: ConsentOptions): Consent {
+export function createConsent({ connected: initial, onQuery, ...options }: ConsentOptions): Consent {
   const canConnect = initial !== undefined;
   let connected = new Set(initial);
   let { mode, folders } = options;
 
   /** Whether the kubeconfig or its credential plugin comes from the workspace. Mode `auto` does not cover those. */
-  function isBrought({ chosenBy }: ClusterTarget, { reach: { kubeconfigs, runs } }: ResolvedTarget): boolean {
+  function isFromWorkspace({ chosenBy }: ClusterTarget, { reach: { kubeconfigs, runs } }: ResolvedTarget): boolean {
     const files = [...kubeconfigs, ...(runs === undefined ? [] : [runs.program])];
     return chosenBy?.of === "kubeconfig" || files.some((file) => folders.some((folder) => isWithin(file, folder)));
   }
 
-  const of: Consent["of"] = (target, description) => {
+  const describe: Consent["describe"] = (target, description) => {
     const { context, server, reach } = description;
     // Consent to a context that the user chose does not extend to the same context chosen by workspace files.
     const identity = JSON.stringify([context, description.identity, target.chosenBy?.place ?? ""]);
-    const unasked = mode === "auto" && !(canConnect && isBrought(target, description));
-    const allowed = mode !== "off" && (unasked || connected.has(identity));
+    const isAutoAllowed = mode === "auto" && !(canConnect && isFromWorkspace(target, description));
+    const allowed = mode !== "off" && (isAutoAllowed || connected.has(identity));
     return { context, server, executes: reach.runs?.program, identity, allowed };
   };
 
   /** Pins the target to its current identity, or returns why access is refused. */
-  function checked(cluster: Cluster, target: ClusterTarget): ConsentResult {
+  function checkConsent(cluster: Cluster, target: ClusterTarget): ConsentResult {
     if (mode === "off") return { refusal: { state: "off", message: switchedOff } };
     const description = cluster.describe(target);
-    onAsk(target, description);
+    onQuery(target, description);
     if ("problem" in description) return { refusal: { state: "off", message: description.problem } };
-    const { allowed, ...connect } = of(target, description);
+    const { allowed, ...connect } = describe(target, description);
     if (allowed) return { target: { ...target, identity: description.identity } };
     const remedy = canConnect ? 'run "Field Ownership: Connect to Cluster"' : 'set fieldOwnership.cluster.connect to "auto"';
     const message = `not connected to context ${connect.context}: ${remedy}`;
@@ -69,7 +69,7 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
   }
 
   return {
-    of,
+    describe,
     connect(identities) {
       connected = new Set(identities);
     },
@@ -77,19 +77,19 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
       mode = nextMode;
       folders = nextFolders;
     },
-    lock: (cluster) => ({
+    guard: (cluster) => ({
       describe: (target) => cluster.describe(target),
       contexts: (kubeconfig) => cluster.contexts(kubeconfig),
-      async get(asked, key, signal) {
-        const { target, refusal } = checked(cluster, asked);
+      async get(requested, key, signal) {
+        const { target, refusal } = checkConsent(cluster, requested);
         return refusal ?? withOrigins(await cluster.get(target, key, signal), target, cluster.describe(target));
       },
-      prioritize(asked, key) {
-        const { target } = checked(cluster, asked);
+      prioritize(requested, key) {
+        const { target } = checkConsent(cluster, requested);
         if (target !== undefined) cluster.prioritize(target, key);
       },
-      watch(asked, key, listener) {
-        const { target } = checked(cluster, asked);
+      watch(requested, key, listener) {
+        const { target } = checkConsent(cluster, requested);
         if (target !== undefined) {
           const answer = (found: ClusterAnswer): void => listener.answer(withOrigins(found, target, cluster.describe(target)));
           return cluster.watch(target, key, { ...listener, answer });
@@ -97,36 +97,36 @@ export function createConsent({ connected: initial, onAsk, ...options }: Consent
         queueMicrotask(() => listener.ended());
         return () => undefined;
       },
-      async kind(asked, apiVersion, kind, signal) {
-        const { target } = checked(cluster, asked);
+      async kind(requested, apiVersion, kind, signal) {
+        const { target } = checkConsent(cluster, requested);
         return target && cluster.kind(target, apiVersion, kind, signal);
       },
-      async kindCalled(asked, name, signal) {
-        const { target } = checked(cluster, asked);
+      async kindCalled(requested, name, signal) {
+        const { target } = checkConsent(cluster, requested);
         return target && cluster.kindCalled(target, name, signal);
       },
-      async capabilities(asked, signal) {
-        const { target } = checked(cluster, asked);
+      async capabilities(requested, signal) {
+        const { target } = checkConsent(cluster, requested);
         return target === undefined ? {} : cluster.capabilities(target, signal);
       },
-      async dryRun(asked, key, request, signal) {
-        const { target, refusal } = checked(cluster, asked);
+      async dryRun(requested, key, request, signal) {
+        const { target, refusal } = checkConsent(cluster, requested);
         return refusal ?? cluster.dryRun(target, key, request, signal);
       },
-      async listObjects(asked, resource, signal) {
-        const { target } = checked(cluster, asked);
+      async listObjects(requested, resource, signal) {
+        const { target } = checkConsent(cluster, requested);
         return target === undefined ? [] : cluster.listObjects(target, resource, signal);
       },
-      async helmReleases(asked, signal) {
-        const { target } = checked(cluster, asked);
+      async helmReleases(requested, signal) {
+        const { target } = checkConsent(cluster, requested);
         return target === undefined ? [] : cluster.helmReleases(target, signal);
       },
-      async releaseObjects(asked, release, namespaces, signal) {
-        const { target, refusal } = checked(cluster, asked);
+      async releaseObjects(requested, release, namespaces, signal) {
+        const { target, refusal } = checkConsent(cluster, requested);
         return target === undefined ? { problem: refusal.message } : cluster.releaseObjects(target, release, namespaces, signal);
       },
-      async releasedManifest(asked, release, signal) {
-        const { target, refusal } = checked(cluster, asked);
+      async releasedManifest(requested, release, signal) {
+        const { target, refusal } = checkConsent(cluster, requested);
         return target === undefined ? { problem: refusal.message } : cluster.releasedManifest(target, release, signal);
       },
       refresh: () => cluster.refresh(),

@@ -15,11 +15,11 @@ export interface CrdLookup {
   /** Whether the workspace declares this Namespace; undefined until scanned. */
   hasNamespace(name: string): boolean | undefined;
   /** Scans once for Flux and Argo CD objects. Resolves when done or after `maxMs`. */
-  searchedGitOps(maxMs: number): Promise<void>;
+  scanGitOps(maxMs: number): Promise<void>;
   /** Whether Flux substitutes variables in a file. True until scanned, to avoid false findings on placeholders. */
   hasVariables(path: string): boolean;
   /** Scans the workspace once and resolves when done. */
-  searched(): Promise<void>;
+  scanWorkspace(): Promise<void>;
   /** Call when files change on disk. Without `changed`, any file may have changed. */
   filesChanged(changed?: readonly string[]): void;
   /** Resolves when no scan is running. */
@@ -29,66 +29,66 @@ export interface CrdLookup {
 /** A generous cap on cached kinds. Each keystroke can name a new kind; those entries are dropped when files change. */
 const maxKinds = 5_000;
 
-/** `otherGitOps` is called when the Flux and Argo CD objects change while no caller is waiting for them. */
-export function createCrdLookup(graph: Graph, files: Files, otherGitOps: () => void): CrdLookup {
+/** `onGitOpsChange` is called when the Flux and Argo CD objects change while no caller is waiting for them. */
+export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () => void): CrdLookup {
   /** Lookup results by apiVersion and kind, including misses. */
   const found = graph.table<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
-  const asked = new Map<string, Promise<void>>();
-  const [namespaces, variables] = [graph.elsewhere(), graph.elsewhere()];
-  const isSearched = graph.input(false);
-  const looks = createDiskScanner(async (changed) => {
+  const lookups = new Map<string, Promise<void>>();
+  const [namespaces, variables] = [graph.external(), graph.external()];
+  const isScanned = graph.input(false);
+  const crdScanner = createDiskScanner(async (changed) => {
     if (!(await files.refreshCustomKinds(changed))) return;
     namespaces.changed();
-    await Promise.all([...asked.keys()].map(find));
+    await Promise.all([...lookups.keys()].map(find));
   });
-  const looksForGitOps = createDiskScanner(async (changed) => {
+  const gitOpsScanner = createDiskScanner(async (changed) => {
     if (!(await files.refreshGitOps(changed))) return;
     variables.changed();
-    if (!isAwaited) otherGitOps();
+    if (!isAwaited) onGitOpsChange();
   });
-  let first: Promise<void> | undefined;
-  let hasAskedGitOps = false;
+  let firstScan: Promise<void> | undefined;
+  let hasScannedGitOps = false;
   let isAwaited = false;
 
-  function searched(): Promise<void> {
-    if (first === undefined) looks.look();
-    first ??= looks.done().then(() => isSearched.set(true));
-    return first;
+  function scanWorkspace(): Promise<void> {
+    if (firstScan === undefined) crdScanner.scan();
+    firstScan ??= crdScanner.whenIdle().then(() => isScanned.set(true));
+    return firstScan;
   }
 
   async function find(id: string): Promise<void> {
     const [apiVersion = "", kind = ""] = id.split(" ");
     const answer = await files.customKind(apiVersion, kind);
-    if (asked.has(id)) found.set(id, { kind: answer });
+    if (lookups.has(id)) found.set(id, { kind: answer });
   }
 
-  function foundOf(apiVersion: string, kind: string): { readonly kind: CustomKind | undefined } | undefined {
+  function lookUp(apiVersion: string, kind: string): { readonly kind: CustomKind | undefined } | undefined {
     const id = `${apiVersion} ${kind}`;
-    if (!asked.has(id) && asked.size < maxKinds)
-      asked.set(
+    if (!lookups.has(id) && lookups.size < maxKinds)
+      lookups.set(
         id,
-        searched().then(() => find(id)),
+        scanWorkspace().then(() => find(id)),
       );
     return found.get(id);
   }
 
   return {
-    searched,
-    kind: (apiVersion, kind) => files.givenKind(apiVersion, kind) ?? foundOf(apiVersion, kind)?.kind,
+    scanWorkspace,
+    kind: (apiVersion, kind) => files.givenKind(apiVersion, kind) ?? lookUp(apiVersion, kind)?.kind,
     hasKind(apiVersion, kind) {
       if (files.givenKind(apiVersion, kind) !== undefined) return true;
-      const known = foundOf(apiVersion, kind);
-      return known && known.kind !== undefined;
+      const result = lookUp(apiVersion, kind);
+      return result && result.kind !== undefined;
     },
     hasNamespace(name) {
       namespaces.read();
-      return isSearched.get() ? files.hasNamespace(name) : undefined;
+      return isScanned.get() ? files.hasNamespace(name) : undefined;
     },
-    async searchedGitOps(maxMs) {
-      if (!hasAskedGitOps) looksForGitOps.look();
-      hasAskedGitOps = true;
+    async scanGitOps(maxMs) {
+      if (!hasScannedGitOps) gitOpsScanner.scan();
+      hasScannedGitOps = true;
       isAwaited = true;
-      await looksForGitOps.soon(maxMs);
+      await gitOpsScanner.whenIdleOrTimeout(maxMs);
       isAwaited = false;
     },
     hasVariables(path) {
@@ -96,18 +96,18 @@ export function createCrdLookup(graph: Graph, files: Files, otherGitOps: () => v
       return files.hasVariables(path);
     },
     filesChanged(changed) {
-      if (asked.size >= maxKinds) {
-        asked.clear();
+      if (lookups.size >= maxKinds) {
+        lookups.clear();
         found.clear();
       }
-      if (first !== undefined) looks.look(changed);
-      if (hasAskedGitOps) looksForGitOps.look(changed);
+      if (firstScan !== undefined) crdScanner.scan(changed);
+      if (hasScannedGitOps) gitOpsScanner.scan(changed);
     },
     async settled() {
-      await first;
-      await looks.done();
-      await looksForGitOps.done();
-      await Promise.all(asked.values());
+      await firstScan;
+      await crdScanner.whenIdle();
+      await gitOpsScanner.whenIdle();
+      await Promise.all(lookups.values());
     },
   };
 }

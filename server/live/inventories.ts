@@ -24,9 +24,9 @@ export interface Inventory {
 }
 
 export interface Inventories {
-  ofController(target: ClusterTarget, deployer: Deployer, controller: DeployerObject): Inventory;
+  getForController(target: ClusterTarget, deployer: Deployer, controller: DeployerObject): Inventory;
   /** `rendered`: the objects of the chart, which show whether a given manifest is that of this release. */
-  ofRelease(target: ClusterTarget, release: Tracker, rendered: readonly ObjectKey[]): Inventory;
+  getForRelease(target: ClusterTarget, release: Tracker, rendered: readonly ObjectKey[]): Inventory;
   /** Searches the cluster for a release's objects, unless they are known. */
   search(target: ClusterTarget, release: Tracker, rendered: readonly ObjectKey[]): Promise<void>;
   /** The next search asks the cluster again. */
@@ -37,7 +37,7 @@ export interface Inventories {
 
 interface InventoriesOptions {
   readonly live: LiveStore;
-  readonly releases: Pick<Releases, "lastOf">;
+  readonly releases: Pick<Releases, "findLast">;
   readonly cluster: () => Promise<Cluster> | undefined;
   readonly now: () => number;
 }
@@ -50,10 +50,10 @@ export function createInventories(graph: Graph, { live, releases, cluster, now }
   const results = graph.table<ReleaseObjects>(isSameText);
   const searches = new Map<string, { readonly startedAt: number; readonly done: Promise<void> }>();
   let abort = new AbortController();
-  const idOf = (target: ClusterTarget, { name, namespace }: Tracker): string => [targetId(target), namespace, name].join("\n");
+  const getReleaseId = (target: ClusterTarget, { name, namespace }: Tracker): string => [targetId(target), namespace, name].join("\n");
 
   function findLastRelease(target: ClusterTarget, release: Tracker, rendered: readonly ObjectKey[]): LastRelease | undefined {
-    const last = releases.lastOf(target, release);
+    const last = releases.findLast(target, release);
     return last !== undefined && (last.method !== undefined || rendered.some((key) => last.find(key) !== undefined)) ? last : undefined;
   }
 
@@ -65,32 +65,34 @@ export function createInventories(graph: Graph, { live, releases, cluster, now }
     const identity = { name: release.name, namespace: release.namespace ?? context.namespace };
     const namespaces = rendered.flatMap(({ namespace }) => namespace ?? []);
     const result = await loaded.releaseObjects(target, identity, namespaces, signal);
-    if (!signal.aborted) results.set(idOf(target, release), result);
+    if (!signal.aborted) results.set(getReleaseId(target, release), result);
   }
 
   return {
-    ofController(target, deployer, controller) {
+    getForController(target, deployer, controller) {
       const current = readLiveController(live, target, controller);
       if (current !== undefined) return { keys: deployer.inventory?.(current) ?? [] };
       const key = getControllerKey(controller);
       const answer = key && live.answer(target, key);
-      const isElsewhere = answer !== undefined && "live" in answer;
-      const keys = isElsewhere
+      const appliesOtherFolder = answer !== undefined && "live" in answer;
+      const keys = appliesOtherFolder
         ? []
         : live.findSaved(target, deployer.manager, (one) => isTrackedBy(controller, one) && isWrittenBy(deployer, one));
       const prunes = deployer.prunePolicy({ controller }, null).keptBecause === undefined;
       if (keys.length > 0 || !prunes || answer?.state === "absent") return { keys };
       // Saved objects stand for the cluster. Those that the deployer wrote without tracking them are never pruned.
       const isUntracked = (one: Value): boolean => isWrittenBy(deployer, one) && deployer.findTracker(one, { controller }) === undefined;
-      if (!isElsewhere && live.findSaved(target, deployer.manager, isUntracked).length > 0) return { keys };
-      const reason = `${describeController(controller)} ${isElsewhere ? "applies another folder in this cluster" : "was not read from the cluster"}`;
+      if (!appliesOtherFolder && live.findSaved(target, deployer.manager, isUntracked).length > 0) return { keys };
+      const reason = `${describeController(controller)} ${appliesOtherFolder ? "applies another folder in this cluster" : "was not read from the cluster"}`;
       return { keys, gap: { reason, nextStep: "Compare with the cluster that runs it, or save it with the live objects" } };
     },
-    ofRelease(target, release, rendered) {
+    getForRelease(target, release, rendered) {
       const last = findLastRelease(target, release, rendered);
       if (last !== undefined) return { keys: last.keys, ignoresTracking: last.method !== undefined };
       const saved = live.findSaved(target, release.name, (object) => isMemberOf(release, object));
-      const found = results.get(idOf(target, release)) ?? { problem: `neither release ${release.name} nor its live objects were read` };
+      const found = results.get(getReleaseId(target, release)) ?? {
+        problem: `neither release ${release.name} nor its live objects were read`,
+      };
       if ("problem" in found) return saved.length > 0 ? { keys: saved } : { keys: [], gap: { reason: found.problem, nextStep } };
       const keys = [...new Map([...saved, ...found.objects].map((key) => [JSON.stringify(key), key])).values()];
       if (found.unlistedKinds.length === 0) return { keys };
@@ -98,11 +100,11 @@ export function createInventories(graph: Graph, { live, releases, cluster, now }
     },
     async search(target, release, rendered) {
       if (findLastRelease(target, release, rendered) !== undefined) return;
-      const id = idOf(target, release);
-      const known = searches.get(id);
+      const id = getReleaseId(target, release);
+      const previous = searches.get(id);
       const search =
-        known !== undefined && now() - known.startedAt < maxAgeMs
-          ? known
+        previous !== undefined && now() - previous.startedAt < maxAgeMs
+          ? previous
           : { startedAt: now(), done: runSearch(target, release, rendered) };
       searches.set(id, search);
       await search.done;

@@ -17,19 +17,19 @@ import { formatStackWithoutMessage } from "../common/safeStack.ts";
 export interface Kinds {
   info(target: ClusterTarget, apiVersion: string, kind: string): KindInfo;
   /** The cluster's description of a custom kind; undefined if it was not requested or not received. */
-  described(target: ClusterTarget, apiVersion: string, kind: string): ClusterKind | undefined;
+  getClusterKind(target: ClusterTarget, apiVersion: string, kind: string): ClusterKind | undefined;
   /**
    * Requests a kind's schema; caching is left to the cluster client. Resolves once a schema is usable or after a short timeout,
    * and a late response arrives as a change. If a schema is already available, the request is delayed so that the first findings
    * come sooner.
    */
-  learn(cluster: Cluster, target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<void>;
-  /** Asks again for the kinds that are still used. */
-  relearn(isUsed: (target: ClusterTarget, kind: string) => boolean): void;
+  request(cluster: Cluster, target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<void>;
+  /** Requests the schemas of the kinds that are still used again. */
+  revalidate(isUsed: (target: ClusterTarget, kind: string) => boolean): void;
   /** Resolves when all schema requests have completed. */
   settled(): Promise<void>;
   /** Drops cached schemas after the clusters or their schemas may have changed. */
-  forget(): void;
+  clear(): void;
 }
 
 export interface KindsOptions {
@@ -50,42 +50,43 @@ interface KindRequest {
 }
 
 /** How long a live object waits for the schema of its kind, which may be large. */
-const patienceMs = 1_500;
+const schemaWaitMs = 1_500;
 /** Schema requests are delayed because parsing a schema takes as long as computing an object's findings. */
-const laterMs = 300;
+const requestDelayMs = 300;
 /** A generous cap on cached kinds, since each keystroke can name a new one. */
 const maxKinds = 500;
 
 export function createKinds(graph: Graph, { custom, onChange, log, isBatch = false }: KindsOptions): Kinds {
-  const asked = createLruCache<string, KindRequest>(maxKinds);
-  const learnt = graph.table<ClusterKind>(isSame);
+  const requested = createLruCache<string, KindRequest>(maxKinds);
+  const clusterKinds = graph.table<ClusterKind>(isSameKind);
   const infos = createLruCache<string, Derived<KindInfo>>(maxKinds);
-  const flights = new Map<string, Promise<void>>();
-  const waiting = new Map<string, KindRequest>();
+  const inFlight = new Map<string, Promise<void>>();
+  const delayed = new Map<string, KindRequest>();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let abort = new AbortController();
 
-  function make(target: ClusterTarget, apiVersion: string, kind: string): KindInfo {
-    const { type, source } = schemaOf(target, apiVersion, kind);
-    const known = learnt.get(getKindKey(target, apiVersion, kind)) ?? findBundledKind(apiVersion, kind) ?? custom(apiVersion, kind);
-    const subresources = known?.subresources ?? [];
-    const served = learnt.get(getKindKey(target, apiVersion, kind))?.served;
+  function buildInfo(target: ClusterTarget, apiVersion: string, kind: string): KindInfo {
+    const { type, source } = resolveSchema(target, apiVersion, kind);
+    const description =
+      clusterKinds.get(getKindKey(target, apiVersion, kind)) ?? findBundledKind(apiVersion, kind) ?? custom(apiVersion, kind);
+    const subresources = description?.subresources ?? [];
+    const served = clusterKinds.get(getKindKey(target, apiVersion, kind))?.served;
     return {
       type,
       schemaSource: source,
       typeAt: (version) => {
-        const found = schemaOf(target, version, kind);
+        const found = resolveSchema(target, version, kind);
         return found.source === "deduced" ? undefined : found.type;
       },
       resetFields: resetFieldsOf(apiVersion, kind, "", subresources.includes("status")),
-      namespaced: known?.namespaced ?? true,
+      namespaced: description?.namespaced ?? true,
       subresources,
       ...(served !== undefined && { served }),
     };
   }
 
-  function schemaOf(target: ClusterTarget, apiVersion: string, kind: string): { type: SchemaType; source: KindInfo["schemaSource"] } {
-    const server = learnt.get(getKindKey(target, apiVersion, kind))?.type;
+  function resolveSchema(target: ClusterTarget, apiVersion: string, kind: string): { type: SchemaType; source: KindInfo["schemaSource"] } {
+    const server = clusterKinds.get(getKindKey(target, apiVersion, kind))?.type;
     const bundled = findBundledKind(apiVersion, kind)?.type;
     if (server !== undefined) return { type: server, source: "server" };
     if (bundled !== undefined) return { type: bundled, source: "bundled" };
@@ -93,72 +94,73 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
     return type === undefined || type === deducedType ? { type: deducedType, source: "deduced" } : { type, source: "workspace" };
   }
 
-  async function ask(key: string, one: KindRequest, signal: AbortSignal): Promise<void> {
-    const found = await one.cluster.kind(one.target, one.apiVersion, one.kind, signal);
-    const known = learnt.get(key);
-    if (signal.aborted || found === undefined || (known !== undefined && isSame(known, found))) return;
-    learnt.set(key, found);
+  async function fetchKind(key: string, kindRequest: KindRequest, signal: AbortSignal): Promise<void> {
+    const found = await kindRequest.cluster.kind(kindRequest.target, kindRequest.apiVersion, kindRequest.kind, signal);
+    const cached = clusterKinds.get(key);
+    if (signal.aborted || found === undefined || (cached !== undefined && isSameKind(cached, found))) return;
+    clusterKinds.set(key, found);
     onChange();
   }
 
-  function flightOf(key: string, one: KindRequest): Promise<void> {
-    const under = flights.get(key);
-    if (under !== undefined) return under;
-    const flight = ask(key, one, abort.signal)
-      .catch((error: unknown) => log("error", `The schema of ${one.kind} could not be read. ${formatStackWithoutMessage(error)}`))
+  function fetchOnce(key: string, kindRequest: KindRequest): Promise<void> {
+    const running = inFlight.get(key);
+    if (running !== undefined) return running;
+    const fetching = fetchKind(key, kindRequest, abort.signal)
+      .catch((error: unknown) => log("error", `The schema of ${kindRequest.kind} could not be read. ${formatStackWithoutMessage(error)}`))
       .finally(() => {
-        if (flights.get(key) === flight) flights.delete(key);
+        if (inFlight.get(key) === fetching) inFlight.delete(key);
       });
-    flights.set(key, flight);
-    return flight;
+    inFlight.set(key, fetching);
+    return fetching;
   }
 
-  function askLater(key: string, one: KindRequest): void {
-    waiting.set(key, one);
-    timer ??= setTimeout(askWaiting, laterMs);
+  function fetchLater(key: string, kindRequest: KindRequest): void {
+    delayed.set(key, kindRequest);
+    timer ??= setTimeout(flushDelayed, requestDelayMs);
   }
 
-  function askWaiting(): void {
+  function flushDelayed(): void {
     clearTimeout(timer);
     timer = undefined;
-    for (const [key, one] of waiting) void flightOf(key, one);
-    waiting.clear();
+    for (const [key, kindRequest] of delayed) void fetchOnce(key, kindRequest);
+    delayed.clear();
   }
 
   return {
     info(target, apiVersion, kind) {
       const key = getKindKey(target, apiVersion, kind);
-      const info = infos.get(key) ?? graph.derived(() => make(target, apiVersion, kind));
+      const info = infos.get(key) ?? graph.derived(() => buildInfo(target, apiVersion, kind));
       infos.set(key, info);
       return info.get();
     },
-    described: (target, apiVersion, kind) =>
-      findBundledKind(apiVersion, kind) === undefined ? learnt.get(getKindKey(target, apiVersion, kind)) : undefined,
-    async learn(cluster, target, apiVersion, kind, signal) {
+    getClusterKind: (target, apiVersion, kind) =>
+      findBundledKind(apiVersion, kind) === undefined ? clusterKinds.get(getKindKey(target, apiVersion, kind)) : undefined,
+    async request(cluster, target, apiVersion, kind, signal) {
       if (signal.aborted) return;
       const key = getKindKey(target, apiVersion, kind);
-      const one = { cluster, target, apiVersion, kind };
-      asked.set(key, one);
-      const isKnown = findBundledKind(apiVersion, kind) !== undefined || learnt.get(key) !== undefined;
-      if (isKnown && isBatch) void flightOf(key, one);
-      else if (isKnown) askLater(key, one);
-      else await waitAtMost(patienceMs, flightOf(key, one), signal);
+      const kindRequest = { cluster, target, apiVersion, kind };
+      requested.set(key, kindRequest);
+      const isKnown = findBundledKind(apiVersion, kind) !== undefined || clusterKinds.get(key) !== undefined;
+      if (isKnown && isBatch) void fetchOnce(key, kindRequest);
+      else if (isKnown) fetchLater(key, kindRequest);
+      else await waitAtMost(schemaWaitMs, fetchOnce(key, kindRequest), signal);
     },
-    relearn(isUsed) {
-      for (const one of asked.values()) {
-        if (isUsed(one.target, one.kind)) void flightOf(getKindKey(one.target, one.apiVersion, one.kind), one);
+    revalidate(isUsed) {
+      for (const kindRequest of requested.values()) {
+        if (isUsed(kindRequest.target, kindRequest.kind))
+          void fetchOnce(getKindKey(kindRequest.target, kindRequest.apiVersion, kindRequest.kind), kindRequest);
       }
     },
     async settled() {
-      askWaiting();
-      while (flights.size > 0) await Promise.all(flights.values());
+      flushDelayed();
+      while (inFlight.size > 0) await Promise.all(inFlight.values());
     },
-    forget() {
+    clear() {
       abort.abort();
       abort = new AbortController();
       clearTimeout(timer);
       timer = undefined;
-      for (const known of [flights, waiting, asked, learnt]) known.clear();
+      for (const cache of [inFlight, delayed, requested, clusterKinds]) cache.clear();
     },
   };
 }
@@ -177,9 +179,9 @@ function waitAtMost(ms: number, done: Promise<void>, signal: AbortSignal): Promi
   });
 }
 
-function isSame(a: ClusterKind, b: ClusterKind): boolean {
-  const rest = ({ type, ...others }: ClusterKind): string => JSON.stringify(others);
-  return a.type === b.type && rest(a) === rest(b);
+function isSameKind(a: ClusterKind, b: ClusterKind): boolean {
+  const serializeWithoutType = ({ type, ...others }: ClusterKind): string => JSON.stringify(others);
+  return a.type === b.type && serializeWithoutType(a) === serializeWithoutType(b);
 }
 
 /** A cluster has one description of a kind, whatever the namespace. */

@@ -26,8 +26,8 @@ export function flagUntrackedOwners(answer: LiveAnswer, key: ObjectKey, kind: Cl
       message: `The API server of ${apiVersion} does not let anybody patch a ${name}`,
     };
   }
-  const recorded = valueAt(answer.live.object, "metadata", "managedFields") !== undefined;
-  if (kind.type !== undefined || recorded) return answer;
+  const hasManagedFields = valueAt(answer.live.object, "metadata", "managedFields") !== undefined;
+  if (kind.type !== undefined || hasManagedFields) return answer;
   return {
     state: "ownersNotTracked",
     source: answer.source,
@@ -53,7 +53,7 @@ export function attachOtherVersions(
   if (answer.state !== "live" || others.length === 0) return answer;
   const atVersions = new Map<string, Value>();
   for (const [apiVersion, other] of others) {
-    if (other.state === "live" && isSame(answer, other)) atVersions.set(apiVersion, other.live.object);
+    if (other.state === "live" && isSameAnswer(answer, other)) atVersions.set(apiVersion, other.live.object);
   }
   return { ...answer, live: { ...answer.live, atVersions } };
 }
@@ -70,53 +70,53 @@ export function decodeSavedObject({ file, readAt, value }: SavedObject): AnswerW
  * `--show-managed-fields`, unless it has no ownable fields.
  */
 export function toSavedAnswer(object: Value, file: string, readAt: number): AnswerWithObject {
-  const recorded = valueAt(object, "metadata", "managedFields") !== undefined || isHollow(object);
-  return { state: recorded ? "live" : "ownersUnknown", live: decodeLive(object), source: { from: "file", file }, readAt };
+  const hasManagedFields = valueAt(object, "metadata", "managedFields") !== undefined || hasNoOwnableFields(object);
+  return { state: hasManagedFields ? "live" : "ownersUnknown", live: decodeLive(object), source: { from: "file", file }, readAt };
 }
 
 /** Whether an object has only a name and the server's defaults for its kind. */
-function isHollow(object: Value): boolean {
+function hasNoOwnableFields(object: Value): boolean {
   const isNamespace = stringAt(object, "kind") === "Namespace";
   const without = (value: Value | undefined, keys: readonly string[]): Value =>
     isMap(value) ? new Map([...value].filter(([key]) => !keys.includes(key))) : (value ?? null);
   const own = without(object, ["apiVersion", "kind", "metadata", "status", ...(isNamespace ? ["spec"] : [])]);
-  const metadata = without(valueAt(object, "metadata"), [...identity, ...(isNamespace ? ["labels"] : [])]);
+  const metadata = without(valueAt(object, "metadata"), [...identityFields, ...(isNamespace ? ["labels"] : [])]);
   return isEmpty(own) && isEmpty(metadata);
 }
 
-const identity = ["creationTimestamp", "generation", "name", "namespace", "resourceVersion", "selfLink", "uid"];
+const identityFields = ["creationTimestamp", "generation", "name", "namespace", "resourceVersion", "selfLink", "uid"];
 
 function isEmpty(value: Value): boolean {
   return value === null || (isMap(value) && [...value.values()].every(isEmpty)) || (isList(value) && value.length === 0);
 }
 
 /** Whether two answers have the same object version or failure reason. Stale answers never match, since their displayed age changes. */
-export function isSame(before: LiveAnswer, after: LiveAnswer): boolean {
+export function isSameAnswer(before: LiveAnswer, after: LiveAnswer): boolean {
   if (before.state !== after.state || isStale(before) || isStale(after)) return false;
   if (!("live" in before) || !("live" in after)) return isSameText(before, after);
-  return uidOf(before.live) === uidOf(after.live) && versionOf(before.live) === versionOf(after.live);
+  return getUid(before.live) === getUid(after.live) && getResourceVersion(before.live) === getResourceVersion(after.live);
 }
 
 /** Whether an answer is an older version of the same object. Watches lag behind reads, and reads can complete out of order. */
-export function isOlder(answer: LiveAnswer, known: LiveAnswer): boolean {
-  if (answer.state !== "live" || known.state !== "live" || uidOf(answer.live) !== uidOf(known.live)) return false;
-  const [version = "", than = ""] = [versionOf(answer.live), versionOf(known.live)];
-  return /^\d{1,20}$/.test(version) && /^\d{1,20}$/.test(than) && BigInt(version) < BigInt(than);
+export function isOlder(answer: LiveAnswer, cached: LiveAnswer): boolean {
+  if (answer.state !== "live" || cached.state !== "live" || getUid(answer.live) !== getUid(cached.live)) return false;
+  const [version = "", cachedVersion = ""] = [getResourceVersion(answer.live), getResourceVersion(cached.live)];
+  return /^\d{1,20}$/.test(version) && /^\d{1,20}$/.test(cachedVersion) && BigInt(version) < BigInt(cachedVersion);
 }
 
 /**
  * Merges a new answer into the cached one. A newer version records ownership changes; a failed read keeps the last object,
  * flagged as stale.
  */
-export function mergeAnswer(known: LiveAnswer, answer: LiveAnswer): LiveAnswer {
-  if (known.state !== "live") return answer;
-  if (answer.state === "live" && uidOf(known.live) === uidOf(answer.live)) {
-    const ownershipChanges = updateOwnershipHistory(known.ownershipChanges ?? [], known.live, answer.live);
+export function mergeAnswer(cached: LiveAnswer, answer: LiveAnswer): LiveAnswer {
+  if (cached.state !== "live") return answer;
+  if (answer.state === "live" && getUid(cached.live) === getUid(answer.live)) {
+    const ownershipChanges = updateOwnershipHistory(cached.ownershipChanges ?? [], cached.live, answer.live);
     return ownershipChanges.length === 0 ? answer : { ...answer, ownershipChanges };
   }
   const { state } = answer;
   if (state !== "signedOut" && state !== "unreachable" && state !== "slow") return answer;
-  return { ...known, stale: { state, message: answer.message } };
+  return { ...cached, stale: { state, message: answer.message } };
 }
 
 /** Flags an answer as current at `readAt`. */
@@ -131,16 +131,16 @@ export function isStale(answer: LiveAnswer): boolean {
 }
 
 /** Whether the last read got no response, even if an older object is cached. */
-export function isOutOfReach(answer: LiveAnswer): boolean {
+export function isUnreachable(answer: LiveAnswer): boolean {
   const state = answer.state === "live" ? answer.stale?.state : answer.state;
   return state === "unreachable" || state === "slow";
 }
 
-function uidOf({ object }: LiveObject): string | undefined {
+function getUid({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "uid");
 }
 
-function versionOf({ object }: LiveObject): string | undefined {
+function getResourceVersion({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "resourceVersion");
 }
 

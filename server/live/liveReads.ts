@@ -14,9 +14,9 @@ import {
   decodeClusterAnswer,
   flagUntrackedOwners,
   isOlder,
-  isOutOfReach,
-  isSame,
+  isSameAnswer,
   isStale,
+  isUnreachable,
   listOtherVersions,
   markCurrent,
   mergeAnswer,
@@ -38,18 +38,18 @@ export interface LiveReads {
   /** Whether the object needs a new read, given a maximum age in ms. With 0 it always does, unless a read is in flight. */
   isDue(id: string, olderThan: number): boolean;
   /** Reads the object. `urgent`: the user is waiting for it. */
-  ask(address: Address, urgent: boolean): Promise<void>;
+  request(address: Address, urgent: boolean): Promise<void>;
   /** The read in flight, if any. */
-  flight(id: string): Promise<void> | undefined;
+  inFlight(id: string): Promise<void> | undefined;
   /** Watches those of the given objects that have been read, and stops all other watches. */
-  keepFresh(addresses: readonly Address[]): void;
+  watchOnly(addresses: readonly Address[]): void;
   /** Evicts all other objects and cancels their reads. */
   keepOnly(ids: ReadonlySet<string>): void;
 }
 
 export interface LiveReadsOptions {
   readonly cluster: () => Promise<Cluster> | undefined;
-  readonly kinds: Pick<Kinds, "learn" | "described">;
+  readonly kinds: Pick<Kinds, "request" | "getClusterKind">;
   readonly now: () => number;
   /** The approximate time, tracked as a graph input. */
   readonly clock: () => number;
@@ -61,14 +61,14 @@ interface Read {
   readonly abort: AbortController;
   answer: LiveAnswer;
   /** `now()` of the last answer. */
-  at: number;
+  answeredAt: number;
   /** The number of consecutive failed reads, and the resulting backoff in ms. */
   failures: number;
-  restMs: number;
-  flight: Promise<void> | undefined;
+  backoffMs: number;
+  inFlight: Promise<void> | undefined;
   watch: Watch | undefined;
   /** Counts watch events, to detect reads that started before the latest event. */
-  told: number;
+  eventCount: number;
 }
 
 interface Watch {
@@ -77,9 +77,9 @@ interface Watch {
   isFresh: boolean;
 }
 
-const firstRestMs = 5_000;
+const firstBackoffMs = 5_000;
 /** The maximum backoff per failure. Permissions seldom change, but a starting server briefly refuses everything. */
-const maxRestMs: ReadonlyMap<LiveAnswer["state"], number> = new Map([
+const maxBackoffMs: ReadonlyMap<LiveAnswer["state"], number> = new Map([
   ["unreachable", 120_000],
   ["slow", 120_000],
   ["signedOut", 600_000],
@@ -88,31 +88,31 @@ const maxRestMs: ReadonlyMap<LiveAnswer["state"], number> = new Map([
 
 export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log }: LiveReadsOptions): LiveReads {
   const reads = new Map<string, Read>();
-  const answers = graph.table<LiveAnswer>(isSame);
+  const answers = graph.table<LiveAnswer>(isSameAnswer);
   /** When each object was last known to be current. */
   const times = graph.table<number | "watched">();
   let loadedCluster: Cluster | undefined;
 
-  async function loaded(): Promise<Cluster | undefined> {
+  async function loadCluster(): Promise<Cluster | undefined> {
     loadedCluster ??= await cluster();
     return loadedCluster;
   }
 
-  function take(read: Read, answer: LiveAnswer): void {
-    const longest = maxRestMs.get(answer.state);
-    read.failures = longest === undefined ? 0 : read.failures + 1;
-    read.restMs = longest === undefined ? 0 : computeBackoffMs(read.failures - 1, firstRestMs, longest);
+  function recordAnswer(read: Read, answer: LiveAnswer): void {
+    const maxMs = maxBackoffMs.get(answer.state);
+    read.failures = maxMs === undefined ? 0 : read.failures + 1;
+    read.backoffMs = maxMs === undefined ? 0 : computeBackoffMs(read.failures - 1, firstBackoffMs, maxMs);
     markCurrentUntilNow(read);
-    read.at = now();
+    read.answeredAt = now();
     const next = mergeAnswer(read.answer, answer);
     // A half-open connection keeps a watch open without delivering events.
-    if (read.watch !== undefined && isOutOfReach(next)) read.watch.isFresh = false;
+    if (read.watch !== undefined && isUnreachable(next)) read.watch.isFresh = false;
     set(read, next);
   }
 
   function set(read: Read, answer: LiveAnswer): void {
     read.answer = answer;
-    if (!isKept(read)) return;
+    if (!isCached(read)) return;
     answers.set(read.address.id, answer);
     if (answer.state === "live") times.set(read.address.id, read.watch?.isFresh === true ? "watched" : answer.readAt);
   }
@@ -120,39 +120,39 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
   /** Call before a watch ends or fails, to record that its last event was current until now. */
   function markCurrentUntilNow(read: Read): void {
     if (read.watch?.isFresh !== true) return;
-    read.at = now();
-    read.answer = markCurrent(read.answer, read.at);
+    read.answeredAt = now();
+    read.answer = markCurrent(read.answer, read.answeredAt);
   }
 
-  const isKept = (read: Read): boolean => reads.get(read.address.id) === read;
+  const isCached = (read: Read): boolean => reads.get(read.address.id) === read;
 
-  async function fetch({ address, abort: { signal } }: Read): Promise<LiveAnswer> {
-    const here = await loaded();
-    if (here === undefined) return { state: "off", message: "No cluster" };
+  async function readFromCluster({ address, abort: { signal } }: Read): Promise<LiveAnswer> {
+    const client = await loadCluster();
+    if (client === undefined) return { state: "off", message: "No cluster" };
     const { target, key } = address;
-    const [found] = await Promise.all([here.get(target, key, signal), kinds.learn(here, target, key.apiVersion, key.kind, signal)]);
-    return withOtherVersions({ cluster: here, kinds }, address, found, signal);
+    const [found] = await Promise.all([client.get(target, key, signal), kinds.request(client, target, key.apiVersion, key.kind, signal)]);
+    return withOtherVersions({ cluster: client, kinds }, address, found, signal);
   }
 
-  async function hear(read: Read, here: Cluster, found: ClusterAnswer): Promise<void> {
-    const turn = ++read.told;
-    const answer = await withOtherVersions({ cluster: here, kinds }, read.address, found, read.abort.signal);
-    if (isKept(read) && read.told === turn && !isOlder(answer, read.answer)) take(read, answer);
+  async function onWatchEvent(read: Read, client: Cluster, found: ClusterAnswer): Promise<void> {
+    const eventNumber = ++read.eventCount;
+    const answer = await withOtherVersions({ cluster: client, kinds }, read.address, found, read.abort.signal);
+    if (isCached(read) && read.eventCount === eventNumber && !isOlder(answer, read.answer)) recordAnswer(read, answer);
   }
 
-  function watch(read: Read, here: Cluster): void {
+  function watch(read: Read, client: Cluster): void {
     const onEnded = (): void => (read.watch === thisWatch ? unwatch(read) : stop());
-    const stop = here.watch(read.address.target, read.address.key, {
+    const stop = client.watch(read.address.target, read.address.key, {
       answer: (found) =>
-        void hear(read, here, found).catch((error: unknown) => {
-          log("error", `${nameOf(read.address)} is not watched any more. ${formatStackWithoutMessage(error)}`);
+        void onWatchEvent(read, client, found).catch((error: unknown) => {
+          log("error", `${formatAddress(read.address)} is not watched any more. ${formatStackWithoutMessage(error)}`);
           onEnded();
         }),
       fresh(isFresh) {
         markCurrentUntilNow(read);
         thisWatch.isFresh = isFresh;
-        if (isFresh) read.at = now();
-        set(read, isFresh ? markCurrent(read.answer, read.at) : read.answer);
+        if (isFresh) read.answeredAt = now();
+        set(read, isFresh ? markCurrent(read.answer, read.answeredAt) : read.answer);
       },
       ended: onEnded,
     });
@@ -177,38 +177,38 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
     isDue(id, olderThan) {
       const read = reads.get(id);
       if (read === undefined) return true;
-      if (read.flight !== undefined) return false;
+      if (read.inFlight !== undefined) return false;
       // Retry an unreachable object as soon as its backoff ends, regardless of `olderThan`.
-      const age = isOutOfReach(read.answer) ? read.restMs : Math.max(olderThan, read.restMs);
-      return olderThan === 0 || (read.watch?.isFresh !== true && now() - read.at >= age);
+      const age = isUnreachable(read.answer) ? read.backoffMs : Math.max(olderThan, read.backoffMs);
+      return olderThan === 0 || (read.watch?.isFresh !== true && now() - read.answeredAt >= age);
     },
-    ask(address, urgent) {
+    request(address, urgent) {
       const before = reads.get(address.id);
-      if (before?.flight !== undefined) {
+      if (before?.inFlight !== undefined) {
         if (urgent)
           void cluster()
-            ?.then((room) => room.prioritize(address.target, address.key))
+            ?.then((client) => client.prioritize(address.target, address.key))
             .catch(() => undefined);
-        return before.flight;
+        return before.inFlight;
       }
       const read: Read = before ?? { ...unread, address, abort: new AbortController() };
       reads.set(address.id, read);
       set(read, read.answer);
-      const { told } = read;
-      read.flight = fetch(read)
+      const { eventCount } = read;
+      read.inFlight = readFromCluster(read)
         .catch((error: unknown): LiveAnswer => {
-          log("error", `${nameOf(address)} could not be read. ${formatStackWithoutMessage(error)}`);
+          log("error", `${formatAddress(address)} could not be read. ${formatStackWithoutMessage(error)}`);
           return { state: "off", message: "The cluster could not be asked: the log says why" };
         })
         .then((answer) => {
-          if (!isKept(read)) return;
-          read.flight = undefined;
-          if (read.told === told) take(read, answer);
+          if (!isCached(read)) return;
+          read.inFlight = undefined;
+          if (read.eventCount === eventCount) recordAnswer(read, answer);
         });
-      return read.flight;
+      return read.inFlight;
     },
-    flight: (id) => reads.get(id)?.flight,
-    keepFresh(addresses) {
+    inFlight: (id) => reads.get(id)?.inFlight,
+    watchOnly(addresses) {
       const wanted = new Set(addresses.map(({ id }) => id));
       for (const [id, read] of reads) {
         if (!wanted.has(id) && read.watch !== undefined) unwatch(read);
@@ -229,18 +229,18 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
   };
 }
 
-function nameOf({ key: { kind, namespace, name } }: Address): string {
+function formatAddress({ key: { kind, namespace, name } }: Address): string {
   return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 }
 
 const unread = {
   answer: { state: "pending" },
-  at: 0,
+  answeredAt: 0,
   failures: 0,
-  restMs: 0,
-  flight: undefined,
+  backoffMs: 0,
+  inFlight: undefined,
   watch: undefined,
-  told: 0,
+  eventCount: 0,
 } as const satisfies Partial<Read>;
 
 /** Only objects whose last read succeeded can be watched. */
@@ -250,14 +250,14 @@ function isWatchable(answer: LiveAnswer): boolean {
 
 /** Reads the object and its schema at the other API versions that its managedFields name. */
 async function withOtherVersions(
-  { cluster, kinds }: { readonly cluster: Cluster; readonly kinds: Pick<Kinds, "learn" | "described"> },
+  { cluster, kinds }: { readonly cluster: Cluster; readonly kinds: Pick<Kinds, "request" | "getClusterKind"> },
   { target, key }: Address,
   found: ClusterAnswer,
   signal: AbortSignal,
 ): Promise<LiveAnswer> {
-  const answer = flagUntrackedOwners(decodeClusterAnswer(found), key, kinds.described(target, key.apiVersion, key.kind));
+  const answer = flagUntrackedOwners(decodeClusterAnswer(found), key, kinds.getClusterKind(target, key.apiVersion, key.kind));
   const asServed = listOtherVersions(answer, key).map(async (apiVersion) => {
-    await kinds.learn(cluster, target, apiVersion, key.kind, signal);
+    await kinds.request(cluster, target, apiVersion, key.kind, signal);
     return [apiVersion, decodeClusterAnswer(await cluster.get(target, { ...key, apiVersion }, signal))] as const;
   });
   return attachOtherVersions(answer, await Promise.all(asServed));

@@ -1,4 +1,7 @@
-/** Looks up live objects in saved files first, then in the cluster cache. Lookups are synchronous; only `ask` sends requests. */
+/**
+ * Looks up live objects in saved files first, then in the cluster cache. Lookups are synchronous; only `fetch` sends
+ * requests.
+ */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
@@ -15,21 +18,21 @@ import { createLiveReads } from "./liveReads.ts";
 export interface LiveStore {
   answer(target: ClusterTarget, key: ObjectKey): LiveAnswer;
   /** The namespace in which the object was not found; undefined if it exists, its state is unknown, or it is cluster-scoped. */
-  absentFrom(target: ClusterTarget, key: ObjectKey): string | undefined;
+  findAbsentNamespace(target: ClusterTarget, key: ObjectKey): string | undefined;
   /** A small token for the answer's source, stable while the answer is unchanged. */
-  known(target: ClusterTarget, key: ObjectKey): StoredAnswer;
+  stored(target: ClusterTarget, key: ObjectKey): StoredAnswer;
   /** The saved objects that contain a text and pass a test. Only keys are returned: the values are not redacted yet. */
   findSaved(target: ClusterTarget, text: string, accepts: (object: Value) => boolean): readonly ObjectKey[];
   /** When the live object was last known to be current. */
   readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
   /** Whether a cluster read could return newer information. */
-  wants(target: ClusterTarget, key: ObjectKey, olderThan: number): boolean;
+  needsRead(target: ClusterTarget, key: ObjectKey, olderThan: number): boolean;
   /** Reads the object from the cluster, unless it is saved in a file. `urgent`: the user is waiting for it. */
-  ask(target: ClusterTarget, key: ObjectKey, urgent?: boolean): Promise<void>;
+  fetch(target: ClusterTarget, key: ObjectKey, urgent?: boolean): Promise<void>;
   /** The read in flight, if any. */
-  flight(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
+  inFlight(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
   /** Watches exactly these objects, where the cluster permits it. */
-  keepFresh(objects: readonly TargetedKey[]): void;
+  watchOnly(objects: readonly TargetedKey[]): void;
   /** Call after saved objects were reread from disk. */
   filesChanged(): void;
   /** Forgets all objects but these (see `getTargetedObjectId`), and stops reading them. */
@@ -55,14 +58,14 @@ const maxDecoded = 64;
 export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, clock, log, configured }: LiveStoreOptions): LiveStore {
   let cluster: Promise<Cluster> | undefined;
   const reads = createLiveReads(graph, { cluster: () => (cluster ??= loadCluster?.()), kinds, now, clock, log });
-  const disk = graph.elsewhere();
-  const objects = new Map<string, { readonly saved: Derived<SavedObject | undefined>; readonly known: Derived<StoredAnswer> }>();
+  const disk = graph.external();
+  const objects = new Map<string, { readonly saved: Derived<SavedObject | undefined>; readonly stored: Derived<StoredAnswer> }>();
   const decoded = createLruCache<SavedObject, LiveAnswer>(maxDecoded);
 
-  function objectOf(target: ClusterTarget, key: ObjectKey) {
+  function getEntry(target: ClusterTarget, key: ObjectKey) {
     const id = getTargetedObjectId(target, key);
-    const made = objects.get(id);
-    if (made !== undefined) return made;
+    const existing = objects.get(id);
+    if (existing !== undefined) return existing;
     const saved = graph.derived<SavedObject | undefined>(
       () => {
         disk.read();
@@ -72,19 +75,19 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
       },
       (before, after) => before?.version === after?.version,
     );
-    const known = graph.derived<StoredAnswer>(() => saved.get() ?? unsaved(target, reads.answer(id)), isSameKnown);
-    objects.set(id, { saved, known });
-    return { saved, known };
+    const stored = graph.derived<StoredAnswer>(() => saved.get() ?? explainUnsaved(target, reads.answer(id)), isSameStored);
+    objects.set(id, { saved, stored });
+    return { saved, stored };
   }
 
-  const savedOf = (target: ClusterTarget, key: ObjectKey): SavedObject | undefined => objectOf(target, key).saved.get();
+  const findSavedObject = (target: ClusterTarget, key: ObjectKey): SavedObject | undefined => getEntry(target, key).saved.get();
 
-  function unsaved({ insteadOf }: ClusterTarget, answer: LiveAnswer = refusal() ?? { state: "pending" }): LiveAnswer {
+  function explainUnsaved({ insteadOf }: ClusterTarget, answer: LiveAnswer = findRefusal() ?? { state: "pending" }): LiveAnswer {
     return insteadOf === undefined ? noteNotSaved(answer, configured().settings) : answer;
   }
 
   /** Returns why cluster access is not allowed, if it isn't. */
-  function refusal(): Extract<LiveAnswer, { readonly state: "untrusted" | "off" }> | undefined {
+  function findRefusal(): Extract<LiveAnswer, { readonly state: "untrusted" | "off" }> | undefined {
     const { settings, trusted } = configured();
     if (settings["cluster.connect"] === "off") return { state: "off", message: switchedOff };
     if (loadCluster === undefined) return { state: "off", message: "no cluster is asked here" };
@@ -93,37 +96,37 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
   }
 
   /** Saved objects win over the cluster's. */
-  function mayAsk(target: ClusterTarget, key: ObjectKey): boolean {
-    return savedOf(target, key) === undefined && refusal() === undefined;
+  function mayFetch(target: ClusterTarget, key: ObjectKey): boolean {
+    return findSavedObject(target, key) === undefined && findRefusal() === undefined;
   }
 
   return {
     answer(target, key) {
-      const known = objectOf(target, key).known.get();
-      if ("state" in known) return known;
-      const answer = decoded.get(known) ?? decodeSavedObject(known);
-      decoded.set(known, answer);
+      const stored = getEntry(target, key).stored.get();
+      if ("state" in stored) return stored;
+      const answer = decoded.get(stored) ?? decodeSavedObject(stored);
+      decoded.set(stored, answer);
       return answer;
     },
-    known: (target, key) => objectOf(target, key).known.get(),
+    stored: (target, key) => getEntry(target, key).stored.get(),
     findSaved(target, text, accepts) {
       disk.read();
       return target.insteadOf === undefined ? files.savedMentioning(text).filter(accepts).map(readObjectKey) : [];
     },
-    readAt: (target, key) => savedOf(target, key)?.readAt ?? reads.readAt(getTargetedObjectId(target, key)),
-    absentFrom(target, key) {
-      if (savedOf(target, key) !== undefined) return undefined;
+    readAt: (target, key) => findSavedObject(target, key)?.readAt ?? reads.readAt(getTargetedObjectId(target, key)),
+    findAbsentNamespace(target, key) {
+      if (findSavedObject(target, key) !== undefined) return undefined;
       const answer = reads.answer(getTargetedObjectId(target, key));
       return answer?.state === "absent" && answer.source.from === "cluster" ? answer.source.namespace : undefined;
     },
-    wants: (target, key, olderThan) => mayAsk(target, key) && reads.isDue(getTargetedObjectId(target, key), olderThan),
-    async ask(target, key, urgent = false) {
-      if (mayAsk(target, key)) await reads.ask({ id: getTargetedObjectId(target, key), target, key }, urgent);
+    needsRead: (target, key, olderThan) => mayFetch(target, key) && reads.isDue(getTargetedObjectId(target, key), olderThan),
+    async fetch(target, key, urgent = false) {
+      if (mayFetch(target, key)) await reads.request({ id: getTargetedObjectId(target, key), target, key }, urgent);
     },
-    flight: (target, key) => reads.flight(getTargetedObjectId(target, key)),
-    keepFresh(objects) {
-      const asked = objects.filter(({ target, key }) => mayAsk(target, key));
-      reads.keepFresh(asked.map(({ target, key }) => ({ id: getTargetedObjectId(target, key), target, key })));
+    inFlight: (target, key) => reads.inFlight(getTargetedObjectId(target, key)),
+    watchOnly(objects) {
+      const fetchable = objects.filter(({ target, key }) => mayFetch(target, key));
+      reads.watchOnly(fetchable.map(({ target, key }) => ({ id: getTargetedObjectId(target, key), target, key })));
     },
     filesChanged: disk.changed,
     keepOnly(ids) {
@@ -132,7 +135,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
     },
     dispose() {
       reads.keepOnly(new Set());
-      void cluster?.then((room) => room.dispose()).catch(() => undefined);
+      void cluster?.then((client) => client.dispose()).catch(() => undefined);
     },
   };
 }
@@ -142,7 +145,7 @@ export function readObjectKey(object: Value): ObjectKey {
   return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "", namespace, name };
 }
 
-function isSameKnown(before: StoredAnswer, after: StoredAnswer): boolean {
+function isSameStored(before: StoredAnswer, after: StoredAnswer): boolean {
   if (before === after) return true;
   if (!("state" in before) || !("state" in after)) return !("state" in before || "state" in after) && before.version === after.version;
   return !("live" in before) && !("live" in after) && isSameText(before, after);

@@ -12,12 +12,14 @@ import { type Address, createLiveReads } from "./liveReads.ts";
 import type { LiveStore } from "./liveStore.ts";
 
 export interface Namespaces {
-  /** Returns the namespace problem of an absent object. `isBrought`: whether its apply set creates the namespace. */
-  trouble(object: TargetedKey, isBrought: (namespace: string) => boolean): Snapshot["namespaceTrouble"];
+  /**
+   * Returns the namespace problem of an absent object. `isProvided`: whether its apply set creates the namespace.
+   */
+  findProblem(object: TargetedKey, isProvided: (namespace: string) => boolean): Snapshot["namespaceTrouble"];
   /** Reads the objects' namespaces whose cached state is older than `ageMs`. */
-  ask(objects: readonly TargetedKey[], ageMs: number): Promise<void>;
+  fetch(objects: readonly TargetedKey[], ageMs: number): Promise<void>;
   /** Watches exactly these objects' namespaces, where the cluster permits it. */
-  keepFresh(objects: readonly TargetedKey[]): void;
+  watchOnly(objects: readonly TargetedKey[]): void;
   /** Evicts the namespaces of all other objects. */
   keepOnly(objects: readonly TargetedKey[]): void;
 }
@@ -29,45 +31,45 @@ export interface NamespacesOptions {
   readonly clock: () => number;
   readonly log: Log;
   /** Searches the workspace for Namespaces, once. */
-  readonly searched: () => Promise<void>;
+  readonly scanWorkspace: () => Promise<void>;
 }
 
 /** Namespaces that the API server refuses to delete. */
-const immortal: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
+const undeletableNamespaces: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
 /** Reading a Namespace needs no schema. */
-const noKinds = { learn: async () => undefined, described: () => undefined };
+const noKinds = { request: async () => undefined, getClusterKind: () => undefined };
 
-export function createNamespaces(graph: Graph, { live, searched, ...options }: NamespacesOptions): Namespaces {
+export function createNamespaces(graph: Graph, { live, scanWorkspace, ...options }: NamespacesOptions): Namespaces {
   const reads = createLiveReads(graph, { ...options, kinds: noKinds });
 
   /** The namespace in which the object would be created; undefined if it needs no check. */
-  function addressOf({ target, key }: TargetedKey): Address | undefined {
-    const name = live.absentFrom(target, key);
-    if (name === undefined || immortal.has(name)) return undefined;
+  function findAddress({ target, key }: TargetedKey): Address | undefined {
+    const name = live.findAbsentNamespace(target, key);
+    if (name === undefined || undeletableNamespaces.has(name)) return undefined;
     const context: ClusterTarget = { kubeconfig: target.kubeconfig, context: target.context, namespace: undefined };
-    const own: ObjectKey = { apiVersion: "v1", kind: "Namespace", namespace: undefined, name };
-    return { id: getTargetedObjectId(context, own), target: context, key: own };
+    const namespaceKey: ObjectKey = { apiVersion: "v1", kind: "Namespace", namespace: undefined, name };
+    return { id: getTargetedObjectId(context, namespaceKey), target: context, key: namespaceKey };
   }
 
-  const addressesOf = (objects: readonly TargetedKey[]): readonly Address[] => [
-    ...new Map(objects.flatMap((object) => addressOf(object) ?? []).map((address) => [address.id, address])).values(),
+  const listAddresses = (objects: readonly TargetedKey[]): readonly Address[] => [
+    ...new Map(objects.flatMap((object) => findAddress(object) ?? []).map((address) => [address.id, address])).values(),
   ];
 
   return {
-    trouble(object, isBrought) {
-      const address = addressOf(object);
-      const trouble = address && findNamespaceProblem(reads.answer(address.id));
-      return address !== undefined && trouble === "missing" && isBrought(address.key.name) ? undefined : trouble;
+    findProblem(object, isProvided) {
+      const address = findAddress(object);
+      const problem = address && findNamespaceProblem(reads.answer(address.id));
+      return address !== undefined && problem === "missing" && isProvided(address.key.name) ? undefined : problem;
     },
-    async ask(objects, ageMs) {
-      const addresses = addressesOf(objects);
+    async fetch(objects, ageMs) {
+      const addresses = listAddresses(objects);
       await Promise.all(
-        addresses.map((address) => (reads.isDue(address.id, ageMs) ? reads.ask(address, false) : reads.flight(address.id))),
+        addresses.map((address) => (reads.isDue(address.id, ageMs) ? reads.request(address, false) : reads.inFlight(address.id))),
       );
-      if (addresses.some(({ id }) => findNamespaceProblem(reads.answer(id)) === "missing")) await searched();
+      if (addresses.some(({ id }) => findNamespaceProblem(reads.answer(id)) === "missing")) await scanWorkspace();
     },
-    keepFresh: (objects) => reads.keepFresh(addressesOf(objects)),
-    keepOnly: (objects) => reads.keepOnly(new Set(addressesOf(objects).map(({ id }) => id))),
+    watchOnly: (objects) => reads.watchOnly(listAddresses(objects)),
+    keepOnly: (objects) => reads.keepOnly(new Set(listAddresses(objects).map(({ id }) => id))),
   };
 }
 

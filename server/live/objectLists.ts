@@ -21,7 +21,7 @@ export function createObjectLists(clusters: Clusters, now: () => number, onChang
   return {
     read,
     async peek(target, resource) {
-      const cluster = await clusters.targetOf(target);
+      const cluster = await clusters.resolveTarget(target);
       if ("problem" in cluster || !cluster.connected) return [];
       const key = `${cluster.identity} ${resource.apiVersion} ${resource.plural}`;
       const { objects = [], readAt = Number.NEGATIVE_INFINITY } = lists.get(key) ?? {};

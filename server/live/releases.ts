@@ -23,11 +23,11 @@ import { type LiveStore, readObjectKey } from "./liveStore.ts";
 
 export interface Releases {
   /** Undefined where it was neither given nor read, or Helm has upgraded since. */
-  lastOf(target: ClusterTarget, release: Tracker | undefined): LastRelease | undefined;
+  findLast(target: ClusterTarget, release: Tracker | undefined): LastRelease | undefined;
   /** Adds what is known about the release of an object to its deployer's configuration. */
   complete(config: DeployerConfig, object: TargetedKey): DeployerConfig;
   /** Reads a release's Secret, unless the caller has its answer already. Returns the problem if it cannot be read. */
-  read(target: ClusterTarget, release: ReadableRelease, known?: ReleaseAnswer): Promise<string | undefined>;
+  read(target: ClusterTarget, release: ReadableRelease, knownAnswer?: ReleaseAnswer): Promise<string | undefined>;
   /** The releases in that cluster, if the user connected to it. */
   all(target: ClusterTarget): Promise<readonly SeenRelease[]>;
   /** Forgets the releases that none of these objects belongs to; see `getTargetedObjectId`. */
@@ -55,38 +55,40 @@ export function createReleases(graph: Graph, { given, upgradeFlags, live, cluste
   const givenRelease = given === "" ? undefined : parseRelease(given, undefined);
   const read = graph.input<readonly ReadRelease[]>([]);
 
-  function liveOf({ target, key }: TargetedKey): LiveObject | undefined {
+  function findLiveObject({ target, key }: TargetedKey): LiveObject | undefined {
     const answer = live.answer(target, key);
     return "live" in answer ? answer.live : undefined;
   }
 
-  const lastOf: Releases["lastOf"] = (target, release) =>
+  const findLast: Releases["findLast"] = (target, release) =>
     read
       .get()
       .find((one) => isReadAs(one, target, release))
       ?.current.get() ?? givenRelease;
 
   return {
-    lastOf,
+    findLast,
     complete(own, object) {
       const config = upgradeFlags === undefined ? own : { ...own, upgradeFlags: { ...own.upgradeFlags, ...upgradeFlags } };
       // Saves decoding the live object in the usual case.
       if (givenRelease === undefined && read.get().length === 0) return config;
       return {
         ...config,
-        lastRelease: lastOf(object.target, config.release ?? readReleaseAnnotations(liveOf(object)?.object)),
+        lastRelease: findLast(object.target, config.release ?? readReleaseAnnotations(findLiveObject(object)?.object)),
       };
     },
-    async read(target, { name, namespace, storageNamespace }, known) {
+    async read(target, { name, namespace, storageNamespace }, knownAnswer) {
       const query = { name, namespace: storageNamespace };
-      const answer = known ?? (await (await cluster())?.releasedManifest(target, query, new AbortController().signal));
+      const answer = knownAnswer ?? (await (await cluster())?.releasedManifest(target, query, new AbortController().signal));
       if (answer === undefined) return switchedOff;
       if ("problem" in answer) return answer.problem;
       const identity = { name, namespace, target };
       const last = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
-      const members = objects().filter((object) => isReadAs(identity, object.target, readReleaseAnnotations(liveOf(object)?.object)));
-      const lastWrites = members.map((member) => findLastWrite(liveOf(member)));
-      const isUpgraded = (): boolean => members.some((member, index) => findLastWrite(liveOf(member)) > (lastWrites[index] ?? ""));
+      const members = objects().filter((object) =>
+        isReadAs(identity, object.target, readReleaseAnnotations(findLiveObject(object)?.object)),
+      );
+      const lastWrites = members.map((member) => findLastWrite(findLiveObject(member)));
+      const isUpgraded = (): boolean => members.some((member, index) => findLastWrite(findLiveObject(member)) > (lastWrites[index] ?? ""));
       const current = graph.derived(() => (isUpgraded() ? undefined : last));
       read.set([...read.get().filter((one) => !isReadAs(one, target, identity)), { ...identity, members, current }]);
       return undefined;
@@ -139,17 +141,18 @@ function findLastWrite(live: LiveObject | undefined): string {
 function parseRelease(manifest: string, method: LastRelease["method"]): LastRelease {
   const values = splitDocuments(manifest).flatMap(({ text }) => hideSecrets(parseDocument(text)).objects.map(({ value }) => value));
   // The API version may have changed since.
-  const idOf = ({ apiVersion, kind, name }: ObjectKey): string => [apiVersion.slice(0, apiVersion.indexOf("/") + 1), kind, name].join("\n");
+  const getId = ({ apiVersion, kind, name }: ObjectKey): string =>
+    [apiVersion.slice(0, apiVersion.indexOf("/") + 1), kind, name].join("\n");
   const byId = new Map<string, Map<string | undefined, Value>>();
   for (const value of values) {
     const key = readObjectKey(value);
-    byId.set(idOf(key), (byId.get(idOf(key)) ?? new Map<string | undefined, Value>()).set(key.namespace, value));
+    byId.set(getId(key), (byId.get(getId(key)) ?? new Map<string | undefined, Value>()).set(key.namespace, value));
   }
   return {
     method,
     keys: values.map(readObjectKey).filter(({ name }) => name !== ""),
     find(key) {
-      const byNamespace = byId.get(idOf(key));
+      const byNamespace = byId.get(getId(key));
       // The release's own namespace need not be written on either side.
       return (
         byNamespace?.get(key.namespace) ?? (key.namespace === undefined ? byNamespace?.values().next().value : byNamespace?.get(undefined))

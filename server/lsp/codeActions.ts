@@ -39,7 +39,7 @@ export function handleCodeActions(context: FeatureContext): void {
     const fixes = (await session.fixesAt(uri, range))
       .filter(({ copies }) => copies === undefined || client.copies)
       .map((fix) => toCodeAction(document, fix, params.context.diagnostics, client.versionedEdits));
-    const removal = await session.unownedFieldsOf(uri, { offset: range.start });
+    const removal = await session.getUnownedFields(uri, { offset: range.start });
     const here = removal?.fields.filter((field) => field.state !== "locked" && touches(field.range, range)) ?? [];
     if (!removal?.isExport && here.length === 0) return fixes;
     const unowned = toUnownedActions(document, removal, CodeActionKind.QuickFix, { uri, position: params.range.start });
@@ -49,9 +49,9 @@ export function handleCodeActions(context: FeatureContext): void {
   async function findSourceActions(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
     const { uri } = document;
     const [wanted, asked] = [readRequestedKinds(params.context.only), isAsked(params.context)];
-    const all = wanted.fixAll ? await session.fixAllOf(uri, asked) : undefined;
+    const all = wanted.fixAll ? await session.getFixAll(uri, asked) : undefined;
     // Never on save: the file loses content that the user has to see first.
-    const removal = wanted.removeUnowned && asked ? await session.unownedFieldsOf(uri, {}) : undefined;
+    const removal = wanted.removeUnowned && asked ? await session.getUnownedFields(uri, {}) : undefined;
     return [
       ...(all === undefined ? [] : [toFixAll(document, all, { versioned: client.versionedEdits, previews: client.copies && asked })]),
       ...toUnownedActions(document, removal, removeUnownedKind, { uri }),
@@ -74,7 +74,7 @@ export function handleCodeActions(context: FeatureContext): void {
     const { uri, position, ticked } = params;
     const document = documents.get(uri);
     if (ticked === undefined) await session.settled(uri);
-    const removal = document && (await session.unownedFieldsOf(uri, { offset: position && document.offsetAt(position), ticked }));
+    const removal = document && (await session.getUnownedFields(uri, { offset: position && document.offsetAt(position), ticked }));
     if (document === undefined || removal === undefined) return { problem: "Open a manifest first" };
     return hasRemovable(removal) ? toPreview(document, removal) : { problem: toOneLine(explainNothingToRemove(removal)) };
   });

@@ -34,7 +34,7 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
   let resultIds = 0;
 
   async function diagnosticsOf(session: Session, uri: string): Promise<Diagnostic[]> {
-    const [findings, problems] = [await session.diagnosticsOf(uri), await session.rulesProblemsOf(uri)];
+    const [findings, problems] = [await session.getDiagnostics(uri), await session.getRulesProblems(uri)];
     const document = documents.get(uri);
     if (document === undefined) return [];
     return [
@@ -44,7 +44,7 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
   }
 
   async function lensesOf(session: Session, uri: string): Promise<CodeLens[]> {
-    const lenses = await session.lensesOf(uri);
+    const lenses = await session.getLenses(uri);
     const document = documents.get(uri);
     return document === undefined ? [] : lenses.map((lens) => toCodeLens(document, lens));
   }
@@ -56,7 +56,7 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
   }
 
   async function sendStatus(session: Session, uri: string): Promise<void> {
-    const status = await session.statusOf(uri);
+    const status = await session.getStatus(uri);
     if (!documents.has(uri)) return;
     const params: StatusParams = status === undefined ? { uri } : { uri, status };
     const text = JSON.stringify(params);

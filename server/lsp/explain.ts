@@ -49,9 +49,9 @@ export function createExplainHandlers(session: Session, store: PlanStore, { conn
       const kind = await session.findKind(uri, type);
       if (kind !== undefined) {
         openStub(uri, JSON.stringify({ ...kind, metadata: { name, namespace } }));
-        return session.liveObjectOf(uri, 0);
+        return session.getLiveObject(uri, 0);
       }
-      const target = await session.targetOf(uri);
+      const target = await session.getTarget(uri);
       if ("problem" in target) return { problem: toOneLine(`The kind "${type}" cannot be looked up: ${target.problem}`) };
       return target.connected
         ? { problem: toOneLine(`No kind "${type}" was found in ${target.context}`) }

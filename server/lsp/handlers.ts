@@ -200,7 +200,7 @@ export function handle(
     answer<VerifyPlanAnswer>(token, { problem: noAnswer }, async (session) => {
       const offset = offsetOf(params);
       const plan = await session.verifyPlanAt(params.uri, offset);
-      const object = (await session.objectsOf(params.uri)).findLast(({ range }) => range.start <= offset);
+      const object = (await session.getObjects(params.uri)).findLast(({ range }) => range.start <= offset);
       return toVerifyPlanAnswer(plan, documents.get(params.uri)?.positionAt(object?.range.start ?? offset) ?? params.position);
     }),
   );
@@ -212,7 +212,7 @@ export function handle(
   connection.onRequest<LiveObjectAnswer, void>(liveObjectRequest, (params: LiveObjectParams, token: CancellationToken) =>
     answer<LiveObjectAnswer>(token, { problem: noAnswer }, (session) => {
       follow(params.uri);
-      return session.liveObjectOf(params.uri, "id" in params ? params.id : offsetOf(params), params.manager);
+      return session.getLiveObject(params.uri, "id" in params ? params.id : offsetOf(params), params.manager);
     }),
   );
   connection.onRequest<ComparedStates, void>(migrationRequest, (params: VerifyParams, token: CancellationToken) =>
@@ -227,7 +227,7 @@ export function handle(
     helmReleasesRequest,
     ({ uri }: { readonly uri: string }, token: CancellationToken) =>
       answer<readonly SeenHelmRelease[]>(token, [], async (session) =>
-        (await session.helmReleasesFor(uri)).map(({ chart, ...release }) => ({ ...release, ...(chart !== undefined && { chart }) })),
+        (await session.listHelmReleases(uri)).map(({ chart, ...release }) => ({ ...release, ...(chart !== undefined && { chart }) })),
       ),
   );
   connection.onRequest<string | null, void>(readReleaseRequest, (params: VerifyParams, token: CancellationToken) =>
@@ -247,7 +247,7 @@ export function handle(
   );
   connection.onRequest<RuleEditsAnswer, void>(ruleEditsRequest, (params: RuleEditsParams) => toRuleEdits(params));
   connection.onRequest<TargetAnswer, void>(targetRequest, ({ uri }: TargetParams, token: CancellationToken) =>
-    answer<TargetAnswer>(token, { problem: noAnswer }, (session) => session.targetOf(uri)),
+    answer<TargetAnswer>(token, { problem: noAnswer }, (session) => session.getTarget(uri)),
   );
   connection.onRequest<string | null, void>(applyFixRequest, ({ uri, position, title }: ApplyFixParams, token: CancellationToken) =>
     answer<string | null>(token, noAnswer, async (session) => {

@@ -93,7 +93,7 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
   async function planOpen({ uri, unit, object }: PreviewTarget, options: PlanOptions): Promise<readonly Plan[]> {
     follow(uri);
     const stored = object === undefined ? undefined : checked.get(unit ?? "");
-    const plans = await session.plansOf(uri, options);
+    const plans = await session.getPlans(uri, options);
     return plans.filter((plan) => unit === undefined || plan.unit.id === unit || (stored !== undefined && coversFile(stored, plan)));
   }
 

@@ -50,7 +50,7 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
       const results = await store.listResults([...tabs, ...previewed]);
       const pulled = new Set<string>();
       for (const uri of tabs) {
-        for (const finding of await session.diagnosticsOf(uri)) pulled.add(keyOf(finding, finding.unitName ?? toFilePath(uri) ?? uri));
+        for (const finding of await session.getDiagnostics(uri)) pulled.add(keyOf(finding, finding.unitName ?? toFilePath(uri) ?? uri));
       }
       return results
         .flatMap(({ parts }) => parts)

@@ -117,7 +117,7 @@ export interface VerifyReport {
   readonly object?: Value;
 }
 
-/** Of an object that the unit no longer sends, the outcome has only the action. */
+/** For an object that the unit no longer sends, the outcome has only the action. */
 export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly object: ObjectKey;
   readonly action: PlanAction;
@@ -133,7 +133,9 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
 export interface ObjectStates {
   /** Undefined where the object does not exist or was not read. */
   readonly before: ObjectState | undefined;
-  /** Of a conflict, what force would make. Undefined where the object is deleted or the result is unknown. */
+  /**
+   * For a conflict, the result of a forced apply. Undefined where the object is deleted or the result is unknown.
+   */
   readonly after: ObjectState | undefined;
   readonly type: SchemaType;
   readonly names: Names;

@@ -55,9 +55,9 @@ export interface SessionOptions {
   readonly anyNamespace?: boolean;
   /** What Helm released last, as `helm get manifest` prints it. */
   readonly released?: string;
-  /** For every release, in addition to its own. */
+  /** Flags that apply to every release, in addition to its own. */
   readonly upgradeFlags?: UpgradeFlags | undefined;
-  /** What charts are told of the cluster instead of its own answer. */
+  /** Overrides the capabilities that charts would get from the cluster. */
   readonly capabilities?: Capabilities | undefined;
   /** Until trusted, `cluster` is not called. */
   readonly trusted: boolean;
@@ -79,7 +79,7 @@ export interface SessionOptions {
   /** The delay between the last edit and reading from the cluster, in ms. Default 300. */
   readonly debounceMs?: number;
   /** How long a query waits for an unresponsive disk, in ms. Default 1,000. */
-  readonly diskMs?: number;
+  readonly diskTimeoutMs?: number;
   /** How many live objects per file are read eagerly; the rest are read on edit or hover. Default 50. */
   readonly objectsPerFile?: number;
   /** Watches the objects of visible files, or polls them every 30 s. Default false: each is read once. */
@@ -205,12 +205,12 @@ export interface Session {
   /** Invalidates all caches and rereads objects, schemas and files. */
   refresh(): void;
 
-  diagnosticsOf(uri: string): Promise<readonly LocatedFinding[]>;
-  objectsOf(uri: string): Promise<readonly ObjectReport[]>;
-  skippedOf(uri: string): Promise<readonly SkippedDocument[]>;
-  snapshotsOf(uri: string): Promise<readonly LocatedSnapshot[]>;
+  getDiagnostics(uri: string): Promise<readonly LocatedFinding[]>;
+  getObjects(uri: string): Promise<readonly ObjectReport[]>;
+  getSkipped(uri: string): Promise<readonly SkippedDocument[]>;
+  getSnapshots(uri: string): Promise<readonly LocatedSnapshot[]>;
   /** The plans of the units that a file is part of or declares; of a shared base, one for each overlay that may be meant. */
-  plansOf(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
+  getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
   readonly listLiveObjects: ListLiveObjects;
   /** The plan of a unit that consists of these open files and renderings. */
   planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan>;
@@ -221,40 +221,46 @@ export interface Session {
   /** The object that the text at an offset contributes to. */
   objectKeyAt(uri: string, offset: number): Promise<ObjectKey | undefined>;
   fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
-  /** Combines a file's safe fixes; undefined if there are none. `asked`: invoked by the user rather than on save. */
-  fixAllOf(uri: string, asked: boolean): Promise<LocatedFix | undefined>;
+  /**
+   * Combines a file's safe fixes; undefined if there are none. `isExplicit`: invoked by the user rather than on
+   * save.
+   */
+  getFixAll(uri: string, isExplicit: boolean): Promise<LocatedFix | undefined>;
   /** "Remove Fields I Don't Own"; undefined if the file is not open. */
-  unownedFieldsOf(uri: string, options: UnownedOptions): Promise<UnownedRemoval | undefined>;
+  getUnownedFields(uri: string, options: UnownedOptions): Promise<UnownedRemoval | undefined>;
   /** Warnings, with locations, about ineffective entries in the file's `.field-ownership.yaml`. */
-  ruleWarningsOf(uri: string): readonly string[];
+  getRuleWarnings(uri: string): readonly string[];
   /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
-  rulesProblemsOf(uri: string): Promise<readonly RulesProblem[]>;
+  getRulesProblems(uri: string): Promise<readonly RulesProblem[]>;
   /** Returns the code lenses of each object that is compared with a live object. */
-  lensesOf(uri: string): Promise<readonly LocatedLens[]>;
+  getLenses(uri: string): Promise<readonly LocatedLens[]>;
   /** Describes the dry run for the object at an offset, so that the user can confirm it before it is sent. */
   verifyPlanAt(uri: string, offset: number): Promise<VerifyPlan>;
   /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
   verifyAt(uri: string, offset: number, agreed: PlannedDryRun): Promise<VerifyReport>;
   /** Returns a live object for display. `which` is an offset, or an ID from an earlier response. */
-  liveObjectOf(uri: string, which: number | string, extractFor?: string): Promise<LiveObjectAnswer>;
+  getLiveObject(uri: string, which: number | string, extractFor?: string): Promise<LiveObjectAnswer>;
   /** The kind that kubectl would take for a name such as "deploy", in the file's cluster. */
   findKind(uri: string, type: string): Promise<Pick<ObjectKey, "apiVersion" | "kind"> | undefined>;
   /** Previews the migration to server-side apply for the object at an offset. */
   migrationAt(uri: string, offset: number): Promise<ComparedStates>;
   /** Lists the Helm releases in the file's target cluster. */
-  helmReleasesFor(uri: string): Promise<readonly SeenRelease[]>;
+  listHelmReleases(uri: string): Promise<readonly SeenRelease[]>;
   /** Reads the Helm release Secret for the object at an offset. Returns an error message on failure. */
   readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
-  /** The same for a named release in the cluster of a file. `known`: the answer of a read that the caller has made. */
-  readRelease(uri: string, release: ReadableRelease, known?: ReleaseAnswer): Promise<string | undefined>;
+  /**
+   * Like `readReleaseAt`, for a named release in a file's cluster. `knownAnswer`: the result of a read that the
+   * caller has made.
+   */
+  readRelease(uri: string, release: ReadableRelease, knownAnswer?: ReleaseAnswer): Promise<string | undefined>;
   /** What a write would do to the live object of the object at an offset; sends nothing. */
   explainWriteAt(uri: string, offset: number, write: GivenWrite): Promise<ExplainedWrite>;
   /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
-  statusOf(uri: string): Promise<Status | undefined>;
+  getStatus(uri: string): Promise<Status | undefined>;
   /** What the status item's menu offers; `offset`: the cursor's. Undefined where the file is not open. */
   menuAt(uri: string, offset: number): Promise<LocatedMenu | undefined>;
   /** The cluster that a file is compared with, as its kubeconfig describes it. */
-  targetOf(uri: string): Promise<TargetAnswer>;
+  getTarget(uri: string): Promise<TargetAnswer>;
   /** Resolves when all permitted live reads for a visible file have succeeded or failed. */
   settled(uri: string): Promise<void>;
   /** Calls the listener when results for files change without an edit. Returns an unsubscribe function. */
@@ -264,7 +270,7 @@ export interface Session {
 
 /** A code lens above an object: the apply summary or the dry-run check. */
 export interface LocatedLens {
-  /** The object's place in the file. */
+  /** The object's range in the file. */
   readonly range: Range;
   readonly title: string;
   /** The id of the unit and the object to preview; absent for all of the file's. */

@@ -2,7 +2,7 @@ import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { UnownedRow } from "../../shared/protocol/fixes.ts";
 
 export interface UnownedOptions {
-  /** In the object that is meant. Absent: all objects of the file. */
+  /** An offset in the object to clean up. Absent: all objects of the file. */
   readonly offset?: number | undefined;
   /** The ids of the fields to remove. Absent: those that are safe. */
   readonly ticked?: readonly string[] | undefined;
@@ -12,7 +12,7 @@ export interface UnownedOptions {
 export interface UnownedRemoval {
   readonly isExport: boolean;
   readonly fields: readonly LocatedUnownedField[];
-  /** They remove the ticked fields. In text order. */
+  /** The edits that remove the ticked fields, in text order. */
   readonly edits: readonly TextEdit[];
   /** Why the owners of some objects are not known, one sentence each. */
   readonly problems: readonly string[];
@@ -21,6 +21,6 @@ export interface UnownedRemoval {
 
 export interface LocatedUnownedField extends UnownedRow {
   readonly range: Range;
-  /** What a new cluster would lack without it. */
+  /** What a new cluster would lack without the field. */
   readonly lack: string | undefined;
 }

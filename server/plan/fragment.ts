@@ -23,8 +23,8 @@ export interface PlanContext {
   /** The quick fixes in a range of a file; `build`: the rendered unit that the file is an input of. */
   fixesAt(file: OpenFile, range: Range, build?: Build): readonly LocatedFix[];
   /** The name in a plan of the open file with this URI. */
-  pathOf(uri: string): string;
-  dryRunOf(object: LocatedObject): VerifyReport | undefined;
+  getFileName(uri: string): string;
+  getDryRun(object: LocatedObject): VerifyReport | undefined;
 }
 
 export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]): Plan {
@@ -46,7 +46,7 @@ export function getPlanFileName({ path, uri }: Pick<OpenFile, "path" | "uri">): 
   return path ?? uri;
 }
 
-/** Those of the fixes at a finding's range that resolve it: other findings may stand there too. */
+/** Selects the fixes that resolve a finding from those at its range, which other findings may share. */
 export function selectFixes(fixes: readonly LocatedFix[], code: string, file: string): readonly PlannedFix[] {
   return fixes
     .filter(({ findings }) => findings.length === 0 || findings.some((finding) => finding.code === code))

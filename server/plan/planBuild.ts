@@ -25,7 +25,11 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
       return text === undefined ? [] : selectFixes(context.fixesAt(context.fileAt(file, text), range, build), code, file);
     },
   });
-  const stored = reportStoredValues(build, fragment.objects ?? [], (context.sources.pruning.of(build.file)?.objects.length ?? 0) > 0);
+  const stored = reportStoredValues(
+    build,
+    fragment.objects ?? [],
+    (context.sources.pruning.getRemovals(build.file)?.objects.length ?? 0) > 0,
+  );
   const isFirstInstall = fragment.objects?.every(({ live }) => live === undefined || live.state === "absent") === true;
   const leftOut = build.rendering.leftOut?.filter(({ isUpgradeOnly }) => !(isUpgradeOnly && isFirstInstall)) ?? [];
   const renderGaps = listRenderGaps({ ...build, rendering: { ...build.rendering, leftOut } });
@@ -51,8 +55,8 @@ export function listOmitted({ unit, omittedObjects = 0 }: RenderedUnit): Plan["g
 }
 
 /**
- * `helm upgrade` without any values reuses those of the last release, which only its Secret holds. If the chart's defaults render what
- * Helm alone wrote, the stored values have no effect and nothing is said.
+ * `helm upgrade` without any values reuses those of the last release, which only its Secret holds. If the chart's
+ * defaults render what Helm alone wrote, the stored values have no effect and nothing is reported.
  */
 function reportStoredValues(
   { unit, release, rendering }: Build,

@@ -12,7 +12,7 @@ export function planDeletions(
   texts: ReadonlyMap<string, string>,
   options: PlanOptions,
 ): PlanFragment {
-  const removals = pruning.of(applied);
+  const removals = pruning.getRemovals(applied);
   if (removals === undefined) return {};
   const files = new Map([...new Set(removals.objects.map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]));
   const objects = removals.objects.toSorted(compareByDataLoss).map((removal): PlannedObject => {
@@ -33,7 +33,7 @@ export function planDeletions(
     };
   });
   const { gap } = removals;
-  const outcomes = gap === undefined ? [] : analysis.of(applied).flatMap((document) => document.outcomes);
+  const outcomes = gap === undefined ? [] : analysis.getFile(applied).flatMap((document) => document.outcomes);
   // Where no object could be checked, the plan says so already.
   if (gap === undefined || (outcomes.length > 0 && outcomes.every((outcome) => outcome?.action === "notChecked"))) return { objects };
   const location = applied.unit?.declaredAt ?? { file: getPlanFileName(applied), range: { start: 0, end: 0 } };

@@ -32,7 +32,7 @@ export function planFile(
 
   function planObject(object: LocatedObject, document: number, outcome: ObjectOutcome, found: readonly LocatedFinding[]): PlannedObject {
     const findings = found.map(sourceMap.locateFinding).sort((a, b) => a.file.localeCompare(b.file) || a.range.start - b.range.start);
-    const verified = context.dryRunOf(object);
+    const verified = context.getDryRun(object);
     const planned: PlannedObject = {
       ...(verified?.accepted === false ? asRefused(outcome) : outcome),
       ...sourceMap.locateObject(document, shiftRange(object.range, object.part.start)),
@@ -50,7 +50,7 @@ export function planFile(
     };
   }
 
-  const analyzed = analysis.of(file);
+  const analyzed = analysis.getFile(file);
   const objects: PlannedObject[] = [];
   const skipped = file.parts.flatMap((part, document) => {
     const findings = locateDocumentFindings(analyzed[document], part, document);
@@ -106,7 +106,11 @@ function createIdentityMap(context: PlanContext, open: OpenFile): SourceMap {
     locateFinding: (finding) => ({
       ...finding,
       file,
-      related: finding.related.map(({ message, range, uri }) => ({ message, range, file: uri === undefined ? file : context.pathOf(uri) })),
+      related: finding.related.map(({ message, range, uri }) => ({
+        message,
+        range,
+        file: uri === undefined ? file : context.getFileName(uri),
+      })),
     }),
     listFixes: ({ range, code }) => selectFixes(context.fixesAt(open, range), code, file),
   };

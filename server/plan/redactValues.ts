@@ -11,7 +11,7 @@ import { redactSecrets } from "./redactSource.ts";
 
 type FindingRange = Pick<PlannedFinding, "range" | "object">;
 
-/** The text of a file as code frames may show it, given the findings that stand in it. */
+/** The text of a file as code frames may show it, given the findings in it. */
 export function redactForFrames(file: string, text: string, findings: readonly FindingRange[]): string {
   let end = 0;
   const documents = splitDocuments(text).map(({ text: document }) => {

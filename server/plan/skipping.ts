@@ -14,7 +14,7 @@ import type { SkippedDocument } from "../model/session.ts";
 
 export const formatNotChecked = (reason: string): string => `Not checked: ${reason}`;
 
-/** `problem`: why nobody knows what is built of the file. */
+/** `problem`: why the file's rendered output is unknown. */
 export function listSkippedDocuments(
   { documentCache, live }: Pick<SnapshotSources, "documentCache" | "live">,
   file: OpenFile,
@@ -22,34 +22,36 @@ export function listSkippedDocuments(
   problem: string | undefined,
 ): readonly SkippedDocument[] {
   const { kind, objects, ranges } = documentCache.summary(part);
-  const whole: Range = { start: part.start, end: part.start + part.text.length };
+  const documentRange: Range = { start: part.start, end: part.start + part.text.length };
   if (file.role.kind === "rules") return listSkippedConfig(file);
   if (kind === "empty") return [];
   const misconfigured = file.role.kind === "misconfigured";
-  const ofFile = problem ?? describeSkippedRole(file.role);
-  if (ofFile !== undefined && (kind === "objects" || (kind !== "broken" && !misconfigured))) {
+  const fileReason = problem ?? describeSkippedRole(file.role);
+  if (fileReason !== undefined && (kind === "objects" || (kind !== "broken" && !misconfigured))) {
     const isApplied = problem !== undefined || ["overlayInput", "template", "unread"].includes(file.role.kind);
-    return [{ range: whole, reason: ofFile, broken: misconfigured, isApplied }];
+    return [{ range: documentRange, reason: fileReason, broken: misconfigured, isApplied }];
   }
   if (kind !== "objects") {
     const broken = kind === "broken";
-    return [{ range: whole, reason: describeSkippedDocument(documentCache, file, part), broken, isApplied: !broken && kind !== "other" }];
+    return [
+      { range: documentRange, reason: describeSkippedDocument(documentCache, file, part), broken, isApplied: !broken && kind !== "other" },
+    ];
   }
   return objects.flatMap((object, item) => {
     const isView = isReadOnlyView(live, file, object) || file.role.kind === "savedLive";
-    const reason = isView ? "this is a live object" : object.nameless;
-    // A hook, or what gets its name from the server, is new each time.
+    const reason = isView ? "this is a live object" : object.namelessReason;
+    // A hook or an object with a generated name is new each time, so it cannot conflict.
     const isApplied = !isView && Object.values(object.key).some((name = "") => isPlaceholderName(name));
-    return reason === undefined ? [] : [{ range: shiftRange(ranges[item] ?? whole, part.start), reason, broken: false, isApplied }];
+    return reason === undefined ? [] : [{ range: shiftRange(ranges[item] ?? documentRange, part.start), reason, broken: false, isApplied }];
   });
 }
 
-/** A `.field-ownership.yaml` is passed over in silence, unless it is wrong. */
+/** A `.field-ownership.yaml` is skipped silently, unless it has errors. */
 function listSkippedConfig(file: OpenFile): readonly SkippedDocument[] {
   const errors = readPathRules(file.text).problems.filter(({ severity }) => severity === "error");
   return errors.map(({ range, message }) => ({
     range,
-    reason: atLine(file, range.start, message),
+    reason: prefixLineNumber(file, range.start, message),
     broken: true,
   }));
 }
@@ -81,7 +83,7 @@ export function describeSkippedRole(role: FileRole): string | undefined {
 }
 
 function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, part: YamlDocument): string {
-  const { kind, problems } = documentCache.written(part);
+  const { kind, problems } = documentCache.parse(part);
   switch (kind) {
     case "template":
       return "a template, which is rendered before it is applied";
@@ -92,7 +94,7 @@ function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, p
     case "broken": {
       const [first] = problems;
       if (first === undefined) return "does not parse";
-      return atLine(file, part.start + first.range.start, first.message);
+      return prefixLineNumber(file, part.start + first.range.start, first.message);
     }
     case "other":
     case "objects":
@@ -101,11 +103,11 @@ function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, p
   }
 }
 
-function atLine({ parts, text }: OpenFile, offset: number, problem: string): string {
-  const lines = indexes.get(parts) ?? createLineIndex(text);
-  indexes.set(parts, lines);
+function prefixLineNumber({ parts, text }: OpenFile, offset: number, problem: string): string {
+  const lines = lineIndexes.get(parts) ?? createLineIndex(text);
+  lineIndexes.set(parts, lines);
   return `line ${lines.positionAt(offset).line + 1}: ${problem}`;
 }
 
-/** Of the text that the parts make up. */
-const indexes = new WeakMap<readonly YamlDocument[], LineIndex>();
+/** Line indexes, cached by the documents that make up the text. */
+const lineIndexes = new WeakMap<readonly YamlDocument[], LineIndex>();

@@ -11,56 +11,56 @@ import { explainGivenWrite } from "./writes.ts";
 
 export type ClusterQueries = Pick<
   Session,
-  | "liveObjectOf"
+  | "getLiveObject"
   | "findKind"
   | "migrationAt"
-  | "helmReleasesFor"
+  | "listHelmReleases"
   | "readReleaseAt"
   | "readRelease"
   | "explainWriteAt"
   | "verifyPlanAt"
   | "verifyAt"
-  | "targetOf"
+  | "getTarget"
 >;
 
 export function createClusterQueries(context: QueryContext): ClusterQueries {
-  const { open, analysis, builds, sources, releases, verifications, clusters, ofFile, placeAt, ofObjectAt } = context;
+  const { open, analysis, builds, sources, releases, verifications, clusters, withFile, findPositionAt, withObjectAt } = context;
 
   return {
-    liveObjectOf: (uri, which, manager) =>
-      ofFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) => {
-        const place = typeof which === "number" ? placeAt(file, which) : undefined;
-        const whole = builds.of(file)?.file ?? file;
-        const object = place?.object ?? listObjects(analysis, whole).find(({ summary }) => summary.id === which);
+    getLiveObject: (uri, which, manager) =>
+      withFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) => {
+        const position = typeof which === "number" ? findPositionAt(file, which) : undefined;
+        const applied = builds.getBuild(file)?.file ?? file;
+        const object = position?.object ?? listObjects(analysis, applied).find(({ summary }) => summary.id === which);
         if (object === undefined) return { problem: noObjectHere };
-        return openLiveDocument(analysis, sources, object, place && place.offset - object.part.start, manager);
+        return openLiveDocument(analysis, sources, object, position && position.offset - object.part.start, manager);
       }),
     findKind: (uri, type) =>
-      ofFile(
+      withFile(
         uri,
         undefined,
         async ({ target }) =>
           findBundledKindByName(type) ?? (await clusters.loadAllowed())?.kindCalled(target, type, new AbortController().signal),
       ),
     migrationAt: (uri, offset) =>
-      ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),
-    helmReleasesFor: (uri) => ofFile(uri, [], (file) => releases.all(file.target)),
-    readRelease: (uri, release, known) =>
-      ofFile<string | undefined>(uri, noObjectHere, (file) => releases.read(file.target, release, known)),
+      withObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),
+    listHelmReleases: (uri) => withFile(uri, [], (file) => releases.all(file.target)),
+    readRelease: (uri, release, knownAnswer) =>
+      withFile<string | undefined>(uri, noObjectHere, (file) => releases.read(file.target, release, knownAnswer)),
     readReleaseAt: (uri, offset) =>
-      ofObjectAt<string | undefined>(uri, offset, noObjectHere, (object) => {
+      withObjectAt<string | undefined>(uri, offset, noObjectHere, (object) => {
         const snapshot = analysis.snapshot(object);
         const release = snapshot && findReadableRelease(snapshot);
         return release === undefined ? "Helm doesn't apply this object" : releases.read(object.file.target, release);
       }),
     explainWriteAt: (uri, offset, write) =>
-      ofObjectAt(uri, offset, { problem: noObjectHere }, (object) => explainGivenWrite(analysis, sources, object, write)),
-    verifyPlanAt: (uri, offset) => ofObjectAt(uri, offset, { problem: noObjectHere }, verifications.plan),
+      withObjectAt(uri, offset, { problem: noObjectHere }, (object) => explainGivenWrite(analysis, sources, object, write)),
+    verifyPlanAt: (uri, offset) => withObjectAt(uri, offset, { problem: noObjectHere }, verifications.plan),
     verifyAt: (uri, offset, agreed) =>
-      ofObjectAt(uri, offset, createFailedReport(noObjectHere), (object) => verifications.run(object, agreed)),
-    async targetOf(uri) {
+      withObjectAt(uri, offset, createFailedReport(noObjectHere), (object) => verifications.run(object, agreed)),
+    async getTarget(uri) {
       const file = open.get(uri);
-      return file === undefined ? { problem: "The document is not open" } : clusters.targetOf(file.target);
+      return file === undefined ? { problem: "The document is not open" } : clusters.resolveTarget(file.target);
     },
   };
 }

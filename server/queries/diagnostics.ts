@@ -8,12 +8,12 @@ import { listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLoca
 import type { QueryContext } from "./context.ts";
 
 /** Files with more objects than this are not analyzed ahead of the rest of their overlay. */
-const maxAhead = 10;
+const maxObjectsAhead = 10;
 
-export type DiagnosticQueries = Pick<Session, "diagnosticsOf" | "ruleWarningsOf" | "rulesProblemsOf">;
+export type DiagnosticQueries = Pick<Session, "getDiagnostics" | "getRuleWarnings" | "getRulesProblems">;
 
 export function createDiagnosticQueries(context: QueryContext): DiagnosticQueries {
-  const { open, analysis, builds, sources, changeEvents, readyWhileTyping, calmMs, isVisible, analyzeNow } = context;
+  const { open, analysis, builds, sources, changeEvents, readyWhileTyping, typingPauseMs, isVisible, analyzeNow } = context;
   const { live, pruning } = sources;
 
   const answered = new WeakSet<OpenFile>();
@@ -22,42 +22,42 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
    * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns undefined
    * if the rest of the overlay affects their applier or a new object's prerequisites.
    */
-  async function aheadOfBuild(uri: string): Promise<OpenFile | undefined> {
+  async function loadAheadOfBuild(uri: string): Promise<OpenFile | undefined> {
     const file = open.get(uri);
-    const build = file && builds.of(file);
-    if (file === undefined || build === undefined || calmMs === 0 || answered.has(file) || !isVisible(file)) return undefined;
+    const build = file && builds.getBuild(file);
+    if (file === undefined || build === undefined || typingPauseMs === 0 || answered.has(file) || !isVisible(file)) return undefined;
     answered.add(file);
     const parts = listDocumentsFromFile(build, file);
-    if (parts.length > maxAhead || parts.length === build.file.parts.length) return undefined;
+    if (parts.length > maxObjectsAhead || parts.length === build.file.parts.length) return undefined;
     const own = parts.flatMap((part) => analysis.objects(build.file, part));
     const unread = own.filter((object) => analysis.snapshot(object)?.live.state === "pending");
-    const reading = Promise.all(unread.map(({ summary }) => live.ask(build.file.target, summary.key, true)));
+    const reading = Promise.all(unread.map(({ summary }) => live.fetch(build.file.target, summary.key, true)));
     if (unread.length > 0) await Promise.race([reading, analysis.bringUpToDate(file)]);
     const isKnown = (snapshot: Snapshot | undefined): boolean => snapshot?.live.state === "live" && snapshot.applier.decided;
-    if (open.get(uri) !== file || builds.of(file) !== build || !own.map(analysis.snapshot).every(isKnown)) return undefined;
+    if (open.get(uri) !== file || builds.getBuild(file) !== build || !own.map(analysis.snapshot).every(isKnown)) return undefined;
     // Make the editor request diagnostics again once the full result is ready.
-    changeEvents.note(uri);
+    changeEvents.notify(uri);
     return file;
   }
 
   return {
-    async diagnosticsOf(uri) {
+    async getDiagnostics(uri) {
       await readyWhileTyping();
-      const file = (await aheadOfBuild(uri)) ?? (await analyzeNow(uri, false));
+      const file = (await loadAheadOfBuild(uri)) ?? (await analyzeNow(uri, false));
       if (file === undefined) return [];
-      const build = builds.of(file);
+      const build = builds.getBuild(file);
       const own = build === undefined ? listObjectFindings(analysis, file) : listFindingsFromFile(analysis, build, file);
       return [
         ...own,
         ...pruning.findingsIn(file, build?.file ?? file),
-        ...[...builds.candidatesOf(file), ...builds.setIn(file)].flatMap((one) => [
+        ...[...builds.listCandidates(file), ...builds.listConfiguredBy(file)].flatMap((one) => [
           ...listFindingsFromFile(analysis, one, file),
           ...pruning.findingsIn(file, one.file),
         ]),
       ];
     },
-    ruleWarningsOf: (uri) => open.get(uri)?.ruleWarnings ?? [],
-    async rulesProblemsOf(uri) {
+    getRuleWarnings: (uri) => open.get(uri)?.ruleWarnings ?? [],
+    async getRulesProblems(uri) {
       const file = open.get(uri);
       return file?.role.kind === "rules" ? readPathRules(file.text).problems : [];
     },

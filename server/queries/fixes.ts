@@ -1,38 +1,39 @@
 /** The quick fixes offered in an open file. */
 import type { Range } from "../../shared/manifest/model.ts";
-import { holdsConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
+import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedFix, Session } from "../model/session.ts";
 import type { Build } from "../units/builds.ts";
 import { listSafeSourceFixes, listSourceFixes } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
 
-export type FixQueries = Pick<Session, "fixesAt" | "fixAllOf">;
+export type FixQueries = Pick<Session, "fixesAt" | "getFixAll">;
 
 export function createFixQueries(context: QueryContext): FixQueries {
-  const { analysis, builds, ofFile } = context;
+  const { analysis, builds, withFile } = context;
 
   return {
     fixesAt: (uri, range) =>
-      ofFile(uri, [], async (file) => {
-        const build = builds.of(file);
-        const below = [...builds.candidatesOf(file), ...builds.setIn(file)].flatMap((one) =>
+      withFile(uri, [], async (file) => {
+        const build = builds.getBuild(file);
+        const ofOtherBuilds = [...builds.listCandidates(file), ...builds.listConfiguredBy(file)].flatMap((one) =>
           listRenderedFixes(context, one, file, range, false),
         );
-        if (build !== undefined) return [...listRenderedFixes(context, build, file, range, await isUnitSaved(context, file)), ...below];
+        if (build !== undefined)
+          return [...listRenderedFixes(context, build, file, range, await isUnitSaved(context, file)), ...ofOtherBuilds];
         const source = (await isUnitSaved(context, file)) && file.path !== undefined ? (["-f", file.path] as const) : undefined;
-        return [...listFixesInRange(analysis, file, range, source), ...below];
+        return [...listFixesInRange(analysis, file, range, source), ...ofOtherBuilds];
       }),
     // Saving or fixing a whole file means that the user has finished the last word.
-    fixAllOf: (uri, asked) =>
-      ofFile(
+    getFixAll: (uri, isExplicit) =>
+      withFile(
         uri,
         undefined,
         (file) => {
-          const build = builds.of(file);
-          if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, asked));
+          const build = builds.getBuild(file);
+          if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
           if (builds.isHeld(build.file)) return undefined;
-          return mergeFixes(listSafeSourceFixes(analysis, build, file, asked));
+          return mergeFixes(listSafeSourceFixes(analysis, build, file, isExplicit));
         },
         true,
       ),
@@ -41,9 +42,9 @@ export function createFixQueries(context: QueryContext): FixQueries {
 
 /** Whether the open files of a unit match the disk. Only a unit with conflicts is compared, since only its fixes are commands. */
 export async function isUnitSaved({ analysis, builds, files }: QueryContext, file: OpenFile): Promise<boolean> {
-  const built = builds.of(file)?.file;
-  if (!holdsConflict(analysis, built ?? file)) return false;
-  const texts = built === undefined ? [file] : builds.partsOf(built);
+  const built = builds.getBuild(file)?.file;
+  if (!hasConflict(analysis, built ?? file)) return false;
+  const texts = built === undefined ? [file] : builds.listSourceFiles(built);
   const all = await Promise.all(texts.map(({ path, text }) => path !== undefined && files.isSaved(path, text)));
   return all.every((one) => one);
 }
@@ -59,5 +60,5 @@ export function listRenderedFixes(
   if (builds.isHeld(build.file)) return [];
   const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
   const saved = canName && build.by === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
-  return listSourceFixes(analysis, build, file, range, (place) => listFixesInRange(analysis, build.file, place, saved));
+  return listSourceFixes(analysis, build, file, range, (renderedRange) => listFixesInRange(analysis, build.file, renderedRange, saved));
 }

@@ -17,7 +17,7 @@ import { describeSkippedRole, formatNotChecked } from "../plan/skipping.ts";
 import type { Build } from "../units/builds.ts";
 import { adaptHoverToSource, describeOverriddenValue, findRenderedFieldAt } from "../units/sourceHover.ts";
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
-import { isBuilt, type QueryContext } from "./context.ts";
+import { isRenderedPosition, type QueryContext } from "./context.ts";
 import { listRenderedFixes } from "./fixes.ts";
 
 /** The longest that a hover waits for a live object. */
@@ -28,7 +28,7 @@ const maxDetails = 5;
 export type HoverQueries = Pick<Session, "hoverAt">;
 
 export function createHoverQueries(context: QueryContext): HoverQueries {
-  const { open, analysis, builds, sources, verifications, readyWhileTyping, buildAt, placeAt } = context;
+  const { open, analysis, builds, sources, verifications, readyWhileTyping, findBuildAt, findPositionAt } = context;
   const { live, documentCache, pruning } = sources;
 
   return {
@@ -36,33 +36,39 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
       await readyWhileTyping();
       const file = open.get(uri);
       const overlay = file && chooseOverlay(context, file, offset);
-      const build = overlay ?? (file && buildAt(file, offset));
+      const build = overlay ?? (file && findBuildAt(file, offset));
       const pruned = file && pruning.hoverAt(file, build?.file ?? file, offset);
       if (pruned !== undefined) return pruned;
       const replaced = file && build && describeOverriddenValue(analysis, documentCache, build, file, offset);
       if (replaced !== undefined) return replaced;
-      const place = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : placeAt(file, offset));
-      if (file === undefined || place === undefined) return undefined;
+      const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findPositionAt(file, offset));
+      if (file === undefined || position === undefined) return undefined;
       // A kustomization line that sets no field belongs to no object.
-      if (file.role.kind === "kustomization" && isBuilt(place) && place.range.start === place.range.end) return undefined;
+      if (file.role.kind === "kustomization" && isRenderedPosition(position) && position.range.start === position.range.end)
+        return undefined;
       const { version } = file;
-      const { object } = place;
+      const { object } = position;
       const { role, target } = object.file;
       if (isCompared(object.summary, role) && live.answer(target, object.summary.key).state === "pending") {
-        await Promise.race([live.ask(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
+        await Promise.race([live.fetch(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
       }
       if (open.get(uri) !== file || file.version !== version) return undefined;
-      const found = buildObjectHover(analysis, sources, object, place.offset, builds.problemOf(file));
-      if (build !== undefined && found !== undefined && isBuilt(place))
-        return adaptHoverToSource(found, place, build, selectLinkedFixes(listRenderedFixes(context, build, file, place.range, false)));
-      return found && prependDryRunReport(found, verifications.reportOf(object));
+      const found = buildObjectHover(analysis, sources, object, position.offset, builds.getProblem(file));
+      if (build !== undefined && found !== undefined && isRenderedPosition(position))
+        return adaptHoverToSource(
+          found,
+          position,
+          build,
+          selectLinkedFixes(listRenderedFixes(context, build, file, position.range, false)),
+        );
+      return found && prependDryRunReport(found, verifications.getReport(object));
     },
   };
 }
 
 /** Of several overlays that may apply a file, the one with an error at the offset, or else the first. The hover names it. */
 function chooseOverlay({ analysis, builds }: QueryContext, file: OpenFile, offset: number): Build | undefined {
-  const overlays = builds.candidatesOf(file);
+  const overlays = builds.listCandidates(file);
   const hasError = (build: Build): boolean =>
     listFindingsFromFile(analysis, build, file).some(
       ({ range, severity }) => severity === "error" && touches(range, { start: offset, end: offset }),
@@ -84,20 +90,20 @@ function buildObjectHover(
   if (!isView && isCompared(summary, file.role)) {
     const snapshot = analysis.snapshot(object);
     if (snapshot === undefined) return undefined;
-    const told = analysis.of(file)[file.parts.indexOf(part)]?.findings.filter((found) => found.item === item) ?? [];
+    const objectFindings = analysis.getFile(file)[file.parts.indexOf(part)]?.findings.filter((found) => found.item === item) ?? [];
     const found = buildHover(
       isReadWithGaps(part) ? withoutPrediction(snapshot) : snapshot,
       within,
-      told.map(({ finding }) => finding),
+      objectFindings.map(({ finding }) => finding),
       { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key) },
     );
-    const placed = locateHover(part, found);
+    const located = locateHover(part, found);
     const [first] = found?.findings ?? [];
-    if (placed?.range === undefined || first === undefined) return placed;
+    if (located?.range === undefined || first === undefined) return located;
     // The finding's range may cover a different word than the hovered one.
     const { start } = shiftRange(mapRangeToCurrentText(part.lastValidParse, first.range), part.start);
     const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined, listLinkedFixes);
-    return { ...placed, fixes: selectLinkedFixes(fixes), linksAt: start };
+    return { ...located, fixes: selectLinkedFixes(fixes), linksAt: start };
   }
   const document = sources.documentCache.document(part);
   const own = document.objects[item];
@@ -112,7 +118,7 @@ function buildObjectHover(
     };
     return locateHover(part, buildLiveObjectHover(common, decodeLive(own.value), within));
   }
-  const reason = problem ?? describeSkippedRole(file.role) ?? summary.nameless;
+  const reason = problem ?? describeSkippedRole(file.role) ?? summary.namelessReason;
   return reason === undefined
     ? undefined
     : { markdown: formatNotChecked(escapeMarkdown(reason)), range: undefined, actions: [], fixes: [], linksAt: offset };

@@ -14,14 +14,14 @@ export function listLenses(
   function listObjectLenses(build: Build): readonly LocatedLens[] {
     // A values file sets fields of many objects, and has one lens for the whole release instead.
     if (build.release !== undefined && file.role.kind !== "template") return [];
-    const lenses = verifications.lensesOf(build.file, listDocumentsFromFile(build, file), build.name);
+    const lenses = verifications.listLenses(build.file, listDocumentsFromFile(build, file), build.name);
     return relocateLenses(sources.documentCache, build, file, lenses).map((lens) => ({ ...lens, unit: build.unit.id }));
   }
 
-  const build = builds.of(file);
+  const build = builds.getBuild(file);
   if (build === undefined) {
     const overlays = statuses.listOverlays(file);
-    if (overlays.length === 0) return verifications.lensesOf(file);
+    if (overlays.length === 0) return verifications.listLenses(file);
     // A dry run needs one overlay to be chosen.
     return overlays.flatMap((overlay) => listObjectLenses(overlay.build).filter(({ opens }) => opens === "preview" || opens === "menu"));
   }

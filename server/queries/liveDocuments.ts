@@ -26,35 +26,35 @@ const maxWaitMs = 3_000;
 export async function openLiveDocument(
   analysis: Analysis,
   sources: SnapshotSources,
-  placed: LocatedObject,
+  located: LocatedObject,
   offset = 0,
   manager?: string,
 ): Promise<LiveObjectAnswer> {
-  const { file, part, item, summary } = placed;
+  const { file, part, item, summary } = located;
   const { key, id } = summary;
   const object = sources.documentCache.document(part).objects[item];
   const path = object && pathAt(object, offset, sources.kinds.info(file.target, key.apiVersion, key.kind).type)?.path;
-  const answer = (known: DescribedLiveObject): LiveObjectAnswer => presentLiveObject(known, id, path ?? [], manager);
+  const answer = (described: DescribedLiveObject): LiveObjectAnswer => presentLiveObject(described, id, path ?? [], manager);
 
   if (object !== undefined && showsOwnManagedFields(sources.live, file, summary)) {
     const kind = sources.kinds.info(file.target, object.apiVersion, object.kind);
     const name = (file.path ?? file.uri).replace(/^.*[\\/]/s, "");
     return answer({ object, kind, names: file.names, live: toSavedAnswer(object.value, name, Number.NaN) });
   }
-  const found = await waitForLiveObject(analysis, sources, placed);
+  const found = await waitForLiveObject(analysis, sources, located);
   return "problem" in found ? found : answer(found);
 }
 
 /** Returns the live object before and after migration to server-side apply, for a diff view. */
-export async function previewMigration(analysis: Analysis, sources: SnapshotSources, placed: LocatedObject): Promise<ComparedStates> {
-  const found = await waitForLiveObject(analysis, sources, placed);
+export async function previewMigration(analysis: Analysis, sources: SnapshotSources, located: LocatedObject): Promise<ComparedStates> {
+  const found = await waitForLiveObject(analysis, sources, located);
   if ("problem" in found) return found;
-  const title = titleOf(placed);
-  const move = buildMigrationDocuments(found);
-  return "problem" in move ? { problem: `${title}: ${move.problem}` } : { title, ...move };
+  const title = formatTitle(located);
+  const migration = buildMigrationDocuments(found);
+  return "problem" in migration ? { problem: `${title}: ${migration.problem}` } : { title, ...migration };
 }
 
-function titleOf({ summary: { key } }: LocatedObject): string {
+function formatTitle({ summary: { key } }: LocatedObject): string {
   return `${key.kind} ${key.name}`;
 }
 
@@ -62,31 +62,32 @@ function titleOf({ summary: { key } }: LocatedObject): string {
 async function waitForLiveObject(
   analysis: Analysis,
   sources: SnapshotSources,
-  placed: LocatedObject,
+  located: LocatedObject,
 ): Promise<(Snapshot & { readonly live: AnswerWithObject }) | NoLiveObject> {
-  const snapshot = await waitForSnapshot(analysis, sources, placed);
+  const snapshot = await waitForSnapshot(analysis, sources, located);
   if ("problem" in snapshot) return snapshot;
   const { live } = snapshot;
-  return "live" in live ? { ...snapshot, live } : { problem: describeMissingLiveObject(live, titleOf(placed)), next: "chooseCluster" };
+  return "live" in live ? { ...snapshot, live } : { problem: describeMissingLiveObject(live, formatTitle(located)), next: "chooseCluster" };
 }
 
 /** Returns the snapshot once the live object is read or known to be absent; otherwise the reason why not. */
 export async function waitForSnapshot(
   analysis: Analysis,
   sources: SnapshotSources,
-  placed: LocatedObject,
+  located: LocatedObject,
 ): Promise<Snapshot | NoLiveObject> {
-  const { file, summary } = placed;
+  const { file, summary } = located;
   const { key } = summary;
   if (isCompared(summary, file.role) && sources.live.answer(file.target, key).state === "pending") {
-    await raceAbort(sources.live.ask(file.target, key, true), AbortSignal.timeout(maxWaitMs));
+    await raceAbort(sources.live.fetch(file.target, key, true), AbortSignal.timeout(maxWaitMs));
     await analysis.bringUpToDate(file);
   }
-  const snapshot = analysis.snapshot(placed);
-  if (snapshot === undefined) return { problem: formatNotChecked(describeSkippedRole(file.role) ?? summary.nameless ?? "it has no name") };
+  const snapshot = analysis.snapshot(located);
+  if (snapshot === undefined)
+    return { problem: formatNotChecked(describeSkippedRole(file.role) ?? summary.namelessReason ?? "it has no name") };
   const { live } = snapshot;
   if ("live" in live || live.state === "absent") return snapshot;
-  return explainNoLiveObject(live, titleOf(placed));
+  return explainNoLiveObject(live, formatTitle(located));
 }
 
 export function explainNoLiveObject(live: Exclude<LiveAnswer, { readonly live: unknown }>, title: string): NoLiveObject {

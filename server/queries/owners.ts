@@ -14,12 +14,12 @@ import type { QueryContext } from "./context.ts";
 
 export type OwnerQueries = Pick<Session, "ownersIn">;
 
-export function createOwnerQueries({ analysis, builds, ofFile }: QueryContext): OwnerQueries {
+export function createOwnerQueries({ analysis, builds, withFile }: QueryContext): OwnerQueries {
   return {
     ownersIn: (uri, range) =>
-      ofFile(uri, [], (file) => {
-        const build = builds.of(file);
-        const all = build === undefined ? builds.candidatesOf(file) : [build];
+      withFile(uri, [], (file) => {
+        const build = builds.getBuild(file);
+        const all = build === undefined ? builds.listCandidates(file) : [build];
         if (all.length === 0) return file.parts.flatMap((part) => findWrittenOwners(analysis, file, part, range));
         const found = all.flatMap((one) =>
           findRenderedOwners(analysis, one, file, range).map((owners) => (build === undefined ? inOverlay(owners, one) : owners)),
@@ -39,26 +39,26 @@ function findWrittenOwners(analysis: Analysis, file: OpenFile, part: YamlDocumen
     const within = mapOffsetToLastParse(part.lastValidParse, offset - part.start);
     const snapshot = snapshots.find((one) => one !== undefined && touches(one.object.range, { start: within, end: within }));
     const at = snapshot && column >= 0 ? pathAt(snapshot.object, within, snapshot.kind.type) : undefined;
-    const place = snapshot && at && locate(snapshot.object, at.path, snapshot.kind.type)[at.ordinal];
-    if (snapshot === undefined || place === undefined) return [];
-    const owners = describeOwners(snapshot, place.path, place.value.end > within - column + line.length);
-    return owners === undefined ? [] : [{ ...owners, offset, isRepeated: owners.isRepeated || place.entry.start < within - column }];
+    const location = snapshot && at && locate(snapshot.object, at.path, snapshot.kind.type)[at.ordinal];
+    if (snapshot === undefined || location === undefined) return [];
+    const owners = describeOwners(snapshot, location.path, location.value.end > within - column + line.length);
+    return owners === undefined ? [] : [{ ...owners, offset, isRepeated: owners.isRepeated || location.entry.start < within - column }];
   });
 }
 
 function findRenderedOwners(analysis: Analysis, build: Build, file: OpenFile, range: Range): readonly LocatedOwners[] {
   return build.rendering.objects.flatMap(({ sources }, index) =>
     [...sources].flatMap(([pointer, source]) => {
-      const place = source.file === file.path ? source : source.writtenBy;
+      const location = source.file === file.path ? source : source.writtenBy;
       const part = build.file.parts[index];
-      if (place === undefined || place.file !== file.path || part === undefined || pointer === "") return [];
-      const offset = (place.key ?? place.value).start;
+      if (location === undefined || location.file !== file.path || part === undefined || pointer === "") return [];
+      const offset = (location.key ?? location.value).start;
       const snapshot = offset >= range.start && offset < range.end ? analysis.snapshots(build.file, part)[0] : undefined;
       if (snapshot === undefined) return [];
       const path = toFieldPath(snapshot.object.value, pointer, snapshot.kind.type);
       // A template line's range ends with the line, even where the YAML below it belongs to the same field.
       const lineEnd = endOfLine(file.text, offset);
-      const owners = describeOwners(snapshot, path, place.value.end > lineEnd || !/[\]}]/.test(file.text.slice(offset, lineEnd)));
+      const owners = describeOwners(snapshot, path, location.value.end > lineEnd || !/[\]}]/.test(file.text.slice(offset, lineEnd)));
       return owners === undefined ? [] : [{ ...owners, offset }];
     }),
   );

@@ -16,28 +16,28 @@ import { isUnitSaved, listRenderedFixes } from "./fixes.ts";
 import { planRewrites } from "./rewrites.ts";
 import { createFailedReport } from "./verifications.ts";
 
-export type PlanQueries = Pick<Session, "plansOf" | "objectKeyAt" | "planUnit">;
+export type PlanQueries = Pick<Session, "getPlans" | "objectKeyAt" | "planUnit">;
 
 export function createPlanQueries(context: QueryContext): PlanQueries {
-  const { builds, ofFile, ofObjectAt, upToDate } = context;
+  const { builds, withFile, withObjectAt, getUpToDate } = context;
   return {
-    plansOf: (uri, options = {}) =>
-      ofFile(uri, [], async (file) => {
+    getPlans: (uri, options = {}) =>
+      withFile(uri, [], async (file) => {
         const saved = options.fixes === true && (await isUnitSaved(context, file));
         return planOpenFile(context, file, options, saved);
       }),
-    objectKeyAt: (uri, offset) => ofObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
+    objectKeyAt: (uri, offset) => withObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
     async planUnit(unit, uris, options) {
       const fragments: PlanFragment[] = [];
       for (const uri of uris) {
-        const file = await upToDate(uri, true);
+        const file = await getUpToDate(uri, true);
         if (file === undefined) continue;
         const reports = await runDryRuns(context, file, options);
         const planning = {
           ...createPlanContext(context),
-          dryRunOf: ({ part, item }: LocatedObject) => reports.get(`${part.start}/${item}`),
+          getDryRun: ({ part, item }: LocatedObject) => reports.get(`${part.start}/${item}`),
         };
-        const build = builds.pinnedAs(file);
+        const build = builds.getPinned(file);
         if (options.rewrite !== undefined)
           fragments.push({ rewrites: planRewrites({ ...context, fileAt: planning.fileAt }, file, build, options.rewrite) });
         fragments.push(...(build === undefined ? [planFile(planning, file, options)] : planRendered(planning, build, options)));
@@ -52,24 +52,24 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
   const { builds } = context;
   const planning = createPlanContext(context, isSaved);
   const texts = new Map([[getPlanFileName(file), file.text]]);
-  const planOf = (build: Build): Plan => ({
+  const planUnitBuild = (build: Build): Plan => ({
     ...assemblePlan(build.unit, planRendered(planning, build, options)),
     isPartial: builds.isPartial(build.file),
   });
 
   function planAsWritten(): Plan {
     const unit = createFilesUnit([getPlanFileName(file)], getPlanFileName(file).replace(/^.*[\\/]/, ""));
-    const reason = builds.problemOf(file);
+    const reason = builds.getProblem(file);
     if (reason !== undefined) return assemblePlan(unit, [{ gaps: [{ reason, ...unit.declaredAt }], texts }]);
     return assemblePlan(unit, [planFile(planning, file, options), planDeletions(planning, file, texts, options)]);
   }
 
-  const own = [builds.of(file) ?? builds.candidatesOf(file)].flat().map(planOf);
+  const own = [builds.getBuild(file) ?? builds.listCandidates(file)].flat().map(planUnitBuild);
   const refused = builds
-    .refusedIn(file)
+    .listRefused(file)
     .map((one) => assemblePlan(one.unit, [{ gaps: [...listRenderGaps(one), ...listOmitted(one)], texts: one.rendering.files }, { texts }]));
-  const plans = [...(own.length > 0 ? own : [planAsWritten()]), ...builds.setIn(file).map(planOf), ...refused];
-  const unrendered = builds.declaredIn(file).filter(({ id }) => !plans.some(({ unit }) => unit.id === id));
+  const plans = [...(own.length > 0 ? own : [planAsWritten()]), ...builds.listConfiguredBy(file).map(planUnitBuild), ...refused];
+  const unrendered = builds.listDeclaredUnits(file).filter(({ id }) => !plans.some(({ unit }) => unit.id === id));
   return [...plans, ...unrendered.map((unit) => assemblePlan(unit, [{ gaps: [describeUnrendered(unit)], texts }]))];
 }
 
@@ -84,12 +84,12 @@ function createPlanContext(context: QueryContext, isSaved = false): PlanContext 
     analysis,
     sources,
     fileAt: (path, text) => open.all().find((file) => file.path === path && file.text === text) ?? open.createDetached(path, text),
-    pathOf: (uri) => open.get(uri)?.path ?? uri,
+    getFileName: (uri) => open.get(uri)?.path ?? uri,
     fixesAt: (file, range, build) =>
       build
         ? listRenderedFixes(context, build, file, range, isSaved && !context.builds.isPartial(build.file))
         : listFixesInRange(analysis, file, range, isSaved ? ["-f", getPlanFileName(file)] : undefined),
-    dryRunOf: verifications.reportOf,
+    getDryRun: verifications.getReport,
   };
 }
 

@@ -13,11 +13,13 @@ import { planOpenFile } from "./plans.ts";
 export function needsRelease({ builds, sources }: QueryContext, file: OpenFile): boolean {
   if (builds.isBuilt(file)) return false;
   if (["chart", "values", "template"].includes(file.role.kind)) return true;
-  const isNamedSo = /values[\w.-]{0,100}\.ya?ml$/.test(path.basename(file.path ?? ""));
-  return isNamedSo && file.role.kind === "manifest" && file.parts.every((part) => sources.documentCache.summary(part).kind === "other");
+  const hasValuesFileName = /values[\w.-]{0,100}\.ya?ml$/.test(path.basename(file.path ?? ""));
+  return (
+    hasValuesFileName && file.role.kind === "manifest" && file.parts.every((part) => sources.documentCache.summary(part).kind === "other")
+  );
 }
 
-export const releaseWanted: Status = {
+export const releaseNeededStatus: Status = {
   icon: "information",
   text: "chart: name its release",
   tooltip: "Not checked yet: click to choose the Helm release, which is saved in .field-ownership.yaml",
@@ -26,7 +28,9 @@ export const releaseWanted: Status = {
 /** One lens for each release that the file is an input of. */
 export function listReleaseLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
   const { builds } = context;
-  const releases = [builds.of(file) ?? builds.candidatesOf(file), builds.setIn(file)].flat().filter(({ release }) => release !== undefined);
+  const releases = [builds.getBuild(file) ?? builds.listCandidates(file), builds.listConfiguredBy(file)]
+    .flat()
+    .filter(({ release }) => release !== undefined);
   if (releases.length === 0) return [];
   const plans = planOpenFile(context, file);
   return releases.flatMap(({ unit, name, release }) => {

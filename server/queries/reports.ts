@@ -7,27 +7,27 @@ import { listSkippedDocuments } from "../plan/skipping.ts";
 import { listDocumentsFromFile, listOmittedContent, locateIn } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
-export type ReportQueries = Pick<Session, "objectsOf" | "skippedOf" | "snapshotsOf">;
+export type ReportQueries = Pick<Session, "getObjects" | "getSkipped" | "getSnapshots">;
 
 export function createReportQueries(context: QueryContext): ReportQueries {
-  const { analysis, builds, sources, ofFile } = context;
+  const { analysis, builds, sources, withFile } = context;
 
   return {
-    objectsOf: (uri) =>
-      ofFile(uri, [], (file) => {
-        const build = builds.of(file);
+    getObjects: (uri) =>
+      withFile(uri, [], (file) => {
+        const build = builds.getBuild(file);
         return build === undefined
           ? listObjectReports(analysis, file)
           : locateIn(build, file, listObjectReports(analysis, build.file, listDocumentsFromFile(build, file)));
       }),
-    skippedOf: (uri) =>
-      ofFile(uri, [], (file) => {
-        const build = builds.of(file);
+    getSkipped: (uri) =>
+      withFile(uri, [], (file) => {
+        const build = builds.getBuild(file);
         const of = build?.file ?? file;
-        const skipped = of.parts.flatMap((part) => listSkippedDocuments(sources, of, part, builds.problemOf(file)));
+        const skipped = of.parts.flatMap((part) => listSkippedDocuments(sources, of, part, builds.getProblem(file)));
         return build === undefined ? skipped : [...locateIn(build, file, skipped), ...listOmittedContent(build, file)];
       }),
-    snapshotsOf: (uri) => ofFile(uri, [], (file) => listSnapshots(analysis, file)),
+    getSnapshots: (uri) => withFile(uri, [], (file) => listSnapshots(analysis, file)),
   };
 }
 
@@ -36,7 +36,7 @@ function listObjectReports(analysis: Analysis, file: OpenFile, parts = file.part
     .flatMap((part) => analysis.objects(file, part))
     .flatMap((object) => {
       const { part, item, summary, range } = object;
-      const [snapshot, outcome] = [analysis.snapshot(object), analysis.ofPart(file, part).outcomes[item]];
+      const [snapshot, outcome] = [analysis.snapshot(object), analysis.getDocument(file, part).outcomes[item]];
       return snapshot && outcome ? { ...outcome, object: summary.key, range: shiftRange(range, part.start), live: snapshot.live } : [];
     });
 }

@@ -14,10 +14,10 @@ import { listReleaseLenses, needsRelease } from "./releaseStatus.ts";
 import { createStatusItems } from "./statusItem.ts";
 import { createUnitStatuses } from "./unitStatus.ts";
 
-export type StatusQueries = Pick<Session, "statusOf" | "menuAt" | "lensesOf">;
+export type StatusQueries = Pick<Session, "getStatus" | "menuAt" | "getLenses">;
 
 export function createStatusQueries(context: QueryContext): StatusQueries {
-  const { analysis, builds, sources, clusters, files, ofFile, placeAt } = context;
+  const { analysis, builds, sources, clusters, files, withFile, findPositionAt } = context;
   const { documentCache, pruning } = sources;
 
   const statusItems = createStatusItems({ analysis, builds, pruning, documentCache, live: sources.live, clusters, files });
@@ -25,8 +25,8 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
   const statuses = createUnitStatuses(context, statusItems);
 
   function listOverlayChoices(file: OpenFile): Pick<LocatedMenu, "overlays"> {
-    const [now, candidates] = [builds.of(file)?.chosen, statuses.listOverlays(file)];
-    const overlays = builds.foldersOf(file).map((path) => {
+    const [now, candidates] = [builds.getBuild(file)?.chosen, statuses.listOverlays(file)];
+    const overlays = builds.listFolders(file).map((path) => {
       const status = candidates.find(({ build }) => build.chosen === path);
       return { path, isNow: path === now, ...(status && { would: status.text }) };
     });
@@ -34,12 +34,12 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
   }
 
   return {
-    statusOf: (uri) => ofFile(uri, undefined, statuses.of),
+    getStatus: (uri) => withFile(uri, undefined, statuses.getStatus),
     menuAt: (uri, offset) =>
-      ofFile(uri, undefined, async (file) => {
-        const build = builds.of(file);
+      withFile(uri, undefined, async (file) => {
+        const build = builds.getBuild(file);
         const errors = listErrors(planOpenFile(context, file));
-        const object = builds.candidatesOf(file).length > 0 ? undefined : placeAt(file, offset)?.object;
+        const object = builds.listCandidates(file).length > 0 ? undefined : findPositionAt(file, offset)?.object;
         const menu = await statusItems.menu(build?.file ?? file, object);
         return {
           ...menu,
@@ -49,7 +49,7 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
           ...(build && { partOf: build.path }),
         };
       }),
-    lensesOf: (uri) => ofFile(uri, [], (file) => [...listReleaseLenses(context, file), ...listLenses(context, statuses, file)]),
+    getLenses: (uri) => withFile(uri, [], (file) => [...listReleaseLenses(context, file), ...listLenses(context, statuses, file)]),
   };
 }
 

@@ -36,48 +36,48 @@ export interface FileStatus extends Status {
 
 export interface StatusItems {
   /** Returns undefined if the file has no Kubernetes objects. */
-  of(file: OpenFile): FileStatus | undefined;
+  getStatus(file: OpenFile): FileStatus | undefined;
   /** `object` is the object at the cursor. */
   menu(file: OpenFile, object: LocatedObject | undefined): Promise<Omit<LocatedMenu, "errors" | "errorCount">>;
 }
 
 export interface StatusItemsOptions {
   readonly analysis: Analysis;
-  readonly builds: Pick<Builds, "problemOf" | "foldersOf">;
-  readonly pruning: Pick<Pruning, "deletedOf">;
+  readonly builds: Pick<Builds, "getProblem" | "listFolders">;
+  readonly pruning: Pick<Pruning, "summarizeDeletions">;
   readonly documentCache: DocumentCache;
   readonly live: LiveStore;
-  readonly clusters: Pick<Clusters, "contextsFor">;
+  readonly clusters: Pick<Clusters, "listContexts">;
   readonly files: Pick<Files, "rulesOf">;
 }
 
 export function createStatusItems(options: StatusItemsOptions): StatusItems {
   const { analysis, pruning, clusters, files } = options;
-  const statusesOf = (file: OpenFile): readonly ObjectStatus[] =>
-    analysis.of(file).flatMap(({ statuses }) => statuses.filter((status) => status !== undefined));
+  const listStatuses = (file: OpenFile): readonly ObjectStatus[] =>
+    analysis.getFile(file).flatMap(({ statuses }) => statuses.filter((status) => status !== undefined));
 
-  function of(file: OpenFile): FileStatus | undefined {
-    const own = statusesOf(file);
-    const deleted = pruning.deletedOf(file);
-    const whole = { state: "deletes", sentence: undefined, place: own[0]?.place, appliedBy: undefined, canMove: false } as const;
-    const all = deleted === undefined ? own : [...own, { ...whole, ...deleted }];
+  function getStatus(file: OpenFile): FileStatus | undefined {
+    const own = listStatuses(file);
+    const deleted = pruning.summarizeDeletions(file);
+    const deletionStatus = { state: "deletes", sentence: undefined, place: own[0]?.place, appliedBy: undefined, canMove: false } as const;
+    const all = deleted === undefined ? own : [...own, { ...deletionStatus, ...deleted }];
     return all.length > 0 ? combineStatuses(all, file.ruleWarnings) : explainSkippedFile(options, file);
   }
 
   /** Picks the object whose applier the user must choose, else the one at the cursor, else the first. */
-  function subjectOf(file: OpenFile, atCursor: LocatedObject | undefined): Snapshot | undefined {
+  function chooseSubject(file: OpenFile, atCursor: LocatedObject | undefined): Snapshot | undefined {
     const all = file.parts.flatMap((part) => analysis.objects(file, part)).filter(({ summary }) => isCompared(summary, file.role));
-    const states = analysis.of(file).flatMap(({ statuses }) => statuses);
+    const states = analysis.getFile(file).flatMap(({ statuses }) => statuses);
     const asking = file.parts.flatMap((part) => analysis.objects(file, part))[states.findIndex((status) => status?.state === "asks")];
     const chosen = asking ?? atCursor ?? all[0];
     return chosen && analysis.snapshot(chosen);
   }
 
   return {
-    of,
+    getStatus,
     async menu(file, object) {
-      const snapshot = subjectOf(file, object);
-      const status = of(file);
+      const snapshot = chooseSubject(file, object);
+      const status = getStatus(file);
       const { target, path } = file;
       const rules = path === undefined ? undefined : files.rulesOf(path);
       const { live } = snapshot ?? {};
@@ -92,7 +92,7 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
         comparedWith: {
           text: toOneLine(describeComparisonTarget(snapshot)),
           ...findContext(live),
-          contexts: await clusters.contextsFor(target),
+          contexts: await clusters.listContexts(target),
           insteadOf: target.insteadOf ?? target.context ?? "",
           isChosen: target.insteadOf !== undefined,
           ...(snapshot && omitsNamespace(snapshot) && { namespace: buildNamespaceRow(snapshot, target, rules) }),
@@ -141,9 +141,9 @@ function buildNamespaceRow(
 
 /** Lists candidate appliers: the object's field managers, most fields first, then kubectl. */
 function listApplierChoices(live: Snapshot["live"]): AppliedBy["choices"] {
-  const records =
+  const entries =
     live.state === "live" ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApply(manager)) : [];
-  const seen = records.map(({ manager, operation }): ApplierChoice => {
+  const seen = entries.map(({ manager, operation }): ApplierChoice => {
     const applyWith = operation === "Apply" ? "server-side" : getApplyMethod(manager);
     return { manager, applyWith, text: toOneLine(describeAppliedBy({ manager, with: applyWith })), detail: "seen on the object" };
   });
@@ -173,19 +173,19 @@ function describeComparisonTarget(snapshot: Snapshot | undefined): string {
 /** Combines object statuses into the most important one, with a count of the objects in that state. */
 function combineStatuses(all: readonly ObjectStatus[], warnings: readonly string[]): FileStatus {
   const state = objectStates.find((one) => all.some((status) => status.state === one)) ?? "unchanged";
-  const alike = all.filter((status) => status.state === state);
-  const count = alike.reduce((sum, status) => sum + status.count, 0);
-  const places = [...new Set(alike.flatMap(({ place }) => place ?? []))];
-  const [first] = alike;
-  const errors = count === 0 ? 0 : alike.reduce((sum, status) => sum + (status.errors ?? 0), 0);
-  const isUnfinished = state === "unchanged" && alike.length < all.length;
-  const verdict = `${errors > 0 ? `${formatCount(errors, "error")} and ` : ""}${describeState(state, count, alike.length)}${isUnfinished ? " so far" : ""}`;
+  const inState = all.filter((status) => status.state === state);
+  const count = inState.reduce((sum, status) => sum + status.count, 0);
+  const targets = [...new Set(inState.flatMap(({ place }) => place ?? []))];
+  const [first] = inState;
+  const errors = count === 0 ? 0 : inState.reduce((sum, status) => sum + (status.errors ?? 0), 0);
+  const isUnfinished = state === "unchanged" && inState.length < all.length;
+  const verdict = `${errors > 0 ? `${formatCount(errors, "error")} and ` : ""}${describeState(state, count, inState.length)}${isUnfinished ? " so far" : ""}`;
   const isKnown = state === "deletes" || first?.effect !== undefined;
-  const text = first?.text ?? [verdict, ...(state === "asks" || places.length !== 1 ? [] : places)].join(" · ");
-  const ways = [...new Set(all.flatMap(({ appliedBy }) => appliedBy ?? []))];
+  const text = first?.text ?? [verdict, ...(state === "asks" || targets.length !== 1 ? [] : targets)].join(" · ");
+  const appliers = [...new Set(all.flatMap(({ appliedBy }) => appliedBy ?? []))];
   const lines = [
     "Read-only: never applies anything",
-    ...(ways.length === 0 ? [] : [`Applied ${formatList(ways, 2)}`]),
+    ...(appliers.length === 0 ? [] : [`Applied ${formatList(appliers, 2)}`]),
     ...[all.find((status) => status.state === "deletes")?.reason, describeMostCommonReason(all), ...warnings, describeProgress(all)]
       .flatMap((line) => line ?? [])
       .slice(0, 1),
@@ -248,8 +248,8 @@ function describeMostCommonReason(all: readonly ObjectStatus[]): string | undefi
 
 /** Explains why a file that looks like Kubernetes manifests is not checked. */
 function explainSkippedFile({ documentCache, live, builds }: StatusItemsOptions, file: OpenFile): Status | undefined {
-  const problem = builds.problemOf(file);
-  const isOpen = problem !== undefined && builds.foldersOf(file).length > 1;
+  const problem = builds.getProblem(file);
+  const isOpen = problem !== undefined && builds.listFolders(file).length > 1;
   for (const part of file.parts) {
     const { kind, objects } = documentCache.summary(part);
     if (kind === "other" || kind === "empty") continue;
@@ -261,7 +261,7 @@ function explainSkippedFile({ documentCache, live, builds }: StatusItemsOptions,
     if (skipped === undefined || !part.text.includes("apiVersion")) continue;
     const isBroken = file.role.kind === "misconfigured";
     const isOfChart = file.role.kind === "template";
-    const text = isBroken ? ".field-ownership.yaml is broken" : kind === "objects" || isOfChart ? "not checked" : shortWords[kind];
+    const text = isBroken ? ".field-ownership.yaml is broken" : kind === "objects" || isOfChart ? "not checked" : shortLabels[kind];
     return { icon: isBroken ? "fails" : "information", text, tooltip: toOneLine(formatNotChecked(skipped.reason)) };
   }
   // A values file has no object that could carry the reason.
@@ -270,7 +270,7 @@ function explainSkippedFile({ documentCache, live, builds }: StatusItemsOptions,
 }
 
 /** Short labels for the status bar. */
-const shortWords = {
+const shortLabels = {
   template: "template: render first",
   encrypted: "encrypted",
   broken: "does not parse",

@@ -6,11 +6,11 @@ import { countActions, listReasonsNotChecked } from "../plan/summary.ts";
 import type { Build } from "../units/builds.ts";
 import type { QueryContext } from "./context.ts";
 import { planOpenFile } from "./plans.ts";
-import { needsRelease, releaseWanted } from "./releaseStatus.ts";
+import { needsRelease, releaseNeededStatus } from "./releaseStatus.ts";
 import type { FileStatus, StatusItems } from "./statusItem.ts";
 
 export interface UnitStatuses {
-  of(file: OpenFile): Status | undefined;
+  getStatus(file: OpenFile): Status | undefined;
   /** "2 apply conflicts"; undefined if nothing was checked. */
   summarize(file: OpenFile): string | undefined;
   /** The overlays of a file for which none is chosen, most urgent first. */
@@ -27,26 +27,27 @@ const maxOverlaysInText = 2;
 export function createUnitStatuses(context: QueryContext, items: StatusItems): UnitStatuses {
   const { builds } = context;
 
-  const listOverlays = (file: OpenFile): readonly OverlayStatus[] => listByUrgency(builds.candidatesOf(file));
+  const listOverlays = (file: OpenFile): readonly OverlayStatus[] => listByUrgency(builds.listCandidates(file));
 
   function listByUrgency(all: readonly Build[]): readonly OverlayStatus[] {
     const overlays = all.flatMap((build) => {
-      const status = items.of(build.file);
+      const status = items.getStatus(build.file);
       return status === undefined ? [] : { ...status, build };
     });
     return overlays.sort((a, b) => urgency.indexOf(a.icon) - urgency.indexOf(b.icon));
   }
 
   function describe(file: OpenFile): FileStatus | undefined {
-    const status = withConfiguredUnits(describeOwn(file), listByUrgency(builds.setIn(file)));
-    const configuresUnits = builds.setIn(file).length + builds.declaredIn(file).length + builds.refusedIn(file).length > 0;
+    const status = withConfiguredUnits(describeOwn(file), listByUrgency(builds.listConfiguredBy(file)));
+    const configuresUnits =
+      builds.listConfiguredBy(file).length + builds.listDeclaredUnits(file).length + builds.listRefused(file).length > 0;
     // Typing in a plain file must not assemble a plan.
     return status?.icon === "unchanged" || (status?.icon === "changes" && configuresUnits) ? withGaps(status, file) : status;
   }
 
   function describeOwn(file: OpenFile): FileStatus | undefined {
-    const build = builds.of(file);
-    const status = combineOverlays(listOverlays(file), builds.foldersOf(file).length) ?? items.of(build?.file ?? file);
+    const build = builds.getBuild(file);
+    const status = combineOverlays(listOverlays(file), builds.listFolders(file).length) ?? items.getStatus(build?.file ?? file);
     if (status?.icon === "unchanged") return status;
     // The counts are those of the unit, which may be more than this file.
     return build && status?.verdict !== undefined ? { ...status, text: toOneLine(`${build.name}: ${status.text}`) } : status;
@@ -68,12 +69,12 @@ export function createUnitStatuses(context: QueryContext, items: StatusItems): U
   return {
     listOverlays,
     summarize: (file) => describe(file)?.verdict,
-    of(file) {
-      if (needsRelease(context, file)) return releaseWanted;
+    getStatus(file) {
+      if (needsRelease(context, file)) return releaseNeededStatus;
       const described = describe(file);
       if (described === undefined) return undefined;
       const { verdict: _, ...status } = described;
-      const [note] = builds.of(file)?.release === undefined ? [] : planOpenFile(context, file).flatMap(({ notes = [] }) => notes);
+      const [note] = builds.getBuild(file)?.release === undefined ? [] : planOpenFile(context, file).flatMap(({ notes = [] }) => notes);
       return note === undefined ? status : { ...status, tooltip: `${status.tooltip}\nNote: ${toOneLine(note)}` };
     },
   };

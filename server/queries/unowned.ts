@@ -20,30 +20,30 @@ import { listOtherUsers } from "../units/fixes/sourceFixes.ts";
 import { listDocumentsFromFile } from "../units/sourceLocations.ts";
 import { noObjectHere, type QueryContext } from "./context.ts";
 
-export type UnownedQueries = Pick<Session, "unownedFieldsOf">;
+export type UnownedQueries = Pick<Session, "getUnownedFields">;
 
 export function createUnownedQueries(context: QueryContext): UnownedQueries {
   return {
-    async unownedFieldsOf(uri, options) {
+    async getUnownedFields(uri, options) {
       // Editors ask about the object at the cursor while the user is still typing.
       const isWholeFile = options.offset === undefined;
-      if (isWholeFile) await context.ofFile(uri, undefined, (file) => readRemainingObjects(context, file));
+      if (isWholeFile) await context.withFile(uri, undefined, (file) => readRemainingObjects(context, file));
       const buildOf = (file: OpenFile): Build | undefined =>
-        options.offset === undefined ? context.builds.of(file) : context.buildAt(file, options.offset);
-      return context.ofFile(uri, undefined, (file) => planUnownedRemoval(context, file, buildOf(file), options), isWholeFile);
+        options.offset === undefined ? context.builds.getBuild(file) : context.findBuildAt(file, options.offset);
+      return context.withFile(uri, undefined, (file) => planUnownedRemoval(context, file, buildOf(file), options), isWholeFile);
     },
   };
 }
 
-/** An editor reads only the first objects of a long file by itself. */
+/** Reads the objects that are still pending: an editor session reads only the first objects of a long file eagerly. */
 async function readRemainingObjects({ analysis, builds, sources: { live } }: QueryContext, file: OpenFile): Promise<void> {
-  const build = builds.of(file);
+  const build = builds.getBuild(file);
   const applied = build?.file ?? file;
   const objects = (build === undefined ? file.parts : listDocumentsFromFile(build, file)).flatMap((part) =>
     analysis.objects(applied, part),
   );
   const unread = objects.filter((object) => analysis.snapshot(object)?.live.state === "pending");
-  await Promise.all(unread.map(({ summary }) => live.ask(applied.target, summary.key, true)));
+  await Promise.all(unread.map(({ summary }) => live.fetch(applied.target, summary.key, true)));
 }
 
 export function planUnownedRemoval(
@@ -61,13 +61,13 @@ export function planUnownedRemoval(
   const objects =
     offset === undefined
       ? (build === undefined ? parts : listDocumentsFromFile(build, file)).flatMap((part) => analysis.objects(build?.file ?? file, part))
-      : [context.placeAt(file, offset)?.object ?? []].flat();
-  if (objects.length === 0) return refuse(builds.problemOf(file) ?? noObjectHere);
+      : [context.findPositionAt(file, offset)?.object ?? []].flat();
+  if (objects.length === 0) return refuse(builds.getProblem(file) ?? noObjectHere);
   if (file.role.kind === "savedLive") return refuse("This file is a saved live object. Copy it to another folder first");
   const chosen = ticked && new Set(ticked);
   const planned = objects.map((object): ObjectRemoval => {
     const snapshot = analysis.snapshot(object);
-    if (snapshot === undefined) return { ...nothing, problems: [builds.problemOf(file) ?? notCompared] };
+    if (snapshot === undefined) return { ...nothing, problems: [builds.getProblem(file) ?? notCompared] };
     const source = build === undefined ? createPlainSource(object, snapshot) : createRenderedSource(build, file, object, snapshot);
     return source === undefined ? nothing : planObject(object, snapshot, source, chosen);
   });

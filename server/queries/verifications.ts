@@ -25,10 +25,10 @@ import type { LocatedLens, VerifyPlan, VerifyReport } from "../model/session.ts"
 
 export interface Verifications {
   /** `parts` restricts the result to these documents. */
-  lensesOf(file: OpenFile, parts?: readonly YamlDocument[], unitName?: string): readonly LocatedLens[];
+  listLenses(file: OpenFile, parts?: readonly YamlDocument[], unitName?: string): readonly LocatedLens[];
   plan(object: LocatedObject): Promise<VerifyPlan>;
   /** Returns the dry-run result if it is still valid. */
-  reportOf(object: LocatedObject): VerifyReport | undefined;
+  getReport(object: LocatedObject): VerifyReport | undefined;
   /** Sends the dry run if it still matches what the user confirmed. At most one runs per object. */
   run(object: LocatedObject, agreed: PlannedDryRun): Promise<VerifyReport>;
   /** Verifies the file's objects that have no current result. */
@@ -50,24 +50,24 @@ export interface VerificationsOptions {
 
 interface CachedVerification {
   /** The inputs, besides the text, that the result depends on. */
-  readonly about: readonly unknown[];
+  readonly dependencies: readonly unknown[];
   /** Undefined while the dry run is in flight. */
   readonly report: VerifyReport | undefined;
   readonly done: Promise<VerifyReport>;
 }
 
 export function createVerifications({ analysis, live, cluster, isHeld, maxObjects, onChange }: VerificationsOptions): Verifications {
-  const known = new WeakMap<YamlDocument, Map<number, CachedVerification>>();
+  const cache = new WeakMap<YamlDocument, Map<number, CachedVerification>>();
   const shown = new WeakMap<OpenFile, readonly (readonly LocatedLens[])[]>();
   const stop = new AbortController();
 
-  function aboutOf(object: LocatedObject): CachedVerification["about"] {
+  function getDependencies(object: LocatedObject): CachedVerification["dependencies"] {
     const found = analysis.snapshot(object);
-    return [live.known(object.file.target, object.summary.key), found?.applier, found?.namespaceTrouble];
+    return [live.stored(object.file.target, object.summary.key), found?.applier, found?.namespaceTrouble];
   }
 
   /** Lists the file's objects that are compared with a live object. */
-  function objectsOf(file: OpenFile, parts = file.parts): readonly LocatedObject[] {
+  function listComparedObjects(file: OpenFile, parts = file.parts): readonly LocatedObject[] {
     const all = parts.flatMap((part) => (part.lastValidParse == null ? analysis.objects(file, part) : []));
     return all.filter((object) => isCompared(object.summary, file.role)).slice(0, maxObjects);
   }
@@ -83,12 +83,12 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     return isKnown && answer.source.from === "cluster";
   }
 
-  function knownOf(object: LocatedObject): CachedVerification | undefined {
-    const found = known.get(object.part)?.get(object.item);
-    return found !== undefined && areSame(found.about, aboutOf(object)) ? found : undefined;
+  function getCached(object: LocatedObject): CachedVerification | undefined {
+    const found = cache.get(object.part)?.get(object.item);
+    return found !== undefined && areSame(found.dependencies, getDependencies(object)) ? found : undefined;
   }
 
-  function subjectOf(object: LocatedObject): VerifySubject | undefined {
+  function getSubject(object: LocatedObject): VerifySubject | undefined {
     const snapshot = analysis.snapshot(object);
     if (snapshot === undefined) return undefined;
     const { file, part, item, summary } = object;
@@ -100,13 +100,13 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
   }
 
   async function send(object: LocatedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
-    const subject = subjectOf(object);
-    const room = await cluster();
-    if (subject === undefined || room === undefined) return createFailedReport(notOfCluster);
-    const plan = verifyPlan(subject, room.describe(subject.target));
+    const subject = getSubject(object);
+    const client = await cluster();
+    if (subject === undefined || client === undefined) return createFailedReport(notComparedWithCluster);
+    const plan = planDryRun(subject, client.describe(subject.target));
     if ("problem" in plan) return createFailedReport(plan.problem);
     if (!isWanted(plan)) return createFailedReport("the object or its cluster changed after you confirmed");
-    const result = await verifyOnServer(subject, room, stop.signal);
+    const result = await verifyOnServer(subject, client, stop.signal);
     if ("problem" in result) return { ...createFailedReport(result.problem), ...(result.isUnreachable && { unreachable: true }) };
     const { outcome, answer } = result.verification;
     const accepted = answer.kind === "accepted";
@@ -115,39 +115,41 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
 
   function start(object: LocatedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
     const { part, item, file } = object;
-    const about = aboutOf(object);
-    const running = knownOf(object);
+    const dependencies = getDependencies(object);
+    const running = getCached(object);
     if (running !== undefined && running.report === undefined) return running.done;
-    const ofPart = known.get(part) ?? new Map<number, CachedVerification>();
-    known.set(part, ofPart);
+    const ofPart = cache.get(part) ?? new Map<number, CachedVerification>();
+    cache.set(part, ofPart);
     const done = send(object, isWanted).then((report) => {
-      ofPart.set(item, { about, report, done });
+      ofPart.set(item, { dependencies, report, done });
       onChange(file.uri);
       // The returned object is for the preview; reports print only the verdict.
       const { object: _, ...verdict } = report;
       return verdict;
     });
-    ofPart.set(item, { about, report: undefined, done });
+    ofPart.set(item, { dependencies, report: undefined, done });
     onChange(file.uri);
     return done;
   }
 
   /** A temporarily invalid document keeps its lenses, so that lines don't jump while the user types. */
-  function lensesOf(file: OpenFile, parts = file.parts, unitName?: string): readonly LocatedLens[] {
-    const objects = objectsOf(file, parts);
+  function listLenses(file: OpenFile, parts = file.parts, unitName?: string): readonly LocatedLens[] {
+    const objects = listComparedObjects(file, parts);
     const before = shown.get(file) ?? [];
-    const found = analysis.of(file);
-    const now = file.parts.map((part, index) => {
+    const found = analysis.getFile(file);
+    const current = file.parts.map((part, index) => {
       if (part.lastValidParse != null || part.summary?.kind === "broken") return before[index] ?? [];
       return objects
         .filter((object) => object.part === part)
-        .flatMap((object) => lensesAbove(object, found[index]?.statuses[object.item], unitName));
+        .flatMap((object) => createLenses(object, found[index]?.statuses[object.item], unitName));
     });
-    shown.set(file, now);
-    return file.parts.flatMap(({ start }, index) => (now[index] ?? []).map((lens) => ({ ...lens, range: shiftRange(lens.range, start) })));
+    shown.set(file, current);
+    return file.parts.flatMap(({ start }, index) =>
+      (current[index] ?? []).map((lens) => ({ ...lens, range: shiftRange(lens.range, start) })),
+    );
   }
 
-  function lensesAbove(object: LocatedObject, status: ObjectStatus | undefined, unitName?: string): readonly LocatedLens[] {
+  function createLenses(object: LocatedObject, status: ObjectStatus | undefined, unitName?: string): readonly LocatedLens[] {
     const title = status && describeVerdict(status, unitName);
     if (title === undefined) return [];
     const verdict: LocatedLens = {
@@ -156,22 +158,22 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
       title,
       opens: status?.effect === undefined ? "menu" : "preview",
     };
-    return canCheck(object) ? [verdict, { ...verdict, ...checkLens(knownOf(object)) }] : [verdict];
+    return canCheck(object) ? [verdict, { ...verdict, ...describeDryRunLens(getCached(object)) }] : [verdict];
   }
 
   return {
-    lensesOf,
-    reportOf: (object) => knownOf(object)?.report,
+    listLenses,
+    getReport: (object) => getCached(object)?.report,
     async plan(object) {
-      const subject = subjectOf(object);
-      const room = await cluster();
-      if (subject === undefined || room === undefined) return { problem: notOfCluster };
-      return verifyPlan(subject, room.describe(subject.target));
+      const subject = getSubject(object);
+      const client = await cluster();
+      if (subject === undefined || client === undefined) return { problem: notComparedWithCluster };
+      return planDryRun(subject, client.describe(subject.target));
     },
     run: (object, agreed) => start(object, (plan) => isSameText(plan, agreed)),
     async runAll(file) {
-      for (const object of objectsOf(file)) {
-        if (isOnServer(object) && knownOf(object) === undefined) await start(object, () => true);
+      for (const object of listComparedObjects(file)) {
+        if (isOnServer(object) && getCached(object) === undefined) await start(object, () => true);
       }
     },
     dispose() {
@@ -185,7 +187,7 @@ export function createFailedReport(problem: string): VerifyReport {
   return { outcome: "failed", accepted: undefined, summary: `Not checked with the cluster: ${problem}`, details: [] };
 }
 
-function checkLens(found: CachedVerification | undefined): Pick<LocatedLens, "title" | "opens"> {
+function describeDryRunLens(found: CachedVerification | undefined): Pick<LocatedLens, "title" | "opens"> {
   if (found === undefined) return { title: "Try a dry run", opens: "check" };
   const { report } = found;
   if (report === undefined) return { title: "Dry run: waiting for the cluster …", opens: "check" };
@@ -194,7 +196,7 @@ function checkLens(found: CachedVerification | undefined): Pick<LocatedLens, "ti
   return { title: report.accepted ? "The cluster would accept it" : "The cluster would refuse it", opens: "answer" };
 }
 
-const notOfCluster = "This object is not compared with a cluster";
+const notComparedWithCluster = "This object is not compared with a cluster";
 
 /** The inputs of a dry-run verification. */
 interface VerifySubject {
@@ -209,7 +211,7 @@ interface VerifySubject {
 type VerifyResult = { readonly verification: Verification } | { readonly problem: string; readonly isUnreachable?: boolean };
 
 /** Describes the dry run and its destination without sending anything. */
-function verifyPlan({ snapshot }: VerifySubject, description: TargetDescription): VerifyPlan {
+function planDryRun({ snapshot }: VerifySubject, description: TargetDescription): VerifyPlan {
   const problem = findDryRunObstacle(snapshot);
   if (problem !== undefined) return { problem };
   if ("problem" in description) return description;

@@ -44,7 +44,7 @@ export async function explainGivenWrite(
 
 /** Masks Secret values in a body. A patch may omit its kind; JSON patch operations are masked by their target path. */
 function withoutSecrets(body: Value, kind: string): Value {
-  if (isMap(body)) return masked(body, kind);
+  if (isMap(body)) return maskPart(body, kind);
   if (!isList(body)) return body;
   return body.map((operation) => {
     const written = isMap(operation) ? operation.get("value") : undefined;
@@ -53,15 +53,15 @@ function withoutSecrets(body: Value, kind: string): Value {
       .split("/")
       .slice(1)
       .map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
-    const whole = names.reduceRight<Value>((below, name) => new Map([[name, below]]), written);
-    if (!isMap(whole)) return operation;
+    const nested = names.reduceRight<Value>((below, name) => new Map([[name, below]]), written);
+    if (!isMap(nested)) return operation;
     // Descend by position, since masking may have renamed the key.
-    const hidden = names.reduce<Value>((at, _) => (isMap(at) ? ([...at.values()][0] ?? null) : null), masked(whole, kind));
+    const hidden = names.reduce<Value>((at, _) => (isMap(at) ? ([...at.values()][0] ?? null) : null), maskPart(nested, kind));
     return new Map(operation).set("value", hidden);
   });
 }
 
-function masked(part: ValueMap, kind: string): Value {
+function maskPart(part: ValueMap, kind: string): Value {
   const hidden = maskSecret(new Map([["kind", kind], ...part]), processDigest, kind === "Secret");
   return part.has("kind") || !isMap(hidden) ? hidden : new Map([...hidden].filter(([key]) => key !== "kind"));
 }

@@ -45,7 +45,7 @@ export async function withPrivateFolder<T>(
 
 /** Waits for a free core first. After an abort the result's `failure` is `ABORT_ERR`. */
 export async function runIsolated(tool: Tool, args: readonly string[], folder: string, options: RunOptions = {}): Promise<ProgramEnd> {
-  const release = await processSlots.take(options.signal);
+  const release = await processSlots.acquire(options.signal);
   if (release === undefined) return notStarted("ABORT_ERR");
   try {
     if (!(await wrappers.get(tool))) {

@@ -11,7 +11,7 @@ import { createSession } from "./session.ts";
 export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "renderings" | "openService"> {
   readonly disk: FilesOptions;
   readonly catalog?: CatalogOptions;
-  /** Told of each host that a session may not download from, but needs. */
+  /** Called with each host that a session needs but may not download from. */
   readonly onHostNeeded?: (host: string) => void;
 }
 

@@ -17,9 +17,9 @@ export async function narrowByCluster(planner: Planner, selections: readonly Sel
     const planned = await Promise.all(candidates.map((one) => planSelection(planner, one, { snapshots: true })));
     const chosen = chooseOverlayByCluster(
       planned.map(({ plan: { unit, objects } }) => ({
-        by: unit.deployer,
+        deployer: unit.deployer,
         live: objects.flatMap(({ snapshot }) => snapshot?.live ?? []),
-        isElsewhere: objects.every(({ action }) => action === "notChecked"),
+        isOtherCluster: objects.every(({ action }) => action === "notChecked"),
       })),
     );
     if (chosen === undefined) continue;

@@ -32,7 +32,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   const filesFor = createUnitFiles(files, inputs);
   const { cluster: loadCluster } = options;
   let cluster: Promise<Cluster> | undefined;
-  let searched: Promise<unknown> | undefined;
+  let gitOpsScan: Promise<unknown> | undefined;
 
   const shareCluster =
     loadCluster &&
@@ -70,9 +70,9 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   async function index(paths: readonly string[]): Promise<void> {
     const folders = new Set([...indexed].map((file) => path.dirname(file)));
     const added = paths.filter((file) => path.isAbsolute(file) && !folders.has(path.dirname(file)));
-    if (searched !== undefined && added.length === 0) return;
-    searched ??= added.length === 0 ? Promise.resolve() : files.refreshGitOps();
-    await searched;
+    if (gitOpsScan !== undefined && added.length === 0) return;
+    gitOpsScan ??= added.length === 0 ? Promise.resolve() : files.refreshGitOps();
+    await gitOpsScan;
     for (const file of added) indexed.add(file);
     await files.refresh([...indexed]);
   }

@@ -42,7 +42,7 @@ async function renderAndPlan(planner: Planner, selection: Selection, options: Pl
   if (unit.source.kind === "files") return planAsWritten(planner, selection, options);
 
   // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
-  const written = unit.source.kind === "kustomization" ? inputs.filter((input) => isPassedOn(planner, input)) : [];
+  const written = unit.source.kind === "kustomization" ? inputs.filter((input) => isAppliedUnchanged(planner, input)) : [];
   const releases = createReleaseReads(planner, unit, options);
   const render = (trace: "objects" | "fields"): Promise<RenderedUnit> =>
     planner.render(unit, { trace, ...releases.renderContext, ...(options.signal && { signal: options.signal }) });
@@ -58,8 +58,8 @@ async function renderAndPlan(planner: Planner, selection: Selection, options: Pl
   const isRendered = (object: RenderedObject): boolean => isCovered(object) && !writtenPaths.has(object.sources.get("")?.file);
 
   const planned = await withSession(planner.openSession(rendered, options), written, options, async (session, uris) => {
-    const planWith = (one: RenderedUnit, how: PlanOptions): Promise<Plan> =>
-      settleAndPlan(session, unit, [...uris, session.openRendered(one, isRendered)], how, releases);
+    const planWith = (one: RenderedUnit, planOptions: PlanOptions): Promise<Plan> =>
+      settleAndPlan(session, unit, [...uris, session.openRendered(one, isRendered)], planOptions, releases);
     if (needsFields) return planWith(rendered, options);
     const { onDryRun, ...withoutDryRuns } = options;
     const first = await planWith(rendered, withoutDryRuns);
@@ -80,7 +80,7 @@ async function renderAndPlan(planner: Planner, selection: Selection, options: Pl
   };
 }
 
-function isPassedOn({ catalog, files }: Planner, { path = "" }: NamedText): boolean {
+function isAppliedUnchanged({ catalog, files }: Planner, { path = "" }: NamedText): boolean {
   return files.roleOf(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1;
 }
 
@@ -159,7 +159,7 @@ async function settleAndPlan(
   const settle = (): Promise<unknown> => Promise.all(uris.map((uri) => session.settled(uri)));
   await settle();
   await releases.readManifests(session, uris);
-  // The field managers found in the first round may call for further reads.
+  // The field managers found in the first round may require further reads.
   await settle();
   return session.planUnit(unit, uris, options);
 }

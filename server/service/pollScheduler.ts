@@ -32,7 +32,7 @@ export interface PollSchedulerOptions {
   readonly files: () => Iterable<OpenFile>;
   readonly isVisible: (file: OpenFile) => boolean;
   /** Returns a file's documents in priority order. */
-  readonly inOrder: (file: OpenFile) => readonly YamlDocument[];
+  readonly listByPriority: (file: OpenFile) => readonly YamlDocument[];
   /** Advances the clock so that displayed ages update. */
   readonly tick: () => void;
   /** Whether to keep live objects current, for interactive use. */
@@ -46,13 +46,13 @@ export interface PollSchedulerOptions {
 /** The poll interval for objects that are not watched. */
 const pollMs = 30_000;
 /** How often to check for due reads. Shorter than `pollMs`, since first retries are due sooner. */
-const lookMs = 10_000;
+const dueCheckMs = 10_000;
 
 export function createPollScheduler(options: PollSchedulerOptions): PollScheduler {
   const { live, namespaces, pruning, documentCache, analysis } = options;
   const scheduled = new Map<OpenFile, { readonly timer: ReturnType<typeof setTimeout>; readonly ageMs: number }>();
   /** The most recently started read of each file. */
-  const begun = new WeakMap<OpenFile, Promise<void>>();
+  const startedReads = new WeakMap<OpenFile, Promise<void>>();
 
   function cancel(file: OpenFile): void {
     clearTimeout(scheduled.get(file)?.timer);
@@ -60,12 +60,12 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
   }
 
   /** Lists the objects that are read eagerly, edited ones first. */
-  function objectsOf(file: OpenFile): readonly ObjectSummary[] {
+  function listEagerObjects(file: OpenFile): readonly ObjectSummary[] {
     const comparedIn = (part: YamlDocument): readonly ObjectSummary[] =>
       documentCache.summary(part).objects.filter((object) => isCompared(object, file.role));
     const edited = file.parts.filter((part) => part.edited).flatMap(comparedIn);
     const first: ObjectSummary[] = [];
-    for (const part of options.inOrder(file)) {
+    for (const part of options.listByPriority(file)) {
       if (first.length >= options.objectsPerFile) break;
       first.push(...comparedIn(part));
     }
@@ -73,62 +73,62 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
     return [...new Map(all.map((object) => [object.id, object])).values()];
   }
 
-  async function ask(file: OpenFile, ageMs: number, isWanted: (answer: LiveAnswer) => boolean = () => true): Promise<void> {
+  async function readObjects(file: OpenFile, ageMs: number, isWanted: (answer: LiveAnswer) => boolean = () => true): Promise<void> {
     await options.ready();
     if (!options.isBatch && options.isVisible(file)) await analysis.bringUpToDate(file);
     const read = async (objects: readonly Pick<TargetedKey, "key">[]): Promise<void> => {
-      const due = objects.filter(({ key }) => live.wants(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
-      await Promise.all(due.map(({ key }) => live.ask(file.target, key)));
-      await Promise.all(objects.map(({ key }) => live.flight(file.target, key)));
+      const due = objects.filter(({ key }) => live.needsRead(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
+      await Promise.all(due.map(({ key }) => live.fetch(file.target, key)));
+      await Promise.all(objects.map(({ key }) => live.inFlight(file.target, key)));
     };
     if (options.isVisible(file)) {
-      await read([...objectsOf(file), ...listDeployerObjects(file)]);
-      await namespaces.ask(targeted(file), ageMs);
+      await read([...listEagerObjects(file), ...listDeployerObjects(file)]);
+      await namespaces.fetch(listTargetedKeys(file), ageMs);
       await pruning.render(file);
       await read(pruning.missing(file));
     }
-    if (options.keepsFresh) keepFresh();
+    if (options.keepsFresh) updateWatches();
   }
 
-  function keepFresh(): void {
+  function updateWatches(): void {
     const visible = [...options.files()].filter(options.isVisible);
-    const seen = visible.flatMap(targeted);
-    live.keepFresh([...seen, ...visible.flatMap(listDeployerObjects), ...visible.flatMap(pruning.missing)]);
-    namespaces.keepFresh(seen);
+    const visibleObjects = visible.flatMap(listTargetedKeys);
+    live.watchOnly([...visibleObjects, ...visible.flatMap(listDeployerObjects), ...visible.flatMap(pruning.missing)]);
+    namespaces.watchOnly(visibleObjects);
   }
 
-  function targeted(file: OpenFile): readonly TargetedKey[] {
-    return objectsOf(file).map(({ key }) => ({ target: file.target, key }));
+  function listTargetedKeys(file: OpenFile): readonly TargetedKey[] {
+    return listEagerObjects(file).map(({ key }) => ({ target: file.target, key }));
   }
 
   function poll(): void {
     options.tick();
     for (const file of [...options.files()].filter(options.isVisible)) {
-      if (!scheduled.has(file)) void ask(file, pollMs, isWorthPolling);
+      if (!scheduled.has(file)) void readObjects(file, pollMs, isWorthPolling);
     }
   }
-  const polling = options.keepsFresh ? setInterval(poll, lookMs) : undefined;
+  const polling = options.keepsFresh ? setInterval(poll, dueCheckMs) : undefined;
 
   return {
     cancel,
     schedule(file, ageMs) {
-      const youngest = Math.min(ageMs, scheduled.get(file)?.ageMs ?? ageMs);
+      const minAgeMs = Math.min(ageMs, scheduled.get(file)?.ageMs ?? ageMs);
       cancel(file);
       const wait = Math.max(0, file.editedAt + options.debounceMs - performance.now());
       const timer = setTimeout(() => {
         scheduled.delete(file);
-        begun.set(file, ask(file, youngest));
+        startedReads.set(file, readObjects(file, minAgeMs));
       }, wait);
-      scheduled.set(file, { timer, ageMs: youngest });
+      scheduled.set(file, { timer, ageMs: minAgeMs });
     },
     async settle(file) {
       const ageMs = scheduled.get(file)?.ageMs ?? Number.POSITIVE_INFINITY;
       cancel(file);
-      // In turn: side by side, the slower one would read again what the other has just read.
-      await begun.get(file);
-      await ask(file, ageMs);
-      const flights = file.parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.flight(file.target, key)));
-      await Promise.all(flights);
+      // Run the two in sequence: in parallel, the slower one would reread what the other has just read.
+      await startedReads.get(file);
+      await readObjects(file, ageMs);
+      const inFlight = file.parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.inFlight(file.target, key)));
+      await Promise.all(inFlight);
     },
     dispose() {
       clearInterval(polling);

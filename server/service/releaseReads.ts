@@ -38,9 +38,9 @@ export function createReleaseReads(reader: LastReleaseReader, unit: ApplyUnit, {
           const name = describeRelease(release.name, live.source.context, release.storageNamespace);
           if (handled.has(name)) continue;
           handled.add(name);
-          const known = earlier?.name === name ? earlier.answer : undefined;
-          if (known === undefined) report.onRead(name, "manifest");
-          const problem = await session.readRelease(uri, release, known);
+          const knownAnswer = earlier?.name === name ? earlier.answer : undefined;
+          if (knownAnswer === undefined) report.onRead(name, "manifest");
+          const problem = await session.readRelease(uri, release, knownAnswer);
           if (problem !== undefined) report.onProblem(problem);
         }
       }

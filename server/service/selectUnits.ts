@@ -41,13 +41,13 @@ function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedTex
   });
   const isNamedBy = (input: NamedText, unit: ApplyUnit): boolean =>
     unit.source.kind !== "kustomization" || roleOf(input) === "kustomization" || named.has(unit.declaredAt.file);
-  const whole = new Set(usages.flatMap(({ input, units }) => units.filter((unit) => isNamedBy(input, unit)).map(({ id }) => id)));
+  const wholeUnitIds = new Set(usages.flatMap(({ input, units }) => units.filter((unit) => isNamedBy(input, unit)).map(({ id }) => id)));
 
   const groups = new Map<string, { readonly unit: ApplyUnit | string; readonly inputs: NamedText[] }>();
   for (const { input, units } of usages) {
     // A manifest that is applied as written needs no rendering, unless a single deployer decides what else happens.
     const isNeeded = (unit: ApplyUnit): boolean =>
-      whole.has(unit.id) || roleOf(input) !== "manifest" || (units.length === 1 && unit.deployer !== undefined);
+      wholeUnitIds.has(unit.id) || roleOf(input) !== "manifest" || (units.length === 1 && unit.deployer !== undefined);
     const needed = units.filter(isNeeded);
     const folder = oneCommand || input.path === undefined ? "" : path.dirname(input.path);
     for (const unit of needed.length > 0 ? needed : [folder]) {
@@ -60,7 +60,7 @@ function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedTex
   return [...groups.values()].map(({ unit, inputs }) =>
     typeof unit === "string"
       ? { unit: createPlainUnit(inputs, files.reach().repositoryRoots), inputs, isWhole: true }
-      : { unit, inputs, isWhole: whole.has(unit.id) },
+      : { unit, inputs, isWhole: wholeUnitIds.has(unit.id) },
   );
 }
 

@@ -32,7 +32,7 @@ import { createBuilds, withBuilds } from "../units/builds.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
 /** The interval at which the schemas of visible kinds are revalidated. */
-const relearnMs = 30_000;
+const revalidateMs = 30_000;
 /** The clock's granularity. It can be coarse because ages are shown in minutes. */
 const tickMs = 15_000;
 /** The age in ms above which a live object is reread on edit, on becoming visible, and on save. */
@@ -45,32 +45,32 @@ export function createSession(options: SessionOptions): Session {
     flags = false,
     together,
     debounceMs = 300,
-    diskMs = 1_000,
+    diskTimeoutMs = 1_000,
     objectsPerFile = 50,
     keepsFresh = false,
     isBatch = false,
     log = () => undefined,
   } = options;
   let visible: ReadonlySet<string> | undefined;
-  let building: ReturnType<typeof setTimeout> | undefined;
+  let renderTimer: ReturnType<typeof setTimeout> | undefined;
 
   const graph = createGraph();
   const time = graph.input(now(), (before, after) => Math.abs(after - before) < tickMs);
   const tick = (): void => time.set(now());
   const clock = (): number => time.get();
 
-  const known = graph.input<SessionConfig>({
+  const config = graph.input<SessionConfig>({
     settings: options.settings,
     folders: options.folders ?? [],
     trusted: options.trusted,
     contexts: new Map(Object.entries(options.contexts ?? {})),
   });
-  const configured = (): SessionConfig => known.get();
+  const configured = (): SessionConfig => config.get();
 
   const documentCache = createDocumentCache(graph, { recovers: keepsFresh, isBatch });
-  const definitions = createCrdLookup(graph, disk, () => diskScanner.look([]));
+  const crds = createCrdLookup(graph, disk, () => diskScanner.scan([]));
   // A missing kind may have been installed, so reread objects when schemas change.
-  const kinds = createKinds(graph, { custom: definitions.kind, log, isBatch, onChange: () => scheduleAll(maxAge.view) });
+  const kinds = createKinds(graph, { custom: crds.kind, log, isBatch, onChange: () => scheduleAll(maxAge.view) });
   const targets = createTargets(graph, { configured, flags, clock });
   const open = createOpenFiles(graph, disk, targets);
   const clusters = createClusters(options);
@@ -84,7 +84,14 @@ export function createSession(options: SessionOptions): Session {
     clock,
     log,
   });
-  const namespaces = createNamespaces(graph, { live, cluster: () => clusters.load?.(), now, clock, log, searched: definitions.searched });
+  const namespaces = createNamespaces(graph, {
+    live,
+    cluster: () => clusters.load?.(),
+    now,
+    clock,
+    log,
+    scanWorkspace: crds.scanWorkspace,
+  });
   const history = createHistory(documentCache);
   // A namespace from settings or `.field-ownership.yaml` is only a default. Only the flag can conflict with an object's own.
   const namespaceFlag = flags && options.anyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
@@ -97,13 +104,18 @@ export function createSession(options: SessionOptions): Session {
   });
   const appliers = createAppliers(graph, { live, kinds, releases, documentCache });
   const inventories = createInventories(graph, { live, releases, cluster: clusters.loadAllowed, now });
-  const pruning = createPruning(graph, { live, inventories, documentCache, renderWhole: (file, by) => builds.appliedBy(file, by) });
-  const sources = { live, kinds, documentCache, appliers, namespaces, pruning, definitions, history, releases, namespaceFlag, clock };
+  const pruning = createPruning(graph, {
+    live,
+    inventories,
+    documentCache,
+    renderUnit: (file, deployer) => builds.appliedBy(file, deployer),
+  });
+  const sources = { live, kinds, documentCache, appliers, namespaces, pruning, crds, history, releases, namespaceFlag, clock };
   // Thousands of files ask for the same list.
-  const wholes = memoize((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
+  const withoutPartialBuilds = memoize((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
   const analysis = createAnalysis(graph, {
     ...sources,
-    companions: (file) => (together === undefined || builds.isPartial(file) ? [file] : wholes(open.inClusterOf(file))),
+    companions: (file) => (together === undefined || builds.isPartial(file) ? [file] : withoutPartialBuilds(open.listInSameCluster(file))),
     oneCommand: together === "applied",
     keepsSnapshots: options.keepsSnapshots === true,
     debounceMs,
@@ -111,47 +123,49 @@ export function createSession(options: SessionOptions): Session {
   });
   const builds = createBuilds(graph, open, {
     renderings: options.renderings,
-    opened: (file) => scheduler.schedule(file, maxAge.view),
-    gone: appliers.gone,
-    liveOf: ({ parts, target }) => parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.answer(target, key))),
-    isElsewhere: (file) => file.deployers.some((deployer) => appliers.isElsewhere(file, deployer)),
+    onOpen: (file) => scheduler.schedule(file, maxAge.view),
+    onRemove: appliers.removeVote,
+    getLiveAnswers: ({ parts, target }) =>
+      parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.answer(target, key))),
+    deploysToOtherCluster: (file) => file.deployers.some((deployer) => appliers.appliesToOtherCluster(file, deployer)),
   });
   const isInView = ({ uri }: OpenFile): boolean => visible?.has(uri) ?? true;
-  const isVisible = (file: OpenFile): boolean => open.get(file.uri) === file && (isInView(file) || builds.partsOf(file).some(isInView));
-  const lookAround = async (): Promise<void> => {
+  const isVisible = (file: OpenFile): boolean =>
+    open.get(file.uri) === file && (isInView(file) || builds.listSourceFiles(file).some(isInView));
+  const rereadDisk = async (): Promise<void> => {
     if (await disk.refresh(open.all().flatMap(({ path = [] }) => path))) live.filesChanged();
     open.filesChanged();
   };
-  const objectLists = createObjectLists(clusters, now, () => diskScanner.look());
+  const objectLists = createObjectLists(clusters, now, () => diskScanner.scan());
   const discoverUnits = (): Promise<boolean> | undefined =>
     options.renderings?.discover?.({
       open: new Map(
-        open.all().flatMap((file) => (file.path === undefined || builds.partsOf(file).length > 0 ? [] : [[file.path, file.text]])),
+        open.all().flatMap((file) => (file.path === undefined || builds.listSourceFiles(file).length > 0 ? [] : [[file.path, file.text]])),
       ),
-      listLiveObjects: (file, resource) => objectLists.peek(targets.of(file, disk.rulesOf(file)), resource),
+      listLiveObjects: (file, resource) => objectLists.peek(targets.resolve(file, disk.rulesOf(file)), resource),
     });
   const diskScanner = createDiskScanner(async () => {
-    if (open.all().some(({ path }) => path !== undefined)) await definitions.searchedGitOps(diskMs / 2);
-    await lookAround();
-    if (await discoverUnits()) await lookAround();
+    if (open.all().some(({ path }) => path !== undefined)) await crds.scanGitOps(diskTimeoutMs / 2);
+    await rereadDisk();
+    if (await discoverUnits()) await rereadDisk();
     // A newly found kustomization may be outside the folders scanned so far.
-    if (await builds.refresh()) await lookAround();
-    followTargets();
-    if (pruning.outdate()) scheduleAll(maxAge.edit);
+    if (await builds.refresh()) await rereadDisk();
+    handleTargetChange();
+    if (pruning.invalidate()) scheduleAll(maxAge.edit);
   });
-  const ready = (): Promise<void> => diskScanner.soon(diskMs);
-  const all = withBuilds(graph, analysis, builds);
-  const changeEvents = createChangeEvents(graph, { analysis: all, files: open.all, ready });
+  const ready = (): Promise<void> => diskScanner.whenIdleOrTimeout(diskTimeoutMs);
+  const analysisWithBuilds = withBuilds(graph, analysis, builds);
+  const changeEvents = createChangeEvents(graph, { analysis: analysisWithBuilds, files: open.all, ready });
   const scheduler = createPollScheduler({
     live,
     namespaces,
     pruning,
     documentCache,
     analysis,
-    ready: diskScanner.done,
+    ready: diskScanner.whenIdle,
     files: open.all,
     isVisible,
-    inOrder: builds.inOrder,
+    listByPriority: builds.listByPriority,
     tick,
     keepsFresh,
     isBatch,
@@ -164,23 +178,23 @@ export function createSession(options: SessionOptions): Session {
     cluster: clusters.loadAllowed,
     isHeld: builds.isHeld,
     maxObjects: objectsPerFile,
-    onChange: changeEvents.note,
+    onChange: changeEvents.notify,
   });
 
   /** Renders once typing has paused. */
-  function buildSoon(): void {
-    clearTimeout(building);
+  function scheduleRender(): void {
+    clearTimeout(renderTimer);
     // The render itself takes at least the rest of the debounce delay.
-    building = setTimeout(() => {
-      building = undefined;
-      diskScanner.lookInBackground();
+    renderTimer = setTimeout(() => {
+      renderTimer = undefined;
+      diskScanner.scanInBackground();
     }, debounceMs / 2);
   }
 
-  function buildNow(): void {
-    clearTimeout(building);
-    building = undefined;
-    diskScanner.look([]);
+  function renderNow(): void {
+    clearTimeout(renderTimer);
+    renderTimer = undefined;
+    diskScanner.scan([]);
   }
 
   function scheduleAll(ageMs: number): void {
@@ -188,20 +202,20 @@ export function createSession(options: SessionOptions): Session {
   }
 
   /** Handles a settings or file change that points an open file at another cluster. */
-  function followTargets(): void {
-    if (!open.haveMoved()) return;
-    forgetOthers();
+  function handleTargetChange(): void {
+    if (!open.haveTargetsChanged()) return;
+    evictUnused();
     renderChartsAgain();
     scheduleAll(maxAge.view);
   }
 
   /** Charts render by the capabilities of their cluster. */
   function renderChartsAgain(): void {
-    if (open.all().some(({ unit }) => unit?.source.kind === "chart")) buildSoon();
+    if (open.all().some(({ unit }) => unit?.source.kind === "chart")) scheduleRender();
   }
 
   /** Evicts cached objects that no open file refers to. */
-  function forgetOthers(): void {
+  function evictUnused(): void {
     const objects = open.objects();
     const ids = new Set([...objects, ...open.all().flatMap(pruning.missing)].map(({ target, key }) => getTargetedObjectId(target, key)));
     namespaces.keepOnly(objects);
@@ -210,13 +224,13 @@ export function createSession(options: SessionOptions): Session {
   }
 
   /** Revalidates the schemas of visible files, since a CRD can change without any object changing. */
-  function relearn(): void {
-    const seen = open.all().filter(isVisible);
-    const ofKind = ({ parts }: OpenFile, kind: string): boolean =>
+  function revalidateSchemas(): void {
+    const visibleFiles = open.all().filter(isVisible);
+    const hasKind = ({ parts }: OpenFile, kind: string): boolean =>
       parts.some(({ summary }) => summary?.objects.some(({ key }) => key.kind === kind));
-    kinds.relearn((target, kind) => seen.some((file) => targetId(file.target) === targetId(target) && ofKind(file, kind)));
+    kinds.revalidate((target, kind) => visibleFiles.some((file) => targetId(file.target) === targetId(target) && hasKind(file, kind)));
   }
-  const relearning = keepsFresh ? setInterval(relearn, relearnMs) : undefined;
+  const revalidateTimer = keepsFresh ? setInterval(revalidateSchemas, revalidateMs) : undefined;
 
   /** Allows an immediate retry of failed clusters, since the user may have signed in. */
   async function resetBackoff(): Promise<void> {
@@ -224,9 +238,9 @@ export function createSession(options: SessionOptions): Session {
   }
 
   /** Discards all cluster data after the target changed or access was revoked. */
-  function startOver(): void {
-    kinds.forget();
-    appliers.startOver();
+  function resetClusterData(): void {
+    kinds.clear();
+    appliers.reset();
     namespaces.keepOnly([]);
     releases.keepOnly(new Set());
     inventories.clear();
@@ -234,15 +248,15 @@ export function createSession(options: SessionOptions): Session {
     renderChartsAgain();
     scheduleAll(maxAge.save);
   }
-  const stopWatching = keepsFresh ? clusters.watch(() => open.all().map(({ target }) => target), startOver) : undefined;
+  const stopWatching = keepsFresh ? clusters.watch(() => open.all().map(({ target }) => target), resetClusterData) : undefined;
 
   disk.configure({ liveGlobs: options.settings["live.files"], trusted: options.trusted });
-  diskScanner.look();
+  diskScanner.scan();
 
   return {
     ...createQueries({
       open,
-      analysis: all,
+      analysis: analysisWithBuilds,
       builds,
       sources,
       releases,
@@ -254,49 +268,49 @@ export function createSession(options: SessionOptions): Session {
       readyWhileTyping: async () => (diskScanner.isInBackground() ? undefined : ready()),
       tick,
       isVisible,
-      calmMs: keepsFresh ? 2 * debounceMs : 0,
+      typingPauseMs: keepsFresh ? 2 * debounceMs : 0,
     }),
     open(source) {
       const file = open.add(source);
-      diskScanner.look();
+      diskScanner.scan();
       scheduler.schedule(file, maxAge.view);
     },
     change(uri, text, version) {
       const file = open.get(uri);
       if (file === undefined) return;
       file.change(text, version);
-      documentCache.typed(file);
-      builds.typed(file);
-      pruning.outdate();
-      if (builds.isBuilt(file)) buildSoon();
+      documentCache.onEdit(file);
+      builds.onEdit(file);
+      pruning.invalidate();
+      if (builds.isBuilt(file)) scheduleRender();
       changeEvents.edited(file);
       scheduler.schedule(file, maxAge.edit);
     },
     save(uri) {
       const file = open.get(uri);
       if (file === undefined) return;
-      documentCache.saved(file);
+      documentCache.onSave(file);
       file.save();
-      appliers.forgetGone(file);
+      appliers.forgetRemovedObjects(file);
       if (file.role.kind === "rules") this.filesChanged([]);
       // For a source file, the rendered output is what gets applied.
-      const whole = builds.of(file)?.file ?? file;
-      if (whole !== file) whole.save();
-      if (builds.isBuilt(file)) buildNow();
-      scheduler.schedule(whole, maxAge.save);
+      const applied = builds.getBuild(file)?.file ?? file;
+      if (applied !== file) applied.save();
+      if (builds.isBuilt(file)) renderNow();
+      scheduler.schedule(applied, maxAge.save);
       if (configured().settings["verify.onSave"])
-        void scheduler.settle(whole).then(() => (open.get(uri) === file ? verifications.runAll(whole) : undefined));
+        void scheduler.settle(applied).then(() => (open.get(uri) === file ? verifications.runAll(applied) : undefined));
     },
     close(uri) {
       const file = open.get(uri);
       if (file === undefined) return;
       // Closing discards unsaved edits, so render again.
-      if (builds.isBuilt(file) || !file.isSaved) buildSoon();
+      if (builds.isBuilt(file) || !file.isSaved) scheduleRender();
       scheduler.cancel(file);
       open.remove(uri);
       appliers.closed(file, open.all());
       analysis.closed();
-      forgetOthers();
+      evictUnused();
     },
     setVisible(uris) {
       visible = new Set(uris);
@@ -307,13 +321,13 @@ export function createSession(options: SessionOptions): Session {
       const before = configured();
       const next = { ...before, settings, folders };
       if (isSameText(before, next)) return;
-      known.set(next);
+      config.set(next);
       const sameReads = isSameText(selectReadSettings(before), selectReadSettings(next));
-      followTargets();
+      handleTargetChange();
       if (sameReads) return;
       disk.configure({ liveGlobs: settings["live.files"] });
       clusters.configure(settings, folders);
-      startOver();
+      resetClusterData();
       this.filesChanged();
     },
     setRoots(roots) {
@@ -322,33 +336,33 @@ export function createSession(options: SessionOptions): Session {
     },
     connect(identities) {
       clusters.connect(identities);
-      diskScanner.look();
+      diskScanner.scan();
       void resetBackoff();
-      startOver();
+      resetClusterData();
     },
     chooseContexts(contexts) {
-      known.set({ ...configured(), contexts: new Map(Object.entries(contexts)) });
-      followTargets();
+      config.set({ ...configured(), contexts: new Map(Object.entries(contexts)) });
+      handleTargetChange();
     },
     trust() {
       disk.configure({ trusted: true });
       clusters.trust();
-      known.set({ ...configured(), trusted: true });
-      followTargets();
+      config.set({ ...configured(), trusted: true });
+      handleTargetChange();
       inventories.expire();
       this.filesChanged();
       scheduleAll(maxAge.save);
     },
     filesChanged(changed) {
-      diskScanner.look();
-      definitions.filesChanged(changed);
+      diskScanner.scan();
+      crds.filesChanged(changed);
     },
     openRendered(rendered, isWanted) {
       const { uri } = builds.pin(rendered, isWanted);
-      diskScanner.look([]);
+      diskScanner.scan([]);
       return uri;
     },
-    listLiveObjects: (file, resource) => objectLists.read(targets.of(file, disk.rulesOf(file)), resource),
+    listLiveObjects: (file, resource) => objectLists.read(targets.resolve(file, disk.rulesOf(file)), resource),
     createService() {
       const { settings, contexts, ...now } = configured();
       const { connected: _, cluster: __, renderings: ___, openService, ...others } = options;
@@ -365,31 +379,31 @@ export function createSession(options: SessionOptions): Session {
       });
     },
     async settled(uri) {
-      if (building !== undefined) buildNow();
+      if (renderTimer !== undefined) renderNow();
       // In a large workspace, a file's deployer may be discovered late.
-      await diskScanner.done();
-      await definitions.settled();
+      await diskScanner.whenIdle();
+      await crds.settled();
       const file = open.get(uri);
       if (file !== undefined) await scheduler.settle(file);
       // The file's builds are only known at this point.
-      const built = file === undefined ? [] : (builds.of(file) ?? builds.candidatesOf(file));
-      for (const { file: one } of [built, file === undefined ? [] : builds.setIn(file)].flat()) await scheduler.settle(one);
+      const built = file === undefined ? [] : (builds.getBuild(file) ?? builds.listCandidates(file));
+      for (const { file: one } of [built, file === undefined ? [] : builds.listConfiguredBy(file)].flat()) await scheduler.settle(one);
       await kinds.settled();
-      await definitions.settled();
-      if (file !== undefined) await all.bringUpToDate(file);
+      await crds.settled();
+      if (file !== undefined) await analysisWithBuilds.bringUpToDate(file);
     },
     refresh() {
-      void resetBackoff().then(relearn);
+      void resetBackoff().then(revalidateSchemas);
       this.filesChanged();
       scheduleAll(maxAge.save);
     },
     onRefresh: changeEvents.listen,
     dispose() {
       inventories.clear();
-      clearInterval(relearning);
-      clearTimeout(building);
+      clearInterval(revalidateTimer);
+      clearTimeout(renderTimer);
       stopWatching?.();
-      kinds.forget();
+      kinds.clear();
       scheduler.dispose();
       verifications.dispose();
       changeEvents.dispose();
@@ -401,6 +415,8 @@ export function createSession(options: SessionOptions): Session {
 }
 
 /** Strips the settings whose change requires no new cluster reads: how objects are applied, checked and displayed. */
-function selectReadSettings(all: SessionConfig): unknown {
-  return JSON.parse(JSON.stringify(all, (key, value: unknown) => (/^(apply|verify|rules|owners)\./.test(key) ? undefined : value)));
+function selectReadSettings(analysisWithBuilds: SessionConfig): unknown {
+  return JSON.parse(
+    JSON.stringify(analysisWithBuilds, (key, value: unknown) => (/^(apply|verify|rules|owners)\./.test(key) ? undefined : value)),
+  );
 }

@@ -1,4 +1,4 @@
-/** Accounts for the units and files that yield no planned object, so that none of them passes in silence. */
+/** Accounts for the units and files that yield no planned object, so that none of them goes unreported. */
 import path from "node:path";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { getEntryPath } from "../catalog/units.ts";

@@ -25,29 +25,29 @@ import { collectRenderFacts } from "./renderFacts.ts";
 export interface Builds {
   /** Opens a unit that the caller rendered. Its build has only the wanted objects; `appliedBy` answers with all. */
   pin(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
-  pinnedAs(file: OpenFile): Build | undefined;
+  getPinned(file: OpenFile): Build | undefined;
   /** The units that a file declares, whether they are rendered or not. */
-  declaredIn(file: OpenFile): readonly ApplyUnit[];
+  listDeclaredUnits(file: OpenFile): readonly ApplyUnit[];
   /** Renders the changed units of the open files. Returns whether new builds were added. */
   refresh(): Promise<boolean>;
   /** Patches a file's new text into its last build. */
-  typed(file: OpenFile): void;
+  onEdit(file: OpenFile): void;
   /** Whether the file is a source of a unit, even one that fails to render. */
   isBuilt(file: OpenFile): boolean;
   /** The build that a file belongs to; undefined if it is applied directly or its unit is unknown. */
-  of(file: OpenFile): Build | undefined;
+  getBuild(file: OpenFile): Build | undefined;
   /** The folders of the kustomizations that may include the file. */
-  foldersOf(file: OpenFile): RenderedUnit["folders"];
+  listFolders(file: OpenFile): RenderedUnit["folders"];
   /** Why the file's build is unavailable. */
-  problemOf(file: OpenFile): string | undefined;
+  getProblem(file: OpenFile): string | undefined;
   /** The open source files of a build; empty for an ordinary file. */
-  partsOf(built: OpenFile): readonly OpenFile[];
+  listSourceFiles(built: OpenFile): readonly OpenFile[];
   /** The file's build under each candidate overlay, if the overlay is ambiguous. */
-  candidatesOf(file: OpenFile): readonly Build[];
+  listCandidates(file: OpenFile): readonly Build[];
   /** The builds in which the file's Flux and Argo CD objects set fields. */
-  setIn(file: OpenFile): readonly Build[];
+  listConfiguredBy(file: OpenFile): readonly Build[];
   /** The units that the file configures and that have no build because all or a part of them could not be rendered. */
-  refusedIn(file: OpenFile): readonly RenderedUnit[];
+  listRefused(file: OpenFile): readonly RenderedUnit[];
   /** Like `Renderings.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed. */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
   /** Whether an outdated build is kept because a line is half typed. No edit, command or dry run may be based on it. */
@@ -55,14 +55,14 @@ export interface Builds {
   /** Whether a build holds only part of its unit. Such a build joins no apply set. */
   isPartial(built: OpenFile): boolean;
   /** Returns documents in priority order: in a long build, those from open source files come first. */
-  inOrder(file: OpenFile): readonly YamlDocument[];
+  listByPriority(file: OpenFile): readonly YamlDocument[];
 }
 
 export interface Build extends RenderedUnit {
   /** The hidden file that holds the rendered text. */
   readonly file: OpenFile;
   /** Returns the URI of the open file at a path. */
-  readonly uriOf: (path: string) => string | undefined;
+  readonly findUri: (path: string) => string | undefined;
 }
 
 type CachedBuild = { readonly build: Build } | Unbuilt;
@@ -77,47 +77,56 @@ interface Unbuilt {
 export interface BuildsOptions {
   readonly renderings: SessionOptions["renderings"];
   /** Called when a build is added or changes. */
-  readonly opened: (file: OpenFile) => void;
+  readonly onOpen: (file: OpenFile) => void;
   /** Called when a build is removed. */
-  readonly gone: (file: OpenFile) => void;
+  readonly onRemove: (file: OpenFile) => void;
   /** Returns the cached live state of a file's objects. */
-  readonly liveOf: (file: OpenFile) => readonly LiveAnswer[];
+  readonly getLiveAnswers: (file: OpenFile) => readonly LiveAnswer[];
   /** Whether the file is deployed to clusters other than its comparison target. */
-  readonly isElsewhere: (file: OpenFile) => boolean;
+  readonly deploysToOtherCluster: (file: OpenFile) => boolean;
 }
 
-export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened, gone, liveOf, isElsewhere }: BuildsOptions): Builds {
+export function createBuilds(
+  graph: Graph,
+  open: OpenFiles,
+  { renderings, onOpen, onRemove, getLiveAnswers, deploysToOtherCluster }: BuildsOptions,
+): Builds {
   /** Build state, keyed by the open file's path. */
-  const known = graph.table<CachedBuild>(isSameKnown);
-  const isPart = ({ uri, role, path }: OpenFile): boolean =>
-    path !== undefined && !uri.startsWith(prefix) && renderings?.isPart(path, role.kind) === true;
-  const knownOf = (file: OpenFile): CachedBuild => {
+  const cachedBuilds = graph.table<CachedBuild>(isSameCachedBuild);
+  const isUnitInput = ({ uri, role, path }: OpenFile): boolean =>
+    path !== undefined && !uri.startsWith(buildUriPrefix) && renderings?.isPart(path, role.kind) === true;
+  const getCached = (file: OpenFile): CachedBuild => {
     // Read the table first to register the dependency: chart membership is not tracked in the graph.
-    const found = known.get(file.path ?? "");
-    return found !== undefined && isPart(file) ? found : {};
+    const found = cachedBuilds.get(file.path ?? "");
+    return found !== undefined && isUnitInput(file) ? found : {};
   };
 
-  const set = graph.table<readonly Build[]>(areSameBuilds);
-  const setIn = ({ uri, path = "" }: OpenFile): readonly Build[] => (uri.startsWith(prefix) ? [] : (set.get(path) ?? []));
+  const configuredBuilds = graph.table<readonly Build[]>(areSameBuilds);
+  const listConfiguredBy = ({ uri, path = "" }: OpenFile): readonly Build[] =>
+    uri.startsWith(buildUriPrefix) ? [] : (configuredBuilds.get(path) ?? []);
 
   const declared = graph.table<readonly ApplyUnit[]>(isSameText);
-  const declaredIn = ({ uri }: OpenFile): readonly ApplyUnit[] => declared.get(uri) ?? noUnits;
-  const refused = graph.table<readonly RenderedUnit[]>((before, after) => isSameText(before.map(refusalOf), after.map(refusalOf)));
+  const listDeclaredUnits = ({ uri }: OpenFile): readonly ApplyUnit[] => declared.get(uri) ?? noUnits;
+  const refused = graph.table<readonly RenderedUnit[]>((before, after) =>
+    isSameText(before.map(summarizeRefusal), after.map(summarizeRefusal)),
+  );
   let pinned: { readonly build: Build; readonly complete: RenderedUnit } | undefined;
 
-  const allOf = (file: OpenFile): readonly Build[] => [...listBuilds(knownOf(file)), ...setIn(file)];
+  const listAllBuilds = (file: OpenFile): readonly Build[] => [...listBuilds(getCached(file)), ...listConfiguredBy(file)];
   /** Cached until a file changes in the editor or on disk. */
   let openTexts: ReadonlyMap<string, string> | undefined;
   let held: ReadonlySet<OpenFile> = new Set();
   const chosen = memoize((file: OpenFile) =>
     graph.derived(() => {
-      const found = knownOf(file);
+      const found = getCached(file);
       const candidates = "build" in found ? [] : (found.candidates ?? []);
-      return chooseOverlayByCluster(candidates.map((one) => ({ by: one.by, live: liveOf(one.file), isElsewhere: isElsewhere(one.file) })));
+      return chooseOverlayByCluster(
+        candidates.map((one) => ({ deployer: one.by, live: getLiveAnswers(one.file), isOtherCluster: deploysToOtherCluster(one.file) })),
+      );
     }),
   );
-  function buildOf(file: OpenFile): Build | undefined {
-    const found = knownOf(file);
+  function getBuild(file: OpenFile): Build | undefined {
+    const found = getCached(file);
     return "build" in found ? found.build : found.candidates?.[chosen(file).get() ?? -1];
   }
 
@@ -128,7 +137,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
       before.rendered === after.rendered &&
       isSameText([before.renderFacts, before.rules], [after.renderFacts, after.rules]) &&
       before.unit?.id === after.unit?.id &&
-      isSameDeployer(before.by, after.by),
+      isSameDeployer(before.deployer, after.deployer),
   );
 
   function openBuilt(uri: string, { path, by, release, rendering, unit }: RenderedUnit): OpenFile {
@@ -136,7 +145,7 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     const before = open.get(uri);
     const rendered = by === undefined || rendering.isUnsure ? "alone" : "as deployed";
     applied.set(uri, {
-      by,
+      deployer: by,
       unit,
       namespace: unit.declaration && release?.namespace,
       rules: release?.rules,
@@ -146,150 +155,153 @@ export function createBuilds(graph: Graph, open: OpenFiles, { renderings, opened
     const file = before ?? open.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applied.get(uri));
     if (file.text !== text) file.change(text, file.version + 1);
     else if (before !== undefined) return file;
-    opened(file);
+    onOpen(file);
     return file;
   }
 
-  const uriOf = (path: string): string | undefined => written().find((file) => file.path === path)?.uri;
+  const findUri = (path: string): string | undefined => listOpenSources().find((file) => file.path === path)?.uri;
 
   /** The open files, excluding rendered output. */
-  const written = (): readonly OpenFile[] => open.all().filter(({ uri, path }) => path !== undefined && !uri.startsWith(prefix));
+  const listOpenSources = (): readonly OpenFile[] =>
+    open.all().filter(({ uri, path }) => path !== undefined && !uri.startsWith(buildUriPrefix));
 
-  const partsOf = (built: OpenFile): readonly OpenFile[] => {
-    if (!built.uri.startsWith(prefix)) return [];
-    return open.all().filter((file) => allOf(file).some((build) => build.file === built));
+  const listSourceFiles = (built: OpenFile): readonly OpenFile[] => {
+    if (!built.uri.startsWith(buildUriPrefix)) return [];
+    return open.all().filter((file) => listAllBuilds(file).some((build) => build.file === built));
   };
 
   return {
-    partsOf,
-    declaredIn,
-    refusedIn: ({ uri }) => refused.get(uri) ?? noUnits,
+    listSourceFiles,
+    listDeclaredUnits,
+    listRefused: ({ uri }) => refused.get(uri) ?? noUnits,
     pin(complete, isWanted) {
       const wanted = { ...complete, rendering: { ...complete.rendering, objects: complete.rendering.objects.filter(isWanted) } };
-      const file = openBuilt(`${prefix}${complete.unit.id}`, wanted);
-      pinned = { complete, build: { ...wanted, file, uriOf } };
+      const file = openBuilt(`${buildUriPrefix}${complete.unit.id}`, wanted);
+      pinned = { complete, build: { ...wanted, file, findUri } };
       return file;
     },
-    pinnedAs: (file) => (pinned?.build.file === file ? pinned.build : undefined),
-    inOrder(file) {
-      const shown = partsOf(file).filter(({ role }) => role.kind === "overlayInput");
-      const build = shown.flatMap(allOf).find((one) => one.file === file);
+    getPinned: (file) => (pinned?.build.file === file ? pinned.build : undefined),
+    listByPriority(file) {
+      const shown = listSourceFiles(file).filter(({ role }) => role.kind === "overlayInput");
+      const build = shown.flatMap(listAllBuilds).find((one) => one.file === file);
       if (build === undefined) return file.parts;
       const { objects } = build.rendering;
       const isShown = (index: number): boolean => shown.some(({ path = "" }) => isSetIn(objects[index], path));
       const first = new Set(file.parts.filter((_, index) => isShown(index)));
       return [...first, ...file.parts.filter((part) => !first.has(part))];
     },
-    typed(file) {
+    onEdit(file) {
       openTexts = undefined;
-      for (const { rendering: before, file: built } of allOf(file)) {
+      for (const { rendering: before, file: built } of listAllBuilds(file)) {
         const rendering = updateRendering(before, file.path ?? "", file.text);
         const text = serializeRendering(rendering);
         if (built.text !== text) built.change(text, built.version + 1);
-        const renewed = (build: Build): Build => (build.file === built ? { ...build, rendering } : build);
-        for (const part of partsOf(built)) {
-          const own = knownOf(part);
-          const now =
-            "build" in own ? { build: renewed(own.build) } : { ...own, ...(own.candidates && { candidates: own.candidates.map(renewed) }) };
-          known.set(part.path ?? "", now);
-          set.set(part.path ?? "", setIn(part).map(renewed));
+        const withRendering = (build: Build): Build => (build.file === built ? { ...build, rendering } : build);
+        for (const part of listSourceFiles(built)) {
+          const own = getCached(part);
+          const next =
+            "build" in own
+              ? { build: withRendering(own.build) }
+              : { ...own, ...(own.candidates && { candidates: own.candidates.map(withRendering) }) };
+          cachedBuilds.set(part.path ?? "", next);
+          configuredBuilds.set(part.path ?? "", listConfiguredBy(part).map(withRendering));
         }
       }
     },
-    isBuilt: (file) => allOf(file).length > 0 || "problem" in knownOf(file),
+    isBuilt: (file) => listAllBuilds(file).length > 0 || "problem" in getCached(file),
     async refresh() {
       if (renderings === undefined) return false;
-      for (const { uri, path = "", text, role } of written()) {
+      for (const { uri, path = "", text, role } of listOpenSources()) {
         const units = role.kind === "savedLive" ? [] : ((await renderings.findUnitsDeclaredIn?.(path, text)) ?? []);
         if (units.length === 0) declared.delete(uri);
         else declared.set(uri, units);
       }
-      const wasUnfinished = new Set(written().filter(isUnfinished));
-      const found = await renderings.of(collectTexts(open.all().filter(isPart)));
-      const visible = written();
-      const setBelow = await renderings.setIn?.(collectTexts(visible));
+      const wasUnfinished = new Set(listOpenSources().filter(isUnfinished));
+      const found = await renderings.of(collectTexts(open.all().filter(isUnitInput)));
+      const visible = listOpenSources();
+      const configuredUnits = await renderings.setIn?.(collectTexts(visible));
       const before = new Set(open.all());
       const current = new Map<string, Pick<Build, "rendering" | "file">>();
-      const built = (whole: RenderedUnit, uri: string): Build => {
-        const rendering = current.get(uri)?.rendering ?? applyPendingEdits(whole.rendering, visible);
-        const file = current.get(uri)?.file ?? openBuilt(uri, { ...whole, rendering });
+      const built = (renderedUnit: RenderedUnit, uri: string): Build => {
+        const rendering = current.get(uri)?.rendering ?? applyPendingEdits(renderedUnit.rendering, visible);
+        const file = current.get(uri)?.file ?? openBuilt(uri, { ...renderedUnit, rendering });
         current.set(uri, { rendering, file });
-        return { ...whole, rendering, file, uriOf };
+        return { ...renderedUnit, rendering, file, findUri };
       };
       const unfinished = visible.filter((file) => wasUnfinished.has(file) || isUnfinished(file));
       const kept = new Set<OpenFile>();
       /** Keep the previous build if a half-typed line breaks rendering, so that typing never gives a false all-clear. */
-      const holds = (was: readonly Build[], now: readonly Build[]): boolean => {
+      const keepsPrevious = (previous: readonly Build[], next: readonly Build[]): boolean => {
         const isTypedIn = ({ rendering }: Build): boolean => unfinished.some(({ path = "" }) => rendering.files.has(path));
-        const lost = was.filter((one) => isTypedIn(one) && open.get(one.file.uri) === one.file);
-        if (now.length >= was.length || lost.length === 0) return false;
-        for (const { file } of was) kept.add(file);
+        const lost = previous.filter((one) => isTypedIn(one) && open.get(one.file.uri) === one.file);
+        if (next.length >= previous.length || lost.length === 0) return false;
+        for (const { file } of previous) kept.add(file);
         return true;
       };
       for (const file of visible) {
         const { path = "" } = file;
-        const apart = (one: RenderedUnit): Build => built(one, `${partial}${one.unit.id}#${path}`);
+        const openPartial = (one: RenderedUnit): Build => built(one, `${partialUriPrefix}${one.unit.id}#${path}`);
         const part = found?.get(path);
-        const now: CachedBuild | undefined =
+        const next: CachedBuild | undefined =
           part && "problem" in part
             ? {
                 ...part,
-                candidates: (part.candidates ?? []).map((one) => apart(one.release === undefined ? restrictToFile(one, path) : one)),
+                candidates: (part.candidates ?? []).map((one) => openPartial(one.release === undefined ? restrictToFile(one, path) : one)),
               }
-            : part && { build: built(part, `${prefix}${part.unit.id}`) };
-        if (now === undefined) known.delete(path);
-        else if (!holds(listBuilds(knownOf(file)), listBuilds(now))) known.set(path, now);
-        const configured = setBelow?.get(path) ?? [];
-        const below = configured.filter(needsBuild).map(apart);
-        if (holds(setIn(file), below)) continue;
+            : part && { build: built(part, `${buildUriPrefix}${part.unit.id}`) };
+        if (next === undefined) cachedBuilds.delete(path);
+        else if (!keepsPrevious(listBuilds(getCached(file)), listBuilds(next))) cachedBuilds.set(path, next);
+        const configured = configuredUnits?.get(path) ?? [];
+        const partialBuilds = configured.filter(needsBuild).map(openPartial);
+        if (keepsPrevious(listConfiguredBy(file), partialBuilds)) continue;
         const unrendered = configured.filter((one) => !needsBuild(one) && (one.rendering.refusal ?? one.rendering.leftOut) !== undefined);
         if (unrendered.length === 0) refused.delete(file.uri);
         else refused.set(file.uri, unrendered);
-        if (below.length === 0) set.delete(path);
-        else set.set(path, below);
+        if (partialBuilds.length === 0) configuredBuilds.delete(path);
+        else configuredBuilds.set(path, partialBuilds);
       }
       held = kept;
       openTexts = undefined;
       for (const file of open.all()) {
-        if (!file.uri.startsWith(prefix) || current.has(file.uri) || held.has(file)) continue;
+        if (!file.uri.startsWith(buildUriPrefix) || current.has(file.uri) || held.has(file)) continue;
         open.remove(file.uri);
         applied.delete(file.uri);
-        gone(file);
+        onRemove(file);
       }
-      return open.all().some((file) => file.uri.startsWith(prefix) && !before.has(file));
+      return open.all().some((file) => file.uri.startsWith(buildUriPrefix) && !before.has(file));
     },
-    of: buildOf,
-    setIn,
+    getBuild,
+    listConfiguredBy,
     async appliedBy(file, deployer) {
       if (pinned !== undefined) return isComplete(pinned.complete) ? pinned.complete : undefined;
-      const chart = partsOf(file)
-        .flatMap(allOf)
+      const chart = listSourceFiles(file)
+        .flatMap(listAllBuilds)
         .find((build) => build.file === file && build.release !== undefined);
       if (chart !== undefined) return isComplete(chart) ? chart : undefined;
       if (deployer === undefined) return undefined;
-      openTexts ??= collectTexts(written());
-      return (await renderings?.appliedBy?.(deployer, openTexts)) ?? (written().some(isUnfinished) ? "unfinished" : undefined);
+      openTexts ??= collectTexts(listOpenSources());
+      return (await renderings?.appliedBy?.(deployer, openTexts)) ?? (listOpenSources().some(isUnfinished) ? "unfinished" : undefined);
     },
     isHeld: (built) => held.has(built),
-    isPartial: ({ uri }) => uri.startsWith(partial),
-    candidatesOf(file) {
-      const found = knownOf(file);
-      return "build" in found || buildOf(file) !== undefined ? [] : (found.candidates ?? []);
+    isPartial: ({ uri }) => uri.startsWith(partialUriPrefix),
+    listCandidates(file) {
+      const found = getCached(file);
+      return "build" in found || getBuild(file) !== undefined ? [] : (found.candidates ?? []);
     },
-    foldersOf(file) {
-      const found = knownOf(file);
+    listFolders(file) {
+      const found = getCached(file);
       return ("build" in found ? found.build.folders : found.folders) ?? [];
     },
-    problemOf(file) {
-      const found = knownOf(file);
-      return "problem" in found && buildOf(file) === undefined ? found.problem : undefined;
+    getProblem(file) {
+      const found = getCached(file);
+      return "problem" in found && getBuild(file) === undefined ? found.problem : undefined;
     },
   };
 }
 
 const noUnits: readonly never[] = [];
 
-function refusalOf({ unit, rendering, omittedObjects }: RenderedUnit): unknown {
+function summarizeRefusal({ unit, rendering, omittedObjects }: RenderedUnit): unknown {
   return [unit.id, rendering.refusal, rendering.leftOut, omittedObjects];
 }
 
@@ -303,8 +315,8 @@ function isComplete({ rendering: { leftOut = [], isUnsure } }: RenderedUnit): bo
   return leftOut.every(({ kinds }) => kinds !== undefined) && isUnsure !== true;
 }
 
-function listBuilds(known: CachedBuild): readonly Build[] {
-  return "build" in known ? [known.build] : (known.candidates ?? []);
+function listBuilds(cached: CachedBuild): readonly Build[] {
+  return "build" in cached ? [cached.build] : (cached.candidates ?? []);
 }
 
 /** A saved file counts as finished. So does a template, which is never valid YAML. */
@@ -323,13 +335,16 @@ function collectTexts(files: readonly OpenFile[]): ReadonlyMap<string, string> {
 }
 
 /** Restricts a unit to the objects that a file declares or contributes to. */
-function restrictToFile(whole: RenderedUnit, file: string): RenderedUnit {
-  return { ...whole, rendering: { ...whole.rendering, objects: whole.rendering.objects.filter((one) => isSetIn(one, file)) } };
+function restrictToFile(renderedUnit: RenderedUnit, file: string): RenderedUnit {
+  return {
+    ...renderedUnit,
+    rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter((one) => isSetIn(one, file)) },
+  };
 }
 
 /** Applies the edits made while rendering was in progress. */
 function applyPendingEdits(rendering: Rendering, files: readonly OpenFile[]): Rendering {
-  return files.reduce((now, { path = "", text }) => updateRendering(now, path, text), rendering);
+  return files.reduce((next, { path = "", text }) => updateRendering(next, path, text), rendering);
 }
 
 /** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
@@ -361,12 +376,12 @@ function recoverDirectives({ sources }: RenderedObject, { files }: Rendering): s
 export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): Analysis {
   const dependenciesOf = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => {
-      const all = [builds.of(file) ?? builds.candidatesOf(file), builds.setIn(file)].flat();
+      const all = [builds.getBuild(file) ?? builds.listCandidates(file), builds.listConfiguredBy(file)].flat();
       return [
         analysis.dependencies(file),
-        builds.problemOf(file),
-        builds.declaredIn(file),
-        builds.refusedIn(file),
+        builds.getProblem(file),
+        builds.listDeclaredUnits(file),
+        builds.listRefused(file),
         ...all.flatMap((build) => [build.rendering, analysis.dependencies(build.file)]),
       ];
     }, areSame),
@@ -376,13 +391,13 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): An
     dependencies: (file) => dependenciesOf(file).get(),
     async bringUpToDate(file) {
       await analysis.bringUpToDate(file);
-      for (const build of [builds.of(file) ?? builds.candidatesOf(file), builds.setIn(file)].flat())
+      for (const build of [builds.getBuild(file) ?? builds.listCandidates(file), builds.listConfiguredBy(file)].flat())
         await analysis.bringUpToDate(build.file);
     },
   };
 }
 
-function isSameKnown(before: CachedBuild, after: CachedBuild): boolean {
+function isSameCachedBuild(before: CachedBuild, after: CachedBuild): boolean {
   if ("build" in before && "build" in after) return isSameBuild(before.build, after.build);
   if ("build" in before || "build" in after) return false;
   return (
@@ -406,10 +421,10 @@ function isSameBuild(before: Build, after: Build): boolean {
   )
     return false;
   // Other units that use the file may be discovered later.
-  const around = ({ name, folders, chosen, omittedObjects }: Build): unknown => [name, folders, chosen, omittedObjects];
-  if (!isSameText(around(before), around(after))) return false;
+  const summarizeContext = ({ name, folders, chosen, omittedObjects }: Build): unknown => [name, folders, chosen, omittedObjects];
+  if (!isSameText(summarizeContext(before), summarizeContext(after))) return false;
   return before.file === after.file && one.size === other.size && [...one].every(([file, text]) => other.get(file) === text);
 }
 
-const prefix = "built:";
-const partial = `${prefix}part:`;
+const buildUriPrefix = "built:";
+const partialUriPrefix = `${buildUriPrefix}part:`;

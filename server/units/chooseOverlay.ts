@@ -5,23 +5,23 @@ import type { DeployerObject } from "../files/gitOps.ts";
 
 /** A candidate overlay: its deployer, and the live state of the objects that it renders from the file. */
 export interface Candidate {
-  readonly by: DeployerObject | undefined;
+  readonly deployer: DeployerObject | undefined;
   /** True if the cluster's deployer object of this name is a different one. */
-  readonly isElsewhere: boolean;
+  readonly isOtherCluster: boolean;
   readonly live: readonly LiveAnswer[];
 }
 
 /** Returns the matching candidate's index; undefined if the cluster state is inconclusive. */
 export function chooseOverlayByCluster(candidates: readonly Candidate[]): number | undefined {
-  const named = candidates.map(
-    ({ by, live, isElsewhere }) =>
-      by !== undefined && !isElsewhere && live.some((answer) => "live" in answer && isTrackedBy(by, answer.live.object)),
+  const isTracked = candidates.map(
+    ({ deployer, live, isOtherCluster }) =>
+      deployer !== undefined && !isOtherCluster && live.some((answer) => "live" in answer && isTrackedBy(deployer, answer.live.object)),
   );
-  if (named.includes(true)) return findUniqueIndex(named);
+  if (isTracked.includes(true)) return findUniqueIndex(isTracked);
   const isKnown = candidates.every(({ live }) => live.length > 0 && live.every(({ state }) => state === "live" || state === "absent"));
   return isKnown ? findUniqueIndex(candidates.map(({ live }) => live.some(({ state }) => state === "live"))) : undefined;
 }
 
-function findUniqueIndex(are: readonly boolean[]): number | undefined {
-  return are.filter(Boolean).length === 1 ? are.indexOf(true) : undefined;
+function findUniqueIndex(flags: readonly boolean[]): number | undefined {
+  return flags.filter(Boolean).length === 1 ? flags.indexOf(true) : undefined;
 }

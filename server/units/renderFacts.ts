@@ -4,12 +4,12 @@ import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { getObjectId } from "../documents/targets.ts";
 
-/** Only objects that have any are listed. The first object carries the errors of the whole unit. */
+/** Lists only the objects that have facts. The first object carries the errors of the whole unit. */
 export function collectRenderFacts(
   { objects, errors, crds = [] }: RenderedUnit["rendering"],
   release: RenderedUnit["release"],
 ): Readonly<Record<string, RenderFacts>> {
-  // A search of the text: the CRDs of large charts take seconds to parse.
+  // Search the text instead of parsing it: the CRDs of large charts take seconds to parse.
   const declared = new Set(crds.flatMap((text) => [...text.matchAll(/^ +(?:kind|group): ["']?([\w.-]+)/gm)].map(([, name]) => name)));
   const entries = objects.flatMap(({ value, unknownInputs, unsetVariables }, index) => {
     const facts: RenderFacts = {

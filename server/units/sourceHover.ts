@@ -21,7 +21,7 @@ import type { Build } from "./builds.ts";
 import { formatSourceLine, isOwn, listFindingsFromFile, listRenderedIndexes, toFieldPath } from "./sourceLocations.ts";
 
 /** The rendered field that corresponds to an offset in a source file. */
-export interface BuiltPlace {
+export interface RenderedPosition {
   readonly object: LocatedObject;
   /** The offset in the rendered text. */
   readonly offset: number;
@@ -34,19 +34,19 @@ export interface BuiltPlace {
 }
 
 /** Finds the innermost rendered field at an offset. If one line sets several, prefers one with a finding. */
-export function findRenderedFieldAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): BuiltPlace | undefined {
+export function findRenderedFieldAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): RenderedPosition | undefined {
   const found = listFindingsFromFile(analysis, build, file).filter(({ range }) => touches(range, { start: offset, end: offset }));
-  const told = new Set(found.map(({ document }) => document));
+  const reportedDocuments = new Set(found.map(({ document }) => document));
   let nearest: { readonly index: number; readonly at: string; readonly source: Source; readonly word: Range } | undefined;
-  let least = Number.POSITIVE_INFINITY;
+  let smallestSize = Number.POSITIVE_INFINITY;
   for (const [index, { sources }] of build.rendering.objects.entries()) {
     for (const [at, source] of sources) {
-      const place = source.file === file.path ? source : source.writtenBy;
-      if (place === undefined || place.file !== file.path) continue;
-      const range = { start: place.key?.start ?? place.value.start, end: place.value.end };
+      const location = source.file === file.path ? source : source.writtenBy;
+      if (location === undefined || location.file !== file.path) continue;
+      const range = { start: location.key?.start ?? location.value.start, end: location.value.end };
       if (offset < range.start || offset > range.end) continue;
-      const size = range.end - range.start + (told.has(index) ? 0 : 0.5);
-      if (size < least) [nearest, least] = [{ index, at, source, word: place.key ?? range }, size];
+      const size = range.end - range.start + (reportedDocuments.has(index) ? 0 : 0.5);
+      if (size < smallestSize) [nearest, smallestSize] = [{ index, at, source, word: location.key ?? range }, size];
     }
   }
   // Most chart lines belong to no single object.
@@ -58,20 +58,20 @@ export function findRenderedFieldAt(analysis: Analysis, build: Build, file: Open
   const snapshot = part && analysis.snapshots(build.file, part)[0];
   if (part === undefined || rendered === undefined || object === undefined || snapshot === undefined) return undefined;
   if (nearest === undefined) return { object, offset: part.start, range: { start: offset, end: offset }, isOwn: false, isReported: false };
-  const place = locate(snapshot.object, toFieldPath(snapshot.object.value, nearest.at, snapshot.kind.type), snapshot.kind.type)[0];
+  const location = locate(snapshot.object, toFieldPath(snapshot.object.value, nearest.at, snapshot.kind.type), snapshot.kind.type)[0];
   return {
     object,
-    offset: part.start + (place?.key?.start ?? place?.value.start ?? 0),
+    offset: part.start + (location?.key?.start ?? location?.value.start ?? 0),
     range: nearest.word,
     isOwn: isOwn(rendered, nearest.source),
-    isReported: told.has(nearest.index),
+    isReported: reportedDocuments.has(nearest.index),
   };
 }
 
 /** Adapts a build's hover to the source file. `fixes`: the fixes for findings at that position. */
 export function adaptHoverToSource(
   found: LocatedHover,
-  { range, isOwn, isReported }: BuiltPlace,
+  { range, isOwn, isReported }: RenderedPosition,
   { name }: Build,
   fixes: LocatedHover["fixes"],
 ): LocatedHover {
@@ -92,10 +92,10 @@ export function describeOverriddenValue(
   const within = offset - (part?.start ?? 0);
   const written = part && documentCache.document(part).objects.find(({ range }) => range.start <= within && within <= range.end);
   if (part === undefined || written === undefined) return undefined;
-  const whole = shiftRange(written.range, part.start);
+  const objectRange = shiftRange(written.range, part.start);
   const index = build.rendering.objects.findIndex(({ sources }) => {
     const origin = sources.get("");
-    return origin !== undefined && origin.file === file.path && touches(origin.value, whole);
+    return origin !== undefined && origin.file === file.path && touches(origin.value, objectRange);
   });
   const [object, builtPart] = [build.rendering.objects[index], build.file.parts[index]];
   const snapshot = builtPart && analysis.snapshots(build.file, builtPart)[0];
@@ -107,9 +107,9 @@ export function describeOverriddenValue(
   const text = equalValues(own, valueAtPath(snapshot.object.value, at, type) ?? null)
     ? undefined
     : describeOverride(snapshot, object, at, build, file);
-  const place = locate(written, at, type)[0];
-  if (text === undefined || place === undefined) return undefined;
-  const range = shiftRange(place.key ?? place.value, part.start);
+  const location = locate(written, at, type)[0];
+  if (text === undefined || location === undefined) return undefined;
+  const range = shiftRange(location.key ?? location.value, part.start);
   return { markdown: escapeMarkdown(text), actions: [], range, fixes: [], linksAt: range.start };
 }
 

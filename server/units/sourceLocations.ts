@@ -22,13 +22,13 @@ import type { Build } from "./builds.ts";
 
 /** Returns the build's findings that originate in this file. */
 export function listFindingsFromFile(analysis: Analysis, build: Build, file: OpenFile): readonly LocatedFinding[] {
-  return pairFindingsWithSources(analysis, build, file).map(({ here }) => here);
+  return pairFindingsWithSources(analysis, build, file).map(({ inSource }) => inSource);
 }
 
 /** A finding located both in the rendered text and in the source file. */
 interface SourceMappedFinding {
   readonly built: LocatedFinding;
-  readonly here: LocatedFinding;
+  readonly inSource: LocatedFinding;
 }
 
 export function pairFindingsWithSources(analysis: Analysis, build: Build, file: OpenFile): readonly SourceMappedFinding[] {
@@ -37,24 +37,27 @@ export function pairFindingsWithSources(analysis: Analysis, build: Build, file: 
     const hasRejections = index === 0 && build.rendering.errors !== undefined;
     if (object === undefined || !(hasRejections || isSetIn(object, file.path ?? "") || locateOrigin(build, index).file === file.path))
       return [];
-    return locateDocumentFindings(analysis.ofPart(build.file, part), part, index).flatMap((finding) => {
-      if (finding.code === namespaceMissing.code && isElsewhere(analysis, build)) return [];
+    return locateDocumentFindings(analysis.getDocument(build.file, part), part, index).flatMap((finding) => {
+      if (finding.code === namespaceMissing.code && isForOtherCluster(analysis, build)) return [];
       const { file: path, related, ...located } = locateFinding(analysis, build, finding);
       const type = analysis.snapshots(build.file, part)[finding.item]?.kind.type;
       const range = path === file.path ? located.range : type && locateDeletedField(file, object, finding.path, type);
       if (range === undefined) return [];
       const notes = related.map(({ file: other, ...note }): LocatedNote => {
-        const uri = build.uriOf(other);
+        const uri = build.findUri(other);
         return uri === undefined
           ? { ...note, uri: pathToFileURL(other).href, closedText: build.rendering.files.get(other) ?? "" }
           : { ...note, uri };
       });
-      return [{ built: finding, here: { ...finding, ...located, range: locateFirstLine(file.text, range), related: notes } }];
+      return [{ built: finding, inSource: { ...finding, ...located, range: locateFirstLine(file.text, range), related: notes } }];
     });
   });
 }
 
-/** Moves a finding from the rendered text to the user's files. Without a source it stands where the unit is declared. */
+/**
+ * Moves a finding from the rendered text to the user's files. Without a source it is shown where the unit is
+ * declared.
+ */
 export function locateFinding(analysis: Analysis, build: Build, finding: LocatedFinding): PlannedFinding {
   const rejection = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
   if (rejection !== undefined)
@@ -99,8 +102,8 @@ function locateDeletedField(file: OpenFile, object: RenderedObject, path: FieldP
   if (written === undefined || part === undefined) return undefined;
   const before = opened.filter((one) => !file.parts.includes(one)).flatMap(({ text }) => parseDocument(text).objects);
   if (!before.some(({ name, value }) => name === written.name && valueAtPath(value, path, type) !== undefined)) return undefined;
-  const around = path.flatMap((_, length) => locate(written, path.slice(0, length), type)).at(-1);
-  return around && shiftRange(around.key ?? around.value, part.start);
+  const ancestor = path.flatMap((_, length) => locate(written, path.slice(0, length), type)).at(-1);
+  return ancestor && shiftRange(ancestor.key ?? ancestor.value, part.start);
 }
 
 /** Finds the object's declaration in a file, or a patch of the same kind. */
@@ -115,8 +118,8 @@ export function findDeclarationInFile(
 }
 
 /** An overlay with no live objects belongs to another cluster, so its missing namespace is not worth reporting. */
-function isElsewhere(analysis: Analysis, { file }: Build): boolean {
-  return analysis.of(file).every(({ isAbsent }) => isAbsent);
+function isForOtherCluster(analysis: Analysis, { file }: Build): boolean {
+  return analysis.getFile(file).every(({ isAbsent }) => isAbsent);
 }
 
 /** Whether a source is in the file that declares the object, so that deleting the line removes the field. */
@@ -130,8 +133,8 @@ export function listDocumentsFromFile({ file: built, rendering }: Build, { path 
 }
 
 /** Keeps the items for objects declared in this file and maps their ranges to it. */
-export function locateIn<T extends { readonly range: Range }>(build: Build, file: OpenFile, known: readonly T[]): readonly T[] {
-  return known.flatMap((one) => {
+export function locateIn<T extends { readonly range: Range }>(build: Build, file: OpenFile, items: readonly T[]): readonly T[] {
+  return items.flatMap((one) => {
     const part = findDocumentAt(build.file, one.range.start);
     const source = part && build.rendering.objects[build.file.parts.indexOf(part)]?.sources.get("");
     const range = source !== undefined && source.file === file.path ? source.value : undefined;
@@ -153,7 +156,7 @@ export function relocateLenses(
   lenses: readonly LocatedLens[],
 ): readonly LocatedLens[] {
   const patched = new Map<number, Set<RenderedObject>>();
-  const placed = lenses.flatMap((lens) => {
+  const located = lenses.flatMap((lens) => {
     const part = findDocumentAt(build.file, lens.range.start);
     const object = part && build.rendering.objects[build.file.parts.indexOf(part)];
     const range = object && locateInFile(documentCache, file, object);
@@ -161,7 +164,7 @@ export function relocateLenses(
     patched.set(range.start, (patched.get(range.start) ?? new Set()).add(object));
     return [{ ...lens, range }];
   });
-  return placed.filter(({ range }) => patched.get(range.start)?.size === 1);
+  return located.filter(({ range }) => patched.get(range.start)?.size === 1);
 }
 
 /** Returns the indexes of the rendered objects that a source document contributes to. */
@@ -210,7 +213,7 @@ function findFallbackLocation(build: Build, object: RenderedObject, path: FieldP
   return object.sources.get("");
 }
 
-/** "Set in cluster-settings.yaml, line 6" */
+/** Returns a note such as "Set in cluster-settings.yaml, line 6" if the source is an outside file. */
 function describeSetter(build: Build, source: Source): readonly string[] {
   const text = isOutside(build, source) ? build.rendering.files.get(source.file) : undefined;
   return text === undefined ? [] : [`Set in ${formatSourceLine(source, text)}`];

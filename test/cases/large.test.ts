@@ -69,7 +69,7 @@ describe("C28: 40 managers with 500 keys each", () => {
   beforeAll(async () => {
     const before = held();
     ({ session } = await opened(text, (name) => (name === "big" ? live : undefined)));
-    await session.diagnosticsOf(uri);
+    await session.getDiagnostics(uri);
     took = held() - before;
   });
   afterAll(() => session.dispose());
@@ -79,8 +79,8 @@ describe("C28: 40 managers with 500 keys each", () => {
   });
 
   test("reports one conflict, with the manager that owns the key", async () => {
-    expect(await session.diagnosticsOf(uri)).toMatchObject([{ code: "apply-conflict", managers: [{ manager: "bot-7" }] }]);
-    expect((await session.objectsOf(uri))[0]?.serverMessage).toBe(
+    expect(await session.getDiagnostics(uri)).toMatchObject([{ code: "apply-conflict", managers: [{ manager: "bot-7" }] }]);
+    expect((await session.getObjects(uri))[0]?.serverMessage).toBe(
       'Apply failed with 1 conflict: conflict with "bot-7": .data.key-007-0003',
     );
   });
@@ -92,12 +92,12 @@ describe("C28: 40 managers with 500 keys each", () => {
       expect(hover?.markdown.length).toBeLessThan(700);
       expect(hover?.markdown).not.toMatch(/f:key|fieldsV1/);
     }
-    expect((await session.statusOf(uri))?.tooltip.length).toBeLessThan(500);
+    expect((await session.getStatus(uri))?.tooltip.length).toBeLessThan(500);
   });
 
   test("a hover costs a fraction of an edit, and managedFields are decoded once for one version of the object", async () => {
     const records = async () => {
-      const [placed] = await session.snapshotsOf(uri);
+      const [placed] = await session.getSnapshots(uri);
       return placed?.snapshot.live.state === "live" ? placed.snapshot.live.live.managedFields : undefined;
     };
     const before = await records();
@@ -105,7 +105,7 @@ describe("C28: 40 managers with 500 keys each", () => {
     await session.hoverAt(uri, places[0] ?? 0);
     const hover = await work(9, (turn) => session.hoverAt(uri, places[turn % places.length] ?? 0));
     session.change(uri, text.replace("key-007-0003: w", "key-007-0003: x"), 2);
-    expect(hover / (await work(1, () => session.diagnosticsOf(uri)))).toBeLessThan(0.5);
+    expect(hover / (await work(1, () => session.getDiagnostics(uri)))).toBeLessThan(0.5);
     expect(await records()).toBe(before);
   });
 });
@@ -131,38 +131,38 @@ describe("C39: a file of many documents", () => {
     const starting = started(big);
     const opening = await work(1, () => starting);
     const { session, asked } = await starting;
-    const before = { found: await session.diagnosticsOf(uri), asked: asked.length };
+    const before = { found: await session.getDiagnostics(uri), asked: asked.length };
     // Only some objects of a long file are requested, and all share one namespace.
     expect(asked.filter((name) => name.startsWith("test: web-"))).toHaveLength(50);
     expect(asked.length).toBeLessThan(60);
     const typed = big.replace(/web:1\n$/, "web:12\n");
     const taken = await work(9, async (turn) => {
       session.change(uri, turn % 2 === 0 ? typed : big, turn + 2);
-      await session.diagnosticsOf(uri);
+      await session.getDiagnostics(uri);
     });
     expect(taken / opening).toBeLessThan(0.1);
     session.change(uri, typed, 100);
     await session.settled(uri);
     // The findings are identical by reference, so the rule did not run again.
-    const found = (await session.diagnosticsOf(uri)).slice(0, 50);
+    const found = (await session.getDiagnostics(uri)).slice(0, 50);
     expect(found.every(({ managers }, index) => managers === before.found[index]?.managers)).toBe(true);
     expect(asked.slice(before.asked)).toEqual(["test: web-2499"]);
   });
 
   test("a merge conflict skips only its document, and the other diagnostics keep their ranges", async () => {
     const { session } = await started(conflicted);
-    const found = await session.diagnosticsOf(uri);
+    const found = await session.getDiagnostics(uri);
     expect(found).toHaveLength(50);
     for (const { range } of found) expect(conflicted.slice(range.start, range.end)).toBe("replicas");
-    expect((await session.skippedOf(uri)).map(({ reason, broken }) => [reason, broken])).toEqual([
+    expect((await session.getSkipped(uri)).map(({ reason, broken }) => [reason, broken])).toEqual([
       ["line 18: a merge conflict is not resolved here", true],
     ]);
   });
 
   test("only the half-typed document is skipped", async () => {
     const { session } = await started(`${some.join("---\n")}---\napiVersion: v1\nkind: ConfigMap\ndata: {a: [`);
-    expect(await session.diagnosticsOf(uri)).toHaveLength(50);
-    expect((await session.skippedOf(uri)).map(({ broken }) => broken)).toEqual([true]);
+    expect(await session.getDiagnostics(uri)).toHaveLength(50);
+    expect((await session.getSkipped(uri)).map(({ broken }) => broken)).toEqual([true]);
   });
 
   test("memory is released when the file is closed", async () => {
@@ -170,7 +170,7 @@ describe("C39: a file of many documents", () => {
     const open = async (): Promise<void> => {
       session.open({ uri: "big.yaml", path: undefined, text: conflicted, version: 1 });
       session.setVisible(["big.yaml"]);
-      await session.diagnosticsOf("big.yaml");
+      await session.getDiagnostics("big.yaml");
       session.close("big.yaml");
     };
     await open();

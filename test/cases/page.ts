@@ -66,7 +66,7 @@ export async function pageOf(id: string): Promise<string> {
     open(uri, text);
     session.setVisible([uri]);
     // The first query starts the search for CRDs in the workspace.
-    await session.diagnosticsOf(uri);
+    await session.getDiagnostics(uri);
     await session.settled(uri);
     const questions = [...readCase(id, "shows.txt").matchAll(/^\/\/- (.*)$/gm)].map(([, question = ""]) => question);
     const answers: string[] = [];
@@ -89,26 +89,26 @@ async function answerTo(question: string, asked: Asked): Promise<string> {
   const [, word = "", rest = ""] = /^(server says|all that is safe|without unowned fields|\w+) ?(.*)$/.exec(question) ?? [];
   switch (word) {
     case "findings":
-      return listOf(await Promise.all((await session.diagnosticsOf(uri)).map((finding) => findingText(finding, asked))));
+      return listOf(await Promise.all((await session.getDiagnostics(uri)).map((finding) => findingText(finding, asked))));
     case "skipped":
-      return listOf((await session.skippedOf(uri)).map(({ range, reason }) => `from line ${lineAt(text, range.start)}: ${reason}`));
+      return listOf((await session.getSkipped(uri)).map(({ range, reason }) => `from line ${lineAt(text, range.start)}: ${reason}`));
     case "server says":
-      return listOf((await session.objectsOf(uri)).flatMap(({ serverMessage }) => serverMessage ?? []));
+      return listOf((await session.getObjects(uri)).flatMap(({ serverMessage }) => serverMessage ?? []));
     case "afterwards":
-      return listOf((await session.snapshotsOf(uri)).map(({ snapshot }) => afterwardsAt(snapshot, rest)));
+      return listOf((await session.getSnapshots(uri)).map(({ snapshot }) => afterwardsAt(snapshot, rest)));
     case "fix":
       return afterFix(rest, asked);
     case "all that is safe":
-      return textAfter(await session.fixAllOf(uri, true), asked);
+      return textAfter(await session.getFixAll(uri, true), asked);
     case "without unowned fields":
-      return textAfter(await session.unownedFieldsOf(uri, {}), asked);
+      return textAfter(await session.getUnownedFields(uri, {}), asked);
     case "hover": {
       const at = text.indexOf(rest.replace("|", ""));
       if (at < 0 || !rest.includes("|")) throw new Error(`no place ${rest}`);
       return (await session.hoverAt(uri, at + rest.indexOf("|")))?.markdown.replaceAll("  \n", "\n") ?? "none";
     }
     case "status": {
-      const status = await session.statusOf(uri);
+      const status = await session.getStatus(uri);
       return status === undefined ? "none" : `${status.text}\n${status.tooltip.replaceAll("  \n", "\n").trimEnd()}`;
     }
     default:
@@ -122,7 +122,7 @@ function listOf(lines: readonly string[]): string {
 
 async function afterFix(wanted: string, asked: Asked): Promise<string> {
   const { session, uri } = asked;
-  const offered = (await Promise.all((await session.diagnosticsOf(uri)).map(({ range }) => session.fixesAt(uri, range)))).flat();
+  const offered = (await Promise.all((await session.getDiagnostics(uri)).map(({ range }) => session.fixesAt(uri, range)))).flat();
   return textAfter(
     offered.find((fix) => isFix(fix, wanted)),
     asked,

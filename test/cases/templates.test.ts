@@ -28,7 +28,7 @@ describe.each(["C34a", "C34b"])("%s", (id) => {
     open(place, text);
     session.setVisible([place]);
     await session.settled(place);
-    expect(await session.diagnosticsOf(place)).toEqual([]);
+    expect(await session.getDiagnostics(place)).toEqual([]);
     expect(await session.fixesAt(place, { start: 0, end: text.length })).toEqual([]);
     for (let offset = 0; offset < text.length; offset += 7) {
       expect((await session.hoverAt(place, offset))?.markdown ?? "").not.toMatch(/\bOwned|owner|Applying/);

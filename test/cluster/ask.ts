@@ -18,7 +18,7 @@ import type { LspClient } from "../support/lspClient.ts";
 /** The prediction for the only object of a manifest. */
 export function predictionOf(kubeconfig: string, text: string): Promise<Prediction> {
   return asked(kubeconfig, text, {}, async (session, uri) => {
-    const [placed, ...more] = await session.snapshotsOf(uri);
+    const [placed, ...more] = await session.getSnapshots(uri);
     if (placed === undefined || more.length > 0) throw new Error("one object was expected");
     return predict(placed.snapshot);
   });
@@ -27,7 +27,7 @@ export function predictionOf(kubeconfig: string, text: string): Promise<Predicti
 /** The effect of migrating a manifest's only object to server-side apply under this field manager. */
 export function migrationFor(kubeconfig: string, text: string, manager = "kubectl"): Promise<ReturnType<typeof predictMigration>> {
   return asked(kubeconfig, text, { apply: { manager } }, async (session, uri) => {
-    const [placed] = await session.snapshotsOf(uri);
+    const [placed] = await session.getSnapshots(uri);
     return placed && predictMigration(placed.snapshot);
   });
 }
@@ -39,7 +39,7 @@ export function findingsFor(
   apply: { readonly force: "on" | "off" },
   tree: Readonly<Record<string, string>> = {},
 ): Promise<readonly LocatedFinding[]> {
-  return asked(kubeconfig, text, { apply }, (session, uri) => session.diagnosticsOf(uri), tree);
+  return asked(kubeconfig, text, { apply }, (session, uri) => session.getDiagnostics(uri), tree);
 }
 
 /** The hover on a word of the manifest, links included. */
@@ -53,7 +53,7 @@ export function hoverFor(kubeconfig: string, text: string, word: string): Promis
 /** The manifest after a fix of its first finding. */
 export function fixedText(kubeconfig: string, text: string, apply: { readonly force: "on" | "off" }, fix: string): Promise<string> {
   return asked(kubeconfig, text, { apply }, async (session, uri) => {
-    const [finding] = await session.diagnosticsOf(uri);
+    const [finding] = await session.getDiagnostics(uri);
     const offered = finding === undefined ? [] : await session.fixesAt(uri, finding.range);
     return applied(text, offered.find(({ id }) => id === fix)?.edits ?? []);
   });
@@ -69,9 +69,9 @@ export function fixesFor(kubeconfig: string, text: string, { apply, us = [], cod
     text,
     { apply },
     async (session, uri) => {
-      const finding = (await session.diagnosticsOf(uri)).find((found) => found.code === code);
+      const finding = (await session.getDiagnostics(uri)).find((found) => found.code === code);
       const offered = finding === undefined ? [] : await session.fixesAt(uri, finding.range);
-      const all = await session.fixAllOf(uri, true);
+      const all = await session.getFixAll(uri, true);
       return [...offered, ...(all === undefined ? [] : [all])].map(({ id, title, preferred, edits, copies }) => {
         return { id, title, preferred, text: applied(text, edits), ...(copies !== undefined && { copies }) };
       });

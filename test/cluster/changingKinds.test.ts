@@ -74,7 +74,7 @@ function shown(session: Session, paths: readonly string[]): Promise<unknown> {
   return vi.waitFor(
     async () => {
       session.refresh();
-      const findings = await session.diagnosticsOf(uri);
+      const findings = await session.getDiagnostics(uri);
       expect(findings.filter(({ code }) => code === "apply-conflict").map(({ path }) => printPath(path))).toEqual(paths);
     },
     { timeout: 25_000, interval: 500 },
@@ -84,7 +84,7 @@ function shown(session: Session, paths: readonly string[]): Promise<unknown> {
 test("findings update when a CRD is added and when its list type changes", async () => {
   const session = openManifest(object("Gadget", "mine"));
   await session.settled(uri);
-  expect((await session.objectsOf(uri))[0]?.live.state).toBe("noSuchKind");
+  expect((await session.getObjects(uri))[0]?.live.state).toBe("noSuchKind");
 
   await apply(definition("Gadget", "atomic"));
   await vi.waitFor(() => apply(object("Gadget", "theirs"), "operator"), { timeout: 10_000, interval: 200 });

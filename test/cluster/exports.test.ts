@@ -78,7 +78,7 @@ test.each([
     open("export.yaml", exported);
     session.setVisible(["export.yaml"]);
     await session.settled("export.yaml");
-    const removal = await session.unownedFieldsOf("export.yaml", {});
+    const removal = await session.getUnownedFields("export.yaml", {});
     expect.soft(removal?.problems).toEqual([]);
     const manifest = applyEdits(exported, removal?.edits ?? []);
     expect.soft(manifest.match(/^ {2,4}(uid|resourceVersion):|terminationMessagePath|schedulerName/gm)).toBeNull();

@@ -73,7 +73,7 @@ async function counted(server: ClusterClient): Promise<Readonly<Record<string, n
 }
 
 const states = async (session: Session): Promise<readonly string[]> => [
-  ...new Set((await session.objectsOf(uri)).map(({ live }) => (live.state === "live" && live.stale ? "stale" : live.state))),
+  ...new Set((await session.getObjects(uri)).map(({ live }) => (live.state === "live" && live.stale ? "stale" : live.state))),
 ];
 
 describe("500 objects in one file", () => {
@@ -88,13 +88,13 @@ describe("500 objects in one file", () => {
     const session = await open(shared, "reader", text);
     console.info(`500 objects were read in ${Math.round(performance.now() - start)} ms`);
     expect(await states(session)).toEqual(["live"]);
-    expect(await session.diagnosticsOf(uri)).toHaveLength(500);
+    expect(await session.getDiagnostics(uri)).toHaveLength(500);
     const after = await counted(shared);
     expect((after.LIST ?? 0) - (before.LIST ?? 0)).toBe(5);
     expect((after.GET ?? 0) - (before.GET ?? 0)).toBe(0);
 
     await change(shared, "many-321", "many", "file");
-    await vi.waitFor(async () => expect(await session.diagnosticsOf(uri)).toHaveLength(499), { timeout: 20_000 });
+    await vi.waitFor(async () => expect(await session.getDiagnostics(uri)).toHaveLength(499), { timeout: 20_000 });
     expect(((await counted(shared)).GET ?? 0) - (before.GET ?? 0)).toBe(0);
   }, 60_000);
 
@@ -110,7 +110,7 @@ test("one object in each of 50 namespaces", async () => {
   await Promise.all(namespaces.map((name) => put(shared, "one", name)));
   const session = await open(shared, "reader", namespaces.map((name) => configMap("one", name)).join("---\n"));
   expect(await states(session)).toEqual(["live"]);
-  expect(await session.diagnosticsOf(uri)).toHaveLength(50);
+  expect(await session.getDiagnostics(uri)).toHaveLength(50);
 });
 
 describe("a change of a live object", () => {
@@ -122,10 +122,10 @@ describe("a change of a live object", () => {
     const name = `watched-by-${context}`;
     await put(shared, name, "default");
     const session = await open(shared, context, configMap(name, "default"));
-    expect(await session.diagnosticsOf(uri)).toHaveLength(1);
+    expect(await session.getDiagnostics(uri)).toHaveLength(1);
     const start = performance.now();
     await change(shared, name, "default", "file");
-    const isSeen = async (): Promise<void> => expect(await session.diagnosticsOf(uri)).toEqual([]);
+    const isSeen = async (): Promise<void> => expect(await session.getDiagnostics(uri)).toEqual([]);
     if (seen) {
       // A change between the first read and the start of the watch must not be missed.
       await vi.waitFor(isSeen, { timeout: 10_000, interval: 2 });
@@ -151,7 +151,7 @@ describe("a change of a live object", () => {
     await put(shared, "unseen", "default");
     const session = await open(shared, "nobody", configMap("unseen", "default"));
     expect(await states(session)).toEqual(["denied"]);
-    expect(await session.diagnosticsOf(uri)).toEqual([]);
+    expect(await session.getDiagnostics(uri)).toEqual([]);
   });
 });
 
@@ -160,16 +160,16 @@ test("live objects are stale during a server restart, and the watch resumes afte
   try {
     await put(server, "restart", "default");
     const session = await open(server, "reader", configMap("restart", "default"));
-    expect(await session.diagnosticsOf(uri)).toHaveLength(1);
+    expect(await session.getDiagnostics(uri)).toHaveLength(1);
     await server.restart(async () => {
       session.save(uri);
       await vi.waitFor(async () => expect(await states(session)).toEqual(["stale"]), { timeout: 10_000 });
-      expect(await session.diagnosticsOf(uri)).toEqual([]);
-      expect((await session.statusOf(uri))?.tooltip).toContain("last read just now");
+      expect(await session.getDiagnostics(uri)).toEqual([]);
+      expect((await session.getStatus(uri))?.tooltip).toContain("last read just now");
     });
     await change(server, "restart", "default", "again");
     const start = performance.now();
-    await vi.waitFor(async () => expect((await session.diagnosticsOf(uri))[0]?.message).toContain("again"), { timeout: 90_000 });
+    await vi.waitFor(async () => expect((await session.getDiagnostics(uri))[0]?.message).toContain("again"), { timeout: 90_000 });
     console.info(`after the restart a change was seen within ${Math.round(performance.now() - start)} ms`);
   } finally {
     await server.stop();

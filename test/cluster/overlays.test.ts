@@ -188,7 +188,7 @@ function findings(overlay: string): Promise<readonly Found[]> {
   return asked(overlay, async (session, files) => {
     const found: Found[] = [];
     for (const file of files) {
-      for (const finding of await session.diagnosticsOf(file))
+      for (const finding of await session.getDiagnostics(file))
         found.push({ file, finding, fixes: await session.fixesAt(file, finding.range) });
     }
     return found;
@@ -250,7 +250,7 @@ test.each([
   const [fix] = await asked("prod", async (session) => {
     session.change(file, shorter, 2);
     await session.settled(file);
-    expect((await session.diagnosticsOf(file)).map(({ code }) => code)).toEqual(["removes-field"]);
+    expect((await session.getDiagnostics(file)).map(({ code }) => code)).toEqual(["removes-field"]);
     return session.fixesAt(file, { start: 0, end: shorter.length });
   });
   writeFileSync(file, applied(shorter, fix?.edits ?? []));

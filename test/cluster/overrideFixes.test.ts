@@ -31,14 +31,14 @@ async function fixErrors(root: string, name: string, apply = {}): Promise<readon
       disk: { roots: [root], liveGlobs: [] },
       catalog: { env, sources: createLoopbackResolver(env) },
       cluster: async () => createCluster(),
-      ...{ trusted: true, now: Date.now, debounceMs: 0, diskMs: 60_000 },
+      ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
     });
     onTestFinished(() => session.dispose());
     session.open({ uri: file, path: file, text: readFileSync(file, "utf8"), version: 1 });
     session.setVisible([file]);
-    await session.diagnosticsOf(file);
+    await session.getDiagnostics(file);
     await session.settled(file);
-    const findings = (await session.diagnosticsOf(file)).filter(({ managers, severity }) => managers.length > 0 && severity !== "hint");
+    const findings = (await session.getDiagnostics(file)).filter(({ managers, severity }) => managers.length > 0 && severity !== "hint");
     const fix = (await Promise.all(findings.map(({ range }) => session.fixesAt(file, range)))).flat().find(({ edits }) => edits.length > 0);
     if (fix === undefined) break;
     const edited = fix.otherFile?.path ?? file;

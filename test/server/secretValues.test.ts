@@ -155,20 +155,20 @@ const manifests: Readonly<Record<string, string>> = {
 /** All that an editor may be given about a file. */
 async function shownBy(session: Session, uri: string, text: string): Promise<string> {
   const all: unknown[] = [
-    await session.diagnosticsOf(uri),
-    await session.objectsOf(uri),
-    await session.skippedOf(uri),
-    await session.statusOf(uri),
+    await session.getDiagnostics(uri),
+    await session.getObjects(uri),
+    await session.getSkipped(uri),
+    await session.getStatus(uri),
     await session.menuAt(uri, 0),
-    await session.lensesOf(uri),
+    await session.getLenses(uri),
     await collectViews(session, uri),
     (await session.fixesAt(uri, { start: 0, end: text.length })).map(({ title, findings, copies }) => [title, findings, copies]),
-    (await session.snapshotsOf(uri)).map(({ snapshot }) => [snapshot.live, snapshot.object.value, snapshot.released]),
+    (await session.getSnapshots(uri)).map(({ snapshot }) => [snapshot.live, snapshot.object.value, snapshot.released]),
   ];
   for (const { index } of text.matchAll(/\b\w/g)) all.push(await session.hoverAt(uri, index));
   const write = { how: "replace", subresource: "", manager: "m", force: false } as const;
   for (const { index } of text.matchAll(/kind/gi))
-    all.push(await session.liveObjectOf(uri, index), toComparedStates(await session.explainWriteAt(uri, index, write)));
+    all.push(await session.getLiveObject(uri, index), toComparedStates(await session.explainWriteAt(uri, index, write)));
   return JSON.stringify(all, (_, item) => (item instanceof Map ? [...item] : typeof item === "bigint" ? String(item) : item));
 }
 
@@ -265,8 +265,8 @@ test("an open saved Secret shows no value", async () => {
     debounceMs: 0,
   });
   session.open({ uri: "s.json", path: `${root}/live/s.json`, text, version: 1 });
-  expect((await session.statusOf("s.json"))?.text).toBe("live object");
-  expect(await session.liveObjectOf("s.json", 0)).toMatchObject({
+  expect((await session.getStatus("s.json"))?.text).toBe("live object");
+  expect(await session.getLiveObject("s.json", 0)).toMatchObject({
     text: expect.stringMatching(/^ {2}password: \(hidden, 11 bytes\) +# "other"/m),
   });
   expectNoValue(await shownBy(session, "s.json", text));

@@ -52,7 +52,7 @@ export function startSession(tree: Readonly<Record<string, string>> = {}, option
     now,
     debounceMs,
     // A busy machine must not be mistaken for a hung disk.
-    diskMs: 60_000,
+    diskTimeoutMs: 60_000,
     keepsFresh,
     ...(options.log && { log: options.log }),
     ...(cluster === undefined ? {} : { cluster: async () => cluster }),

@@ -6,7 +6,7 @@ import { buildPreview } from "../../server/views/preview.ts";
 import { buildUnitTree } from "../../server/views/unitTree.ts";
 
 export async function collectViews(session: Session, uri: string): Promise<readonly unknown[]> {
-  const plans = await session.plansOf(uri, { states: true, fixes: true, snapshots: true });
+  const plans = await session.getPlans(uri, { states: true, fixes: true, snapshots: true });
   return [
     await session.ownersIn(uri, { start: 0, end: Number.MAX_SAFE_INTEGER }),
     buildPreview(plans, { uri }),

@@ -67,7 +67,10 @@ function findIdentity({ build: { rendering }, object, snapshot }: RenderedFix): 
   return plainValue({ apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } });
 }
 
-/** A patch has the last word only on what the overlay takes from below. Its own transformers and the deployer's run after it. */
+/**
+ * A patch is final only for what the overlay takes from its bases: the overlay's own transformers and the deployer's
+ * run after it.
+ */
 function isPatchable({ build, object }: RenderedFix, overlay: PatchLocation, { keys, at }: ValueChange): boolean {
   const isOverlays = (file: string): boolean => file.startsWith(path.dirname(overlay.file) + path.sep) || file === build.by?.file;
   if (isOverlays(object.sources.get("")?.file ?? "")) return false;

@@ -29,7 +29,7 @@ export interface ValueChange {
   readonly at: string;
   /** Undefined if the field is removed. */
   readonly value: Value | undefined;
-  /** It is added, or a list or map is replaced, so there is no scalar to edit. */
+  /** True if the field is added or a list or map is replaced, so that there is no scalar to edit. */
   readonly isNew: boolean;
 }
 
@@ -76,8 +76,9 @@ export function stripAround(value: Value, around: Source["around"]): Value | und
 }
 
 /**
- * One label or image tag can feed many fields, of which the fix was simulated for one. Whether the others would all get their live values.
- * `isFed` picks their sources among scalars, or among lists and maps if that is what is written.
+ * One label or image tag can feed many fields, but the fix was simulated for only one. Returns whether all of them
+ * would get their live values. `isFed` picks their sources among scalars, or among lists and maps if that is what is
+ * written.
  */
 export function suitsAllUses({ analysis, build }: RenderedFix, written: Value, isFed: (source: Source) => boolean): boolean {
   const isCollection = (value: Value): boolean => isMap(value) || isList(value);

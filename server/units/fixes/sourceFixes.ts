@@ -18,7 +18,7 @@ import { overrideValues } from "./valuesOverride.ts";
 /** A chart's version line carries every finding that the chart alone decides. */
 const maxFindings = 20;
 
-/** The fixes of the findings that stand in this range of a file. `fixesIn`: the fixes in a range of the rendered text. */
+/** The fixes of the findings in this range of a file. `fixesIn`: the fixes in a range of the rendered text. */
 export function listSourceFixes(
   analysis: Analysis,
   build: Build,
@@ -26,14 +26,14 @@ export function listSourceFixes(
   range: Range,
   fixesIn: (range: Range) => readonly LocatedFix[],
 ): readonly LocatedFix[] {
-  const found = pairFindingsWithSources(analysis, build, file).filter(({ here }) => touches(here.range, range));
-  return found.slice(0, maxFindings).flatMap(({ built, here }) => {
+  const found = pairFindingsWithSources(analysis, build, file).filter(({ inSource }) => touches(inSource.range, range));
+  return found.slice(0, maxFindings).flatMap(({ built, inSource }) => {
     const fixes = fixesIn(built.range).flatMap((fix) => (fix.edits.length === 0 ? [fix] : translateFix(analysis, build, file, built, fix)));
     // An edit of a shared file was simulated for this unit only.
     const isShared = ({ edits, otherFile }: LocatedFix): boolean =>
       edits.length > 0 && !otherFile && listOtherUsers(build, file).length > 0;
     const edits = fixes.filter((fix) => fix.edits.length > 0).sort((a, b) => Number(isShared(a)) - Number(isShared(b)));
-    return fixes.map((fix) => ({ ...((fix.edits.length > 0 && edits.shift()) || fix), findings: [here], version: file.version }));
+    return fixes.map((fix) => ({ ...((fix.edits.length > 0 && edits.shift()) || fix), findings: [inSource], version: file.version }));
   });
 }
 
@@ -61,7 +61,7 @@ function fixInPlace(rendered: RenderedFix, file: OpenFile, { path }: LocatedFind
   if (edits === undefined) return undefined;
   const isNull = rendered.changes.some(({ at, value }) => value === undefined && rendered.object.sources.get(at)?.isMerged);
   if (!isNull) return { ...fix, edits };
-  // A null in a patch is only worth it for a field that somebody sets on every cluster.
+  // Only offer a null in a patch for a field that another manager sets on every cluster.
   return fix.preferred
     ? {
         ...fix,
@@ -85,9 +85,9 @@ export function buildOverrideFix(fix: RenderedFix, texts: ReadonlyMap<string, st
   return release === undefined ? patchOverlay(fix, texts) : overrideValues(fix, release, texts);
 }
 
-function locateOverride({ rendering, uriOf }: Build, file: OpenFile, fix: LocatedFix, { title, file: path, text }: Override): LocatedFix {
+function locateOverride({ rendering, findUri }: Build, file: OpenFile, fix: LocatedFix, { title, file: path, text }: Override): LocatedFix {
   const before = rendering.files.get(path) ?? "";
-  const otherFile = path === file.path ? undefined : { path, uri: uriOf(path), text: before };
+  const otherFile = path === file.path ? undefined : { path, uri: findUri(path), text: before };
   return { ...fix, title, link: title, edits: [editBetween(before, text)], ...(otherFile && { otherFile }) };
 }
 
@@ -102,7 +102,7 @@ function nameOtherUsers({ title, shortTitle = title }: LocatedFix, others: reado
 }
 
 /** The safe fixes that an edit of this file makes, one per object. None if other units are made from the file too. */
-export function listSafeSourceFixes(analysis: Analysis, build: Build, file: OpenFile, asked: boolean): readonly LocatedFix[] {
+export function listSafeSourceFixes(analysis: Analysis, build: Build, file: OpenFile, isExplicit: boolean): readonly LocatedFix[] {
   if (listOtherUsers(build, file).length > 0) return [];
   const pairs = pairFindingsWithSources(analysis, build, file);
   const done = new Set<string>();
@@ -113,13 +113,13 @@ export function listSafeSourceFixes(analysis: Analysis, build: Build, file: Open
       build.file,
       document,
       found.map(({ built }) => built),
-      asked,
+      isExplicit,
     );
     const rendered = fix && readRenderedFix(analysis, build, document, fix.edits);
     const edits = (rendered && editInPlace(rendered, file))?.filter((edit) => !done.has(JSON.stringify(edit)));
     if (fix === undefined || edits === undefined) return [];
     for (const edit of edits) done.add(JSON.stringify(edit));
-    const findings = found.flatMap(({ built, here }) => (fix.findings.includes(built) ? [here] : []));
+    const findings = found.flatMap(({ built, inSource }) => (fix.findings.includes(built) ? [inSource] : []));
     return [{ ...fix, edits, findings, version: file.version }];
   });
 }

@@ -49,18 +49,18 @@ function toSetting(fix: RenderedFix, change: ValueChange): Setting | undefined {
   const sourceAt = (depth: number): Source | undefined => fix.object.sources.get(toPointer(change.keys.slice(0, depth)));
   const depth = change.keys.findLastIndex((_, index) => sourceAt(index + 1)?.chartValue !== undefined) + 1;
   const source = sourceAt(depth);
-  // What a template makes of a missing value is not known.
+  // How a template renders a missing value is unknown.
   if (source?.chartValue === undefined || change.value === undefined) return undefined;
   const { path: keys, around } = source.chartValue;
   const fixed = getValue(fix.fixed, change.keys.slice(0, depth)) ?? null;
-  const whole = isMap(fixed) || isList(fixed) ? fixed : stripAround(fixed, around);
+  const newValue = isMap(fixed) || isList(fixed) ? fixed : stripAround(fixed, around);
   // Helm's `default` and `with` treat 0, false and "" as not set.
-  if (!whole || !suitsAllUses(fix, whole, (other) => toPointer(other.chartValue?.path ?? []) === toPointer(keys))) return undefined;
+  if (!newValue || !suitsAllUses(fix, newValue, (other) => toPointer(other.chartValue?.path ?? []) === toPointer(keys))) return undefined;
   // Helm merges maps and replaces lists.
   const rest = change.keys.slice(depth);
   const firstIndex = rest.findIndex((key) => typeof key === "number");
   const inner = firstIndex < 0 ? rest : rest.slice(0, firstIndex);
-  return { keys: [...keys, ...inner], value: getValue(whole, inner) ?? null, source };
+  return { keys: [...keys, ...inner], value: getValue(newValue, inner) ?? null, source };
 }
 
 /** The user's values with the highest precedence, or the place for them if the release has none yet. */

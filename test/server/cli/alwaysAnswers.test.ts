@@ -42,7 +42,7 @@ test("a dump is a read-only view only while there is no live object to compare i
   const dump = read("export/live.yaml");
   const [alone, compared] = [startSession(), startSession({ "live/api.yaml": dump })];
   for (const { open } of [alone, compared]) open("api.yaml", dump);
-  expect(await alone.session.diagnosticsOf("api.yaml")).toEqual([]);
-  expect(await alone.session.statusOf("api.yaml")).toMatchObject({ text: "live object" });
-  expect(await compared.session.diagnosticsOf("api.yaml")).toContainEqual(expect.objectContaining({ code: "server-set-field" }));
+  expect(await alone.session.getDiagnostics("api.yaml")).toEqual([]);
+  expect(await alone.session.getStatus("api.yaml")).toMatchObject({ text: "live object" });
+  expect(await compared.session.getDiagnostics("api.yaml")).toContainEqual(expect.objectContaining({ code: "server-set-field" }));
 });

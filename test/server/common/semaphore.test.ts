@@ -5,9 +5,9 @@ test("runs waiters in order, and an aborted or failed one blocks no other", asyn
   const semaphore = createSemaphore(1);
   const done: string[] = [];
   const impatient = new AbortController();
-  const end = await semaphore.take();
+  const end = await semaphore.acquire();
   const others = [
-    semaphore.take(impatient.signal).then((turn) => done.push(turn === undefined ? "gave up" : "impatient")),
+    semaphore.acquire(impatient.signal).then((turn) => done.push(turn === undefined ? "gave up" : "impatient")),
     semaphore
       .run(async () => {
         done.push("fails");

@@ -36,19 +36,19 @@ test.each(Object.entries(special))("%s in place of an expected file is ignored",
   open("g.yaml", "apiVersion: shop.example.org/v1\nkind: Gadget\nmetadata: {name: g}\nspec: {}\n");
   await session.settled("g.yaml");
   // The text itself is validated, so the file counts as a manifest that is applied verbatim.
-  expect((await session.diagnosticsOf("a.yaml")).map(({ code }) => code)).toEqual(["wrong-type"]);
+  expect((await session.getDiagnostics("a.yaml")).map(({ code }) => code)).toEqual(["wrong-type"]);
   session.dispose();
 });
 
 test("a file replaced by a folder is noticed", async () => {
   const { session, root, open } = startSession({ "kustomization.yaml": "resources: [a.yaml, missing.yaml]\nnamespace: shop\n" });
   open("a.yaml", manifest);
-  expect(await session.skippedOf("a.yaml")).toHaveLength(1);
+  expect(await session.getSkipped("a.yaml")).toHaveLength(1);
   rmSync(path.join(root, "kustomization.yaml"));
   mkdirSync(path.join(root, "kustomization.yaml"));
   session.filesChanged();
   await session.settled("a.yaml");
-  expect(await session.skippedOf("a.yaml")).toEqual([]);
+  expect(await session.getSkipped("a.yaml")).toEqual([]);
   session.dispose();
 });
 
@@ -69,11 +69,11 @@ test("a hanging disk blocks no query, and diagnostics follow when it responds", 
   });
   session.open({ uri: "a.yaml", path: path.join(root, "a.yaml"), text: manifest, version: 1 });
   expect((await session.hoverAt("a.yaml", manifest.indexOf("data")))?.markdown).toContain("the disk has not answered yet");
-  expect(await session.diagnosticsOf("a.yaml")).toEqual([]);
+  expect(await session.getDiagnostics("a.yaml")).toEqual([]);
 
   const refreshed = new Promise((resolve) => session.onRefresh(resolve));
   answer();
   expect(await refreshed).toEqual(["a.yaml"]);
-  expect(await session.diagnosticsOf("a.yaml")).toHaveLength(1);
+  expect(await session.getDiagnostics("a.yaml")).toHaveLength(1);
   session.dispose();
 });

@@ -54,9 +54,9 @@ async function findingsIn({ session, open }: SessionFixture, text: string): Prom
   session.close(uri);
   open(uri, text);
   session.setVisible([uri]);
-  await session.diagnosticsOf(uri);
+  await session.getDiagnostics(uri);
   await session.settled(uri);
-  return session.diagnosticsOf(uri);
+  return session.getDiagnostics(uri);
 }
 
 const keyOf = ({ document, code, path: at }: LocatedFinding): string => `${document} ${code} ${printPath(at)}`;
@@ -72,7 +72,7 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
       return { key: keyOf(finding), fixes: fixes.filter(({ findings: [first] }) => first && keyOf(first) === keyOf(finding)) };
     }),
   );
-  for (const whole of [await session.fixAllOf(uri, true), await session.unownedFieldsOf(uri, {})]) {
+  for (const whole of [await session.getFixAll(uri, true), await session.getUnownedFields(uri, {})]) {
     if (whole === undefined || whole.edits.length === 0) continue;
     const after = await findingsIn(fixture, applyEdits(text, whole.edits));
     expect(errorsOf(before), text).toEqual(expect.arrayContaining(errorsOf(after)));

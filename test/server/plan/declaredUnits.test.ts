@@ -59,8 +59,8 @@ async function openDeployer(text: string, live: string, changes: Tree = {}, save
   onTestFinished(() => session.dispose());
   open("deploy.yaml", text);
   await session.settled("deploy.yaml");
-  const plans = await session.plansOf("deploy.yaml");
-  return { root, plans, gaps: plans.flatMap(({ gaps }) => gaps), status: await session.statusOf("deploy.yaml") };
+  const plans = await session.getPlans("deploy.yaml");
+  return { root, plans, gaps: plans.flatMap(({ gaps }) => gaps), status: await session.getStatus("deploy.yaml") };
 }
 
 function namesOf(units: readonly { objects: readonly { action: string; object: { name: string } }[] }[], wanted: string): string[] {
@@ -167,6 +167,6 @@ test("each overlay of a HelmRelease has its own deletions", async () => {
   onTestFinished(() => session.dispose());
   open("base/release.yaml", release);
   await session.settled("base/release.yaml");
-  const plans = await session.plansOf("base/release.yaml");
+  const plans = await session.getPlans("base/release.yaml");
   expect(namesOf(plans, "delete").sort()).toEqual(["blue", "green"]);
 });

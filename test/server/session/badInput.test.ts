@@ -72,10 +72,10 @@ const table: readonly {
 test.each(table)("$title", async ({ text, status, skipped, codes = [] }) => {
   const { session, open } = startSession();
   open("c.yaml", text);
-  expect((await session.diagnosticsOf("c.yaml")).map(({ code }) => code)).toEqual(codes);
-  const shown = await session.statusOf("c.yaml");
+  expect((await session.getDiagnostics("c.yaml")).map(({ code }) => code)).toEqual(codes);
+  const shown = await session.getStatus("c.yaml");
   if (status !== undefined) expect(shown?.text).toMatch(status);
-  const reasons = (await session.skippedOf("c.yaml")).map(({ reason }) => reason);
+  const reasons = (await session.getSkipped("c.yaml")).map(({ reason }) => reason);
   if (skipped !== undefined) expect(reasons[0]).toMatch(skipped);
   expect(reasons.every((reason) => reason.length < 300)).toBe(true);
   await session.hoverAt("c.yaml", Math.min(60, text.length));
@@ -86,10 +86,10 @@ test.each(table)("$title", async ({ text, status, skipped, codes = [] }) => {
 test("analysis of a long document is debounced", async () => {
   const { session, open } = startSession({}, { debounceMs: 150 });
   open("c.yaml", configMap("data: {}\n"));
-  await session.diagnosticsOf("c.yaml");
+  await session.getDiagnostics("c.yaml");
   session.change("c.yaml", `${keys(20_000, 60)}  key-0: again\n`, 2);
   const before = performance.now();
-  expect(await session.diagnosticsOf("c.yaml")).toMatchObject([{ code: "yaml-duplicate-key" }]);
+  expect(await session.getDiagnostics("c.yaml")).toMatchObject([{ code: "yaml-duplicate-key" }]);
   expect(performance.now() - before).toBeGreaterThan(140);
   session.dispose();
 });
@@ -101,8 +101,8 @@ test.each<[string, object]>([
 ])("%s is not used for comparison", async (_, live) => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(live) });
   open("web.yaml", manifest);
-  expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
-  expect(await session.objectsOf("web.yaml")).toMatchObject([{ live: { state: "off" }, verdict: undefined }]);
+  expect(await session.getDiagnostics("web.yaml")).toEqual([]);
+  expect(await session.getObjects("web.yaml")).toMatchObject([{ live: { state: "off" }, verdict: undefined }]);
   session.dispose();
 });
 
@@ -118,7 +118,7 @@ test.each<[string, unknown]>([
   const live = liveObject() as { metadata: object };
   const { session, open } = startSession({ "live/web.json": JSON.stringify({ ...live, metadata: { ...live.metadata, managedFields } }) });
   open("web.yaml", manifest);
-  expect((await session.diagnosticsOf("web.yaml")).filter(({ code }) => code === "apply-conflict")).toEqual([]);
+  expect((await session.getDiagnostics("web.yaml")).filter(({ code }) => code === "apply-conflict")).toEqual([]);
   expect(await session.hoverAt("web.yaml", manifest.indexOf("replicas"))).toBeDefined();
   session.dispose();
 });

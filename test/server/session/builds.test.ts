@@ -57,7 +57,7 @@ const prod = "overlays/prod/kustomization.yaml";
 /** "base/deployment.yaml: replicas: Apply …" */
 async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
   await session.settled(name);
-  return (await session.diagnosticsOf(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
+  return (await session.getDiagnostics(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
 }
 
 test("a finding is located at the value's source, in the base or the overlay", async () => {
@@ -70,8 +70,8 @@ test("a finding is located at the value's source, in the base or the overlay", a
   expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([
     'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0"). Use the live value, or overwrite it with --force-conflicts',
   ]);
-  expect(await it.session.skippedOf(base)).toEqual([]);
-  expect(await it.session.statusOf(base)).toMatchObject({ text: expect.stringContaining("2 apply conflicts") });
+  expect(await it.session.getSkipped(base)).toEqual([]);
+  expect(await it.session.getStatus(base)).toMatchObject({ text: expect.stringContaining("2 apply conflicts") });
 });
 
 test("a skipped rendered object is reported at its source", async () => {
@@ -80,7 +80,7 @@ test("a skipped rendered object is reported at its source", async () => {
   const it = startSession({ ...repository, [base]: text }, { settings });
   it.open(base, text);
   await it.session.settled(base);
-  const skipped = (await it.session.skippedOf(base)).map(({ range, reason }) => [text.slice(range.start, range.end).trim(), reason]);
+  const skipped = (await it.session.getSkipped(base)).map(({ range, reason }) => [text.slice(range.start, range.end).trim(), reason]);
   expect(skipped).toEqual([[hook.trim(), "a hook (helm.sh/hook), which runs once and is gone"]]);
 });
 
@@ -90,7 +90,7 @@ test("settled() waits for the live objects of rendered objects too", async () =>
   it.open(base, deployment);
   await it.session.settled(base);
   expect(asked).toContain("test: web");
-  expect(await it.session.objectsOf(base)).toMatchObject([{ live: { state: "absent" }, verdict: "creates" }]);
+  expect(await it.session.getObjects(base)).toMatchObject([{ live: { state: "absent" }, verdict: "creates" }]);
 });
 
 test("a save rereads the live objects of rendered objects", async () => {
@@ -116,7 +116,7 @@ test("in a large build, objects from open files are read first", async () => {
   await it.session.settled("base/web-59.yaml");
   expect(asked.filter((one) => one.includes("web"))).toHaveLength(50);
   expect(asked).toContain("test: web-59");
-  expect((await it.session.lensesOf("base/web-59.yaml")).map(({ opens }) => opens)).toContain("preview");
+  expect((await it.session.getLenses("base/web-59.yaml")).map(({ opens }) => opens)).toContain("preview");
 });
 
 test("hovers describe the rendered object, and fixes edit its sources", async () => {
@@ -151,14 +151,14 @@ test("a rendered object has a verdict lens and fix all", async () => {
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
   await it.session.settled(base);
-  const lenses = await it.session.lensesOf(base);
+  const lenses = await it.session.getLenses(base);
   expect(lenses.map(({ title }) => title)).toEqual(["Apply of overlays/prod will fail (2 apply conflicts)"]);
   expect(lenses[0]?.range.start).toBe(0);
-  expect(await it.session.lensesOf(prod)).toMatchObject([{ title: "Preview overlays/prod: 2 apply conflicts" }]);
-  const all = await it.session.fixAllOf(base, true);
+  expect(await it.session.getLenses(prod)).toMatchObject([{ title: "Preview overlays/prod: 2 apply conflicts" }]);
+  const all = await it.session.getFixAll(base, true);
   expect(all?.title).toBe("Fix all that is safe (1 finding)");
   expect(applied(deployment, all?.edits ?? [])).toBe(deployment.replace("  replicas: 3\n", ""));
-  expect(await it.session.fixAllOf(base, false)).toBeUndefined();
+  expect(await it.session.getFixAll(base, false)).toBeUndefined();
 });
 
 test("a source shared by several objects gets a fix only if it suits all of them", async () => {
@@ -192,13 +192,13 @@ test("locations follow edits, and the rebuild is debounced", async () => {
   await it.session.settled(base);
   const commented = `# ours\n${deployment}`;
   it.session.change(base, commented, 2);
-  expect((await it.session.diagnosticsOf(base)).map(({ range }) => commented.slice(range.start, range.end))).toEqual(["replicas"]);
+  expect((await it.session.getDiagnostics(base)).map(({ range }) => commented.slice(range.start, range.end))).toEqual(["replicas"]);
   const equal = commented.replace("replicas: 3", "replicas: 5");
   it.session.change(base, equal, 3);
   // An editor queries after each edit, and is notified when the result changes.
   const refreshed = new Promise((resolve) => it.session.onRefresh((uris) => uris.includes(base) && resolve(undefined)));
-  if ((await it.session.diagnosticsOf(base)).length > 0) await refreshed;
-  expect(await it.session.diagnosticsOf(base)).toEqual([]);
+  if ((await it.session.getDiagnostics(base)).length > 0) await refreshed;
+  expect(await it.session.getDiagnostics(base)).toEqual([]);
 });
 
 test("an edited value updates the finding without waiting for a rebuild", async () => {
@@ -207,7 +207,7 @@ test("an edited value updates the finding without waiting for a rebuild", async 
   await it.session.settled(base);
   const four = deployment.replace("replicas: 3", "replicas: 4");
   it.session.change(base, four, 2);
-  const [finding] = await it.session.diagnosticsOf(base);
+  const [finding] = await it.session.getDiagnostics(base);
   expect(finding?.message).toContain("(live 5, file 4)");
 });
 
@@ -244,10 +244,10 @@ test("where several overlays use a file, each has its verdict until one is chose
   expect(await told(open, base, deployment)).toEqual(
     ["prod", "staging"].map((name) => expect.stringContaining(`Apply of overlays/${name} will fail`)),
   );
-  expect(await open.session.skippedOf(base)).toMatchObject([
+  expect(await open.session.getSkipped(base)).toMatchObject([
     { reason: 'it is part of overlays/prod, overlays/staging: choose one with "overlay" in .field-ownership.yaml' },
   ]);
-  expect(await open.session.statusOf(base)).toMatchObject({
+  expect(await open.session.getStatus(base)).toMatchObject({
     icon: "fails",
     text: "overlays/prod: 2 apply conflicts · overlays/staging: 2 apply conflicts",
   });
@@ -345,7 +345,7 @@ spec:
   expect(await told(it, "flux/settings.yaml", settingsFile)).toEqual([]);
   const next = `# Shop\n${text}`;
   it.session.change("apps/web.yaml", next, 2);
-  expect((await it.session.diagnosticsOf("apps/web.yaml")).map(({ range }) => next.slice(range.start, range.end))).toContain("replicas");
+  expect((await it.session.getDiagnostics("apps/web.yaml")).map(({ range }) => next.slice(range.start, range.end))).toContain("replicas");
 });
 
 test("a finding names another overlay as soon as that uses the file", async () => {
@@ -369,10 +369,10 @@ test.each([
   it.session.change(name, text, 2);
   expect(await told(it, base, deployment)).toEqual(before);
   expect(await it.session.fixesAt(base, { start: 0, end: deployment.length })).toEqual([]);
-  expect(await it.session.fixAllOf(base, true)).toBeUndefined();
+  expect(await it.session.getFixAll(base, true)).toBeUndefined();
   it.session.save(name);
   expect(await told(it, base, deployment)).toEqual([]);
-  expect((await it.session.statusOf(base))?.tooltip).toMatch(/^Not checked/);
+  expect((await it.session.getStatus(base))?.tooltip).toMatch(/^Not checked/);
   it.session.dispose();
 });
 
@@ -393,9 +393,9 @@ test("closing a file discards its unsaved edits", async () => {
   it.open(base, deployment);
   it.open(prod, overlay("1.4.1", "shop"));
   await it.session.settled(base);
-  expect((await it.session.statusOf(base))?.text).toContain("1 apply conflict");
+  expect((await it.session.getStatus(base))?.text).toContain("1 apply conflict");
   it.session.close(prod);
-  await eventually(async () => expect((await it.session.statusOf(base))?.text).toContain("2 apply conflicts"));
+  await eventually(async () => expect((await it.session.getStatus(base))?.text).toContain("2 apply conflicts"));
   it.session.dispose();
 });
 
@@ -441,10 +441,10 @@ test("the first diagnostics do not wait for the rest of the overlay, and later c
   const more = { "base/kustomization.yaml": "resources: [one.yaml, deployment.yaml]\n", "base/one.yaml": settingsMap };
   const it = startSession({ ...repository, ...more }, { settings, keepsFresh: true });
   it.open(base, deployment);
-  let shown = await it.session.diagnosticsOf(base);
+  let shown = await it.session.getDiagnostics(base);
   expect(shown.map(({ code }) => code)).toEqual(["apply-conflict"]);
   it.session.onRefresh(async () => {
-    shown = await it.session.diagnosticsOf(base);
+    shown = await it.session.getDiagnostics(base);
   });
   it.session.filesChanged([it.write("live/shop.yaml", live("shop").replace("replicas: 5", "replicas: 3 "))]);
   await eventually(() => expect(shown).toEqual([]));

@@ -49,13 +49,13 @@ test("a file is refreshed when its folder's vote decides its field manager", asy
       });
     });
   open("stranger.yaml", named("stranger"));
-  const codes = async () => (await session.diagnosticsOf("stranger.yaml")).map(({ code }) => code);
+  const codes = async () => (await session.getDiagnostics("stranger.yaml")).map(({ code }) => code);
   expect(await codes()).toEqual(["who-applies"]);
 
   const onceDecided = announced();
   for (const name of ["a", "b", "c"]) {
     open(`${name}.yaml`, named(name));
-    await session.diagnosticsOf(`${name}.yaml`);
+    await session.getDiagnostics(`${name}.yaml`);
   }
   await onceDecided;
   expect(await codes()).toEqual(["apply-conflict"]);
@@ -72,7 +72,7 @@ test("a changed severity applies at once, without rereading live objects", async
   const before = reads();
   const rules = { severities: { "apply-conflict": "hint" } };
   session.configure(readSettings({ live: { files: ["live/**"] }, cluster: { connect: "auto" }, rules }));
-  expect(await session.diagnosticsOf("web.yaml")).toMatchObject([{ code: "apply-conflict", severity: "hint" }]);
+  expect(await session.getDiagnostics("web.yaml")).toMatchObject([{ code: "apply-conflict", severity: "hint" }]);
   await session.settled("web.yaml");
   expect(reads()).toBe(before);
   session.dispose();
@@ -83,7 +83,7 @@ test("a hover shows the live object's current age, and a watched object stays fr
   open("web.yaml", manifest);
   await session.settled("web.yaml");
   const hover = async () => {
-    await session.diagnosticsOf("web.yaml");
+    await session.getDiagnostics("web.yaml");
     return (await session.hoverAt("web.yaml", manifest.indexOf("kind")))?.markdown;
   };
   expect(await hover()).toContain("read just now");
@@ -101,7 +101,7 @@ test("a finding that shows an age is refreshed as time passes", async () => {
   const { session, open, clock } = startCounting({ deletionTimestamp: "2026-01-01T22:00:00Z", finalizers: ["example.com/backup"] });
   open("web.yaml", manifest);
   await session.settled("web.yaml");
-  const messages = async () => (await session.diagnosticsOf("web.yaml")).map(({ message }) => message).join("\n");
+  const messages = async () => (await session.getDiagnostics("web.yaml")).map(({ message }) => message).join("\n");
   expect(await messages()).toContain("2 hours ago");
   clock.now += 3 * hour;
   const announced = new Promise((resolve) => session.onRefresh(resolve));

@@ -41,18 +41,18 @@ async function start(names: readonly string[], changes: Readonly<Record<string, 
 }
 
 const countErrors = async ({ session }: SessionFixture, name: string): Promise<number> =>
-  (await session.diagnosticsOf(name)).filter(({ severity }) => severity === "error").length;
+  (await session.getDiagnostics(name)).filter(({ severity }) => severity === "error").length;
 
 test("each values file shows its own release, and the chart has a lens for each", async () => {
   const fixture = await start([prod, dev, "shop/values.yaml"]);
-  const titlesOf = async (name: string): Promise<readonly string[]> => (await fixture.session.lensesOf(name)).map(({ title }) => title);
+  const titlesOf = async (name: string): Promise<readonly string[]> => (await fixture.session.getLenses(name)).map(({ title }) => title);
   expect([await countErrors(fixture, prod), await countErrors(fixture, dev)]).toEqual([1, 0]);
   expect(await titlesOf(prod)).toEqual(["Upgrade of shop will fail: 1 conflict"]);
   expect(await titlesOf("shop/values.yaml")).toEqual([
     expect.stringMatching(/^Upgrade of shop in dev: /),
     "Upgrade of shop in prod will fail: 1 conflict",
   ]);
-  expect((await fixture.session.diagnosticsOf(prod))[0]?.related[0]?.uri).toMatch(/templates\/web\.yaml$/);
+  expect((await fixture.session.getDiagnostics(prod))[0]?.related[0]?.uri).toMatch(/templates\/web\.yaml$/);
 });
 
 test("findings move when a release gets other values", async () => {
@@ -69,7 +69,7 @@ test.each([
   ["shop/Chart.yaml", { ".field-ownership.yaml": "" }],
 ])("%s asks for its release", async (name, changes) => {
   const { session } = await start([name], changes);
-  expect((await session.statusOf(name))?.text).toBe("chart: name its release");
+  expect((await session.getStatus(name))?.text).toBe("chart: name its release");
   expect((await session.menuAt(name, 0))?.opensAt).toBe("release");
 });
 
@@ -77,5 +77,5 @@ test("a values file says why its chart is not checked", async () => {
   const { session } = await start(["cache-values.yaml"], {
     ".field-ownership.yaml": "paths:\n- {path: cache-values.yaml, chart: ./none}\n",
   });
-  expect(await session.statusOf("cache-values.yaml")).toMatchObject({ text: "not checked", tooltip: expect.stringContaining("none") });
+  expect(await session.getStatus("cache-values.yaml")).toMatchObject({ text: "not checked", tooltip: expect.stringContaining("none") });
 });

@@ -51,7 +51,7 @@ const settings = { apply: { manager: "helm", with: "server-side" } };
 
 async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
   await session.settled(name);
-  return (await session.diagnosticsOf(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
+  return (await session.getDiagnostics(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
 }
 
 test("a half-typed line in a template keeps the findings and has no fixes, until it is saved", async () => {
@@ -66,7 +66,7 @@ test("a half-typed line in a template keeps the findings and has no fixes, until
   expect(await it.session.fixesAt(environment, rangeOf(prod, '"replicas"'))).toEqual([]);
   it.session.save(web);
   expect(await told(it, environment, prod)).toEqual([]);
-  expect((await it.session.statusOf(web))?.tooltip).toMatch(/^Not checked/);
+  expect((await it.session.getStatus(web))?.tooltip).toMatch(/^Not checked/);
   it.session.dispose();
 });
 
@@ -86,7 +86,7 @@ ${helmText}`;
   const edited = '{"replicas": 3, "blocks": true, "replicas": 5}\n';
   it.session.change(environment, edited, 2);
   await vi.waitUntil(() => existsSync(`${root}/started`), { timeout: 30_000 });
-  expect(await it.session.diagnosticsOf(environment)).toHaveLength(1);
+  expect(await it.session.getDiagnostics(environment)).toHaveLength(1);
   expect((await it.session.hoverAt(environment, edited.indexOf("replicas")))?.markdown).toContain("kube-controller-manager");
 
   write("released", "");
@@ -103,7 +103,7 @@ test("findings, hovers and fixes are located at the value or the template line",
   expect(await told(it, environment, prod)).toEqual([
     '"replicas": Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Stop rendering the field: 5 stays',
   ]);
-  expect((await it.session.diagnosticsOf(environment))[0]?.related).toEqual([
+  expect((await it.session.getDiagnostics(environment))[0]?.related).toEqual([
     { message: "the template uses it here", range: rangeOf(template, "replicas"), uri: web },
   ]);
   expect(await told(it, web, template)).toEqual([
@@ -216,7 +216,7 @@ test.each([
   it.open(web, template);
   it.open("shop/values.yaml", values);
   expect(await told(it, web, template)).toEqual([expect.stringMatching(/^minReadySeconds: Apply of store will fail: /)]);
-  expect(await it.session.diagnosticsOf("shop/values.yaml")).toMatchObject([{ message: expect.stringMatching(aboutValue) }]);
+  expect(await it.session.getDiagnostics("shop/values.yaml")).toMatchObject([{ message: expect.stringMatching(aboutValue) }]);
 });
 
 test("without a release there are no findings, and Helm is not run", async () => {
@@ -224,7 +224,9 @@ test("without a release there are no findings, and Helm is not run", async () =>
   const it = startSession({ ...repository, ".field-ownership.yaml": "paths: []\n" }, { settings });
   it.open(web, template);
   expect(await told(it, web, template)).toEqual([]);
-  expect(await it.session.skippedOf(web)).toMatchObject([{ reason: "a template of a Helm chart, which is rendered before it is applied" }]);
+  expect(await it.session.getSkipped(web)).toMatchObject([
+    { reason: "a template of a Helm chart, which is rendered before it is applied" },
+  ]);
 });
 
 test("Helm's error is the reason for skipping", async () => {
@@ -232,7 +234,7 @@ test("Helm's error is the reason for skipping", async () => {
   const it = startSession({ ...repository, "environments/prod.yaml": '{"dns": "Any"}' }, { settings });
   it.open(web, template);
   expect(await told(it, web, template)).toEqual([]);
-  expect(await it.session.skippedOf(web)).toMatchObject([
+  expect(await it.session.getSkipped(web)).toMatchObject([
     { reason: "helm says: execution error at (shop/templates/web.yaml:12:9): no such dns: Any" },
   ]);
 });
@@ -250,5 +252,5 @@ test(".argocd-source.yaml in the chart's folder overrides the Application", asyn
   const it = startSession({ ...repository, ".field-ownership.yaml": "paths: []\n", ...more }, { settings });
   it.open(web, template);
   await it.session.settled(web);
-  expect((await it.session.statusOf(web))?.text).toContain("1 apply conflict");
+  expect((await it.session.getStatus(web))?.text).toContain("1 apply conflict");
 });

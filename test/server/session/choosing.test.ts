@@ -92,7 +92,7 @@ test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveAnswer])[],
     undefined,
   ],
 ])("%s", (_, candidates, expected) => {
-  expect(chooseOverlayByCluster(candidates.map(([applier, answer]) => ({ by: applier, live: [answer], isElsewhere: false })))).toBe(
-    expected,
-  );
+  expect(
+    chooseOverlayByCluster(candidates.map(([applier, answer]) => ({ deployer: applier, live: [answer], isOtherCluster: false }))),
+  ).toBe(expected);
 });

@@ -11,11 +11,11 @@ function start(connect: string, more: SessionOverrides = {}) {
   const settings = { cluster: { connect, context: "prod" } };
   const { session, open } = startSession({}, { cluster: played.cluster, settings, connected: [], ...more });
   open("web.yaml", manifest);
-  return { ...played, session, answer: async () => (await session.objectsOf("web.yaml"))[0]?.live };
+  return { ...played, session, answer: async () => (await session.getObjects("web.yaml"))[0]?.live };
 }
 
 async function identityOf({ session }: ReturnType<typeof start>): Promise<string> {
-  const target = await session.targetOf("web.yaml");
+  const target = await session.getTarget("web.yaml");
   expect(target).toMatchObject({ context: "prod", server: "https://test.example:6443" });
   return (target as TargetCluster).identity;
 }
@@ -32,7 +32,7 @@ test("before consent neither object nor schema is requested, and the status offe
     message: 'not connected to context prod: run "Field Ownership: Connect to Cluster"',
     connect: { context: "prod", server: "https://test.example:6443", executes: "aws", identity: expect.any(String) },
   });
-  expect(await session.statusOf("web.yaml")).toMatchObject({
+  expect(await session.getStatus("web.yaml")).toMatchObject({
     icon: "notConnected",
     text: "not connected · prod",
   });
@@ -47,7 +47,7 @@ test("a file with several objects shows one not-connected status", async () => {
   const { session } = start("ask");
   session.change("web.yaml", `${manifest}---\n${manifest.replace("name: web", "name: api")}`, 2);
   await session.settled("web.yaml");
-  expect(await session.statusOf("web.yaml")).toMatchObject({ text: "not connected · prod", tooltip: "Read-only: never applies anything" });
+  expect(await session.getStatus("web.yaml")).toMatchObject({ text: "not connected · prod", tooltip: "Read-only: never applies anything" });
   session.dispose();
 });
 
@@ -59,7 +59,7 @@ test("connecting starts requests at once, and disconnecting stops them", async (
   await session.settled("web.yaml");
   expect(asked).toContain("prod: web");
   expect(await answer()).toMatchObject({ state: "absent" });
-  expect(await session.targetOf("web.yaml")).toMatchObject({ connected: true });
+  expect(await session.getTarget("web.yaml")).toMatchObject({ connected: true });
   session.connect([]);
   await session.settled("web.yaml");
   session.save("web.yaml");
@@ -76,7 +76,7 @@ test("a changed connection identity needs new consent", async () => {
   describeAs({ identity: "another digest" });
   await session.settled("web.yaml");
   expect(asked).toEqual([]);
-  expect(await session.targetOf("web.yaml")).toMatchObject({ connected: false });
+  expect(await session.getTarget("web.yaml")).toMatchObject({ connected: false });
   session.dispose();
 });
 
@@ -86,7 +86,7 @@ test("connect: auto needs no consent, and off does not even read the kubeconfig"
   expect(auto.asked).toContain("prod: web");
   const off = start("off");
   await off.session.settled("web.yaml");
-  expect(await off.session.targetOf("web.yaml")).toEqual({ problem: "fieldOwnership.cluster.connect is off" });
+  expect(await off.session.getTarget("web.yaml")).toEqual({ problem: "fieldOwnership.cluster.connect is off" });
   expect(await off.session.verifyPlanAt("web.yaml", 0)).toHaveProperty("problem");
   expect([off.asked, off.described()]).toEqual([[], 0]);
   auto.session.dispose();
@@ -103,7 +103,7 @@ test("an editor without the connect command is pointed to the setting", async ()
 test("an untrusted workspace does not read the kubeconfig, even with connect: auto", async () => {
   const { session, asked, described, answer } = start("auto", { trusted: false });
   await session.settled("web.yaml");
-  expect(await session.targetOf("web.yaml")).toEqual({ problem: expect.stringMatching(/isn't trusted/) });
+  expect(await session.getTarget("web.yaml")).toEqual({ problem: expect.stringMatching(/isn't trusted/) });
   expect(await answer()).toMatchObject({ state: "untrusted" });
   expect([asked, described()]).toEqual([[], 0]);
   session.trust();
@@ -131,7 +131,7 @@ test.each<[string, string, object, string, boolean]>([
   open("repo/web.yaml", manifest);
   await session.settled("repo/web.yaml");
   expect(played.asked.includes("prod: web")).toBe(isAsked);
-  const target = (await session.targetOf("repo/web.yaml")) as TargetCluster;
+  const target = (await session.getTarget("repo/web.yaml")) as TargetCluster;
   expect(target).toMatchObject({ context: "prod", connected: isAsked });
   session.connect([target.identity]);
   await session.settled("repo/web.yaml");
@@ -151,6 +151,6 @@ test.each([
   open("repo/web.yaml", manifest);
   await session.settled("repo/web.yaml");
   expect(played.asked).toEqual([]);
-  expect(await session.targetOf("repo/web.yaml")).toMatchObject({ connected: false });
+  expect(await session.getTarget("repo/web.yaml")).toMatchObject({ connected: false });
   session.dispose();
 });

@@ -33,7 +33,7 @@ spec: {tags: [a]}
 
 /** Waits until the file has the wanted number of findings. */
 async function untilCodes({ session }: SessionFixture, uri: string, wanted: number): Promise<void> {
-  const codes = async (): Promise<number> => (await session.diagnosticsOf(uri)).length;
+  const codes = async (): Promise<number> => (await session.getDiagnostics(uri)).length;
   for (;;) {
     const refreshed = new Promise<void>((resolve) => {
       const stop = session.onRefresh(() => {
@@ -54,7 +54,7 @@ test("a workspace CRD determines how a list merges; changed, added and removed C
   const { session } = fixture;
   fixture.open("g.yaml", manifest);
   await untilCodes(fixture, "g.yaml", 1);
-  const [finding] = await session.diagnosticsOf("g.yaml");
+  const [finding] = await session.getDiagnostics("g.yaml");
   expect(finding).toMatchObject({ code: "apply-conflict", certainty: { kind: "certain" } });
 
   const file = fixture.write("crds/gadget.yaml", definition("atomic").replaceAll("adget", "idget"));

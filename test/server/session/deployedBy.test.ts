@@ -33,8 +33,8 @@ async function look(tree: Readonly<Record<string, string>>) {
   const started = startSession(tree);
   started.open("apps/web.yaml", manifest);
   for (let round = 0; round < 2; round++) await started.session.settled("apps/web.yaml");
-  const [object] = await started.session.objectsOf("apps/web.yaml");
-  const found = (await started.session.diagnosticsOf("apps/web.yaml")).map(({ code }) => code);
+  const [object] = await started.session.getObjects("apps/web.yaml");
+  const found = (await started.session.getDiagnostics("apps/web.yaml")).map(({ code }) => code);
   return { ...started, applier: object?.applier, found };
 }
 
@@ -110,7 +110,7 @@ test("edits to a Kustomization take effect at once", async () => {
   expect(found).toEqual(["takes-over"]);
   session.filesChanged([write("clusters/apps.yaml", kustomization("ignore: [{paths: [/spec/replicas]}]"))]);
   for (let round = 0; round < 2; round++) await session.settled("apps/web.yaml");
-  expect(await session.diagnosticsOf("apps/web.yaml")).toEqual([]);
+  expect(await session.getDiagnostics("apps/web.yaml")).toEqual([]);
   session.dispose();
 });
 
@@ -135,7 +135,7 @@ test.each([
   ],
 ])("the status shows a suspended or manual sync: %s", async (_, manager, object, text) => {
   const { session } = await look({ "clusters/apps.yaml": object, "live/web.yaml": live(manager, "labels: {}") });
-  expect((await session.statusOf("apps/web.yaml"))?.tooltip.split("\n")).toContain(text);
+  expect((await session.getStatus("apps/web.yaml"))?.tooltip.split("\n")).toContain(text);
   session.dispose();
 });
 
@@ -145,7 +145,7 @@ test("rendered objects use the deployer that names their folder", async () => {
     "apps/kustomization.yaml": "resources: [web.yaml]\nnamespace: shop\n",
     "live/web.yaml": live("kustomize-controller", "labels: {}"),
   });
-  expect((await session.statusOf("apps/web.yaml"))?.text).toContain("no change");
+  expect((await session.getStatus("apps/web.yaml"))?.text).toContain("no change");
   expect(found).toEqual([]);
   session.dispose();
 });
@@ -156,7 +156,7 @@ test("a Kustomization suspended only in the cluster shows as suspended", async (
     "live/apps.yaml": kustomization("suspend: true"),
     "live/web.yaml": live("kustomize-controller", "labels: {}"),
   });
-  expect((await session.statusOf("apps/web.yaml"))?.tooltip).toContain("but suspended");
+  expect((await session.getStatus("apps/web.yaml"))?.tooltip).toContain("but suspended");
   session.dispose();
 });
 

@@ -33,7 +33,7 @@ test("an object with generateName gets schema fixes", async () => {
   const at = generated.indexOf("backoffLimit");
   const [fix] = await session.fixesAt("a.yaml", { start: at, end: at });
   expect(applied(generated, fix?.edits ?? [])).toBe(generated.replace('"3"', "3"));
-  expect((await session.fixAllOf("a.yaml", true))?.edits).toEqual(fix?.edits);
+  expect((await session.getFixAll("a.yaml", true))?.edits).toEqual(fix?.edits);
 });
 
 const configMap = (name: string, data: string): string =>
@@ -42,7 +42,7 @@ const configMap = (name: string, data: string): string =>
 test("fix all edits each affected document and leaves the others unchanged", async () => {
   const [odd, plain] = ["  a: 1 # first\n  b: yes\n  c: ours\n", "  a: ours # first\n  b: ours\n"];
   const text = [configMap("one", odd), configMap("two", plain), configMap("three", odd)].join("---\n");
-  const all = await sessionWith(text).fixAllOf("a.yaml", true);
+  const all = await sessionWith(text).getFixAll("a.yaml", true);
   expect(all?.title).toBe("Fix all that is safe (4 findings)");
   expect(applied(text, all?.edits ?? [])).toBe(text.replaceAll("a: 1", 'a: "1"').replaceAll("b: yes", 'b: "yes"'));
 });
@@ -52,15 +52,15 @@ test("fix all on save covers edits that are still debounced", async () => {
   open.push(session);
   const text = configMap("one", "  a: ours\n");
   show("a.yaml", text);
-  await session.diagnosticsOf("a.yaml");
+  await session.getDiagnostics("a.yaml");
   const typed = `${text}  b: yes\n`;
   session.change("a.yaml", typed, 2);
-  expect(await session.diagnosticsOf("a.yaml")).toEqual([]);
-  expect(applied(typed, (await session.fixAllOf("a.yaml", false))?.edits ?? [])).toBe(typed.replace("yes", '"yes"'));
+  expect(await session.getDiagnostics("a.yaml")).toEqual([]);
+  expect(applied(typed, (await session.getFixAll("a.yaml", false))?.edits ?? [])).toBe(typed.replace("yes", '"yes"'));
 });
 
 test("no fix all for a broken file or one without findings", async () => {
-  expect(await sessionWith("apiVersion: v1\nkind: [").fixAllOf("a.yaml", true)).toBeUndefined();
-  expect(await sessionWith(configMap("one", "  a: ours\n")).fixAllOf("a.yaml", true)).toBeUndefined();
-  expect(await sessionWith("").fixAllOf("b.yaml", true)).toBeUndefined();
+  expect(await sessionWith("apiVersion: v1\nkind: [").getFixAll("a.yaml", true)).toBeUndefined();
+  expect(await sessionWith(configMap("one", "  a: ours\n")).getFixAll("a.yaml", true)).toBeUndefined();
+  expect(await sessionWith("").getFixAll("b.yaml", true)).toBeUndefined();
 });

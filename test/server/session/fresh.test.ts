@@ -49,7 +49,7 @@ function start(answers: Readonly<Record<string, number | ClusterAnswer>>) {
   };
   const { session, open } = startSession({}, { cluster, keepsFresh: true, now: () => clock.now });
   const codes = async (): Promise<readonly string[]> =>
-    (await session.diagnosticsOf("web.yaml")).map(({ code, object }) => `${object.name} ${code}`);
+    (await session.getDiagnostics("web.yaml")).map(({ code, object }) => `${object.name} ${code}`);
   return {
     session,
     open: (text: string) => open("web.yaml", text),
@@ -97,14 +97,14 @@ test("a stale object shows its age, has no findings, and does not affect other d
   one.tell("web", unreachable);
   await one.save();
   expect(await one.codes()).toEqual(["api apply-conflict"]);
-  const status = await one.session.statusOf("web.yaml");
+  const status = await one.session.getStatus("web.yaml");
   expect(status?.text).toBe("1 apply conflict · test");
   expect(status?.tooltip).toContain("1 object: last read 3 minutes ago: 10.0.0.1 cannot be reached");
   const hover = await one.session.hoverAt("web.yaml", named("api").length + 4 + manifest.indexOf("replicas: 3"));
   expect(hover?.markdown).toContain("Possibly outdated, last read 3 minutes ago: 10.0.0.1 cannot be reached");
   expect(hover?.markdown).not.toContain("Apply will");
   expect(hover?.markdown).toContain("kube-controller-manager");
-  expect((await one.session.objectsOf("web.yaml")).map(({ verdict }) => verdict)).toEqual(["conflict", "undecided"]);
+  expect((await one.session.getObjects("web.yaml")).map(({ verdict }) => verdict)).toEqual(["conflict", "undecided"]);
 
   one.tell("web", 5);
   await one.save();
@@ -121,7 +121,7 @@ test("a failed read is retried with backoff, while the age grows", async () => {
   const texts: string[] = [];
   for (let times = 0; times < 8; times++) {
     const asked = await one.poll();
-    texts.push(`${(await one.session.statusOf("web.yaml"))?.tooltip.match(/read [^:]*ago|read just now/)?.[0]}, ${asked.length}`);
+    texts.push(`${(await one.session.getStatus("web.yaml"))?.tooltip.match(/read [^:]*ago|read just now/)?.[0]}, ${asked.length}`);
   }
   // The backoff is 5, 10, 20, 40 and 80 s, with 25% jitter.
   expect(texts.slice(0, 3)).toEqual(["read just now, 1", "read 1 minute ago, 1", "read 1 minute ago, 1"]);
@@ -151,7 +151,7 @@ test("a cached object is dropped when access is denied", async () => {
   one.tell("web", denied);
   await one.save();
   expect(await one.codes()).toEqual([]);
-  expect((await one.session.statusOf("web.yaml"))?.text).toBe("no access to test");
+  expect((await one.session.getStatus("web.yaml"))?.text).toBe("no access to test");
   one.session.dispose();
 });
 
@@ -179,7 +179,7 @@ test("watch events are shown, and only a save triggers a read", async () => {
 
   one.event("web", undefined);
   await one.settled();
-  expect((await one.session.statusOf("web.yaml"))?.text).toBe("apply will fail · test");
+  expect((await one.session.getStatus("web.yaml"))?.text).toBe("apply will fail · test");
   one.session.dispose();
 });
 
@@ -229,12 +229,12 @@ test("a late read or watch event does not overwrite newer data", async () => {
   one.session.save("web.yaml");
   await eventually(() => expect(one.asked).toEqual(["web"]));
   one.event("web", 7);
-  await eventually(async () => expect((await one.session.diagnosticsOf("web.yaml"))[0]?.message).toContain("live 7"));
+  await eventually(async () => expect((await one.session.getDiagnostics("web.yaml"))[0]?.message).toContain("live 7"));
   release();
   await one.settled();
   one.event("web", 4);
   await one.settled();
-  expect((await one.session.diagnosticsOf("web.yaml"))[0]?.message).toContain("live 7");
+  expect((await one.session.getDiagnostics("web.yaml"))[0]?.message).toContain("live 7");
   one.session.dispose();
 });
 
@@ -273,7 +273,7 @@ test("a kind without the patch verb is reported as not tracking owners", async (
   const { session, open } = startSession({}, { cluster });
   open("p.yaml", "apiVersion: metrics.k8s.io/v1beta1\nkind: PodMetrics\nmetadata: {name: p, namespace: shop}\n");
   await session.settled("p.yaml");
-  expect(await session.objectsOf("p.yaml")).toMatchObject([
+  expect(await session.getObjects("p.yaml")).toMatchObject([
     {
       live: {
         state: "ownersNotTracked",
@@ -282,6 +282,6 @@ test("a kind without the patch verb is reported as not tracking owners", async (
       verdict: undefined,
     },
   ]);
-  expect(await session.diagnosticsOf("p.yaml")).toEqual([]);
+  expect(await session.getDiagnostics("p.yaml")).toEqual([]);
   session.dispose();
 });

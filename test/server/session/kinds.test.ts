@@ -48,7 +48,7 @@ function start(
       return describes.get(`${apiVersion} ${kind}`);
     },
   };
-  const learn = (apiVersion: string, kind: string) => kinds.learn(cluster, target, apiVersion, kind, never);
+  const learn = (apiVersion: string, kind: string) => kinds.request(cluster, target, apiVersion, kind, never);
   return { kinds, asked, onChange, learn };
 }
 
@@ -154,20 +154,20 @@ test("relearn() requests the kinds in use again, and reports only real changes",
   const before = kinds.info(target, "x.dev/v1", "Gadget");
   onChange.mockClear();
 
-  kinds.relearn((_target, kind) => kind === "Gadget");
+  kinds.revalidate((_target, kind) => kind === "Gadget");
   await kinds.settled();
   expect(asked).toEqual(["x.dev/v1 Gadget", "x.dev/v1 Widget", "x.dev/v1 Gadget"]);
   expect(onChange).not.toHaveBeenCalled();
 
   describes.set("x.dev/v1 Gadget", gadget(typeOf("changed")));
-  kinds.relearn((_target, kind) => kind === "Gadget");
+  kinds.revalidate((_target, kind) => kind === "Gadget");
   await kinds.settled();
   expect(onChange).toHaveBeenCalledTimes(1);
   expect(kinds.info(target, "x.dev/v1", "Gadget")).not.toBe(before);
   expect(kinds.info(target, "x.dev/v1", "Gadget").type.type.named).toBe("changed");
 
   describes.delete("x.dev/v1 Gadget");
-  kinds.relearn(() => true);
+  kinds.revalidate(() => true);
   await kinds.settled();
   expect(kinds.info(target, "x.dev/v1", "Gadget").type.type.named).toBe("changed");
 });
@@ -182,7 +182,7 @@ test("forget() drops server schemas, including late responses", async () => {
   await learn("x.dev/v1", "Gadget");
   await learn("apps/v1", "Deployment");
   const before = kinds.info(target, "x.dev/v1", "Gadget");
-  kinds.forget();
+  kinds.clear();
   await Promise.resolve();
   expect(kinds.info(target, "x.dev/v1", "Gadget")).not.toBe(before);
   expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("deduced");
@@ -198,13 +198,13 @@ test("half-typed kinds are evicted, and forget() also covers evicted kinds", asy
     kinds.info(target, "x.dev/v1", `Gadge${typed}`);
   }
   asked.length = 0;
-  kinds.relearn(() => true);
+  kinds.revalidate(() => true);
   await kinds.settled();
   expect(asked).toHaveLength(500);
   expect(asked.at(-1)).toBe("x.dev/v1 Gadge599");
   const before = kinds.info(target, "x.dev/v1", "Gadget");
   expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("server");
-  kinds.forget();
+  kinds.clear();
   expect(kinds.info(target, "x.dev/v1", "Gadget")).not.toBe(before);
   expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("deduced");
 });

@@ -11,9 +11,9 @@ test("the log says once why an object is not checked", async () => {
   const log = (level: string, text: string): unknown => lines.push(`${level}: ${text}`);
   const { session, root, open } = startSession({ "live/a.yaml": object("a", records) }, { log });
   open("a.yaml", object("a"));
-  await session.diagnosticsOf("a.yaml");
+  await session.getDiagnostics("a.yaml");
   session.change("a.yaml", `${object("a")}# edited\n`, 2);
-  await session.diagnosticsOf("a.yaml");
+  await session.getDiagnostics("a.yaml");
   expect(lines).toEqual([`info: ${root}/a.yaml: ConfigMap shop/a is not checked: the tool that applies this file is not known`]);
   session.dispose();
 });

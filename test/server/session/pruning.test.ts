@@ -43,7 +43,7 @@ const withSecret = (tree: Tree, text: string): Tree => ({ ...tree, [web]: `${fil
 
 async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
   await session.settled(name);
-  const found = (await session.diagnosticsOf(name)).filter(({ code }) => code === "removes-object");
+  const found = (await session.getDiagnostics(name)).filter(({ code }) => code === "removes-object");
   return found.map(({ range, severity }) => `${name} ${text.slice(range.start, range.end)}: ${severity}`);
 }
 
@@ -96,7 +96,7 @@ test.each<[string, Tree, readonly string[]]>([
   for (const [name, text] of texts) it.open(name, text);
   expect((await Promise.all(texts.map(([name, text]) => told(it, name, text)))).flat()).toEqual(expected);
   const isDeleted = expected.some((one) => one.endsWith("warning"));
-  expect((await it.session.statusOf(web))?.text.includes("1 object would be deleted")).toBe(isDeleted);
+  expect((await it.session.getStatus(web))?.text.includes("1 object would be deleted")).toBe(isDeleted);
   it.session.dispose();
 });
 
@@ -119,7 +119,7 @@ test("diagnostics refresh when a closed file loses an object", async () => {
   expect(await told(it, web, files[web])).toEqual([]);
   let shown: readonly string[] = [];
   it.session.onRefresh(async () => {
-    shown = (await it.session.diagnosticsOf(web)).map(({ code }) => code);
+    shown = (await it.session.getDiagnostics(web)).map(({ code }) => code);
   });
   it.session.filesChanged([it.write("apps/x.yaml", "")]);
   await eventually(() => expect(shown).toEqual(["removes-object"]));

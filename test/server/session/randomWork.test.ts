@@ -151,10 +151,10 @@ function startCluster() {
  * neighbouring objects.
  */
 async function answersOf(session: Session, uri: string, without = ""): Promise<string> {
-  const findings = (await session.diagnosticsOf(uri))
+  const findings = (await session.getDiagnostics(uri))
     .filter(({ code }) => code !== without)
     .map(({ code, severity, message, range }) => [code, severity, message, range.start]);
-  return JSON.stringify([findings, await session.statusOf(uri)], undefined, 1).replace(
+  return JSON.stringify([findings, await session.getStatus(uri)], undefined, 1).replace(
     /because it (set|applies) \d+ of .*? \d+/g,
     "because",
   );
@@ -258,7 +258,7 @@ async function work(steps: readonly Step[]): Promise<void> {
   const fresh = startSession(Object.fromEntries(written), { ...options, settings: settings() });
   for (const [uri, text] of texts) fresh.open(uri, text);
   for (const uri of texts.keys()) await fresh.session.settled(uri);
-  for (const uri of texts.keys()) await fresh.session.diagnosticsOf(uri);
+  for (const uri of texts.keys()) await fresh.session.getDiagnostics(uri);
   // The file from which an object was removed is remembered too. Its deletion shows in the status.
   for (const uri of texts.keys())
     expect(await answersOf(session, uri, "removes-object")).toBe(await answersOf(fresh.session, uri, "removes-object"));

@@ -42,10 +42,10 @@ test("reading a release makes removals certain for all its open objects, until H
   const said = async (file: string): Promise<readonly string[]> => {
     session.refresh();
     await session.settled(file);
-    return (await session.diagnosticsOf(file)).map(({ message }) => message);
+    return (await session.getDiagnostics(file)).map(({ message }) => message);
   };
   for (const name of ["one", "two"]) open(`${name}.yaml`, configMap(name, '{a: "1"}'));
-  const isKnown = async (file: string) => (await session.objectsOf(file))[0]?.release?.isKnown;
+  const isKnown = async (file: string) => (await session.getObjects(file))[0]?.release?.isKnown;
   const guess = [`Apply won't delete data.gone (live "2"), added in the cluster with kubectl edit: it is not in the file`];
   // Only its live object tells which release an object belongs to, so both must have been read.
   for (const file of ["one.yaml", "two.yaml"]) expect([await said(file), await isKnown(file)]).toEqual([guess, false]);

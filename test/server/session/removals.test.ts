@@ -35,7 +35,7 @@ function start(text: string, files: Readonly<Record<string, string>> = {}): Sess
 }
 
 const messagesOf = async (session: Session): Promise<readonly string[]> =>
-  (await session.diagnosticsOf("web.yaml")).map(({ message }) => message);
+  (await session.getDiagnostics("web.yaml")).map(({ message }) => message);
 
 test("a file that kubectl applies is the complete object", async () => {
   expect(await messagesOf(start(dropped, { "live/web.json": live.replace("team-cd", "kubectl") }))).toEqual([definite]);

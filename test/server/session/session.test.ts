@@ -29,10 +29,10 @@ function fakeCluster() {
 /** Waits until the cluster has received this many requests. */
 const counted = (asked: readonly unknown[], count: number): Promise<void> => eventually(() => expect(asked).toHaveLength(count));
 
-test("objectsOf gives each object's live source and verdict", async () => {
+test("getObjects gives each object's live source and verdict", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", `${manifest}---\n${named("api")}`);
-  expect(await session.objectsOf("web.yaml")).toMatchObject([
+  expect(await session.getObjects("web.yaml")).toMatchObject([
     {
       object: { name: "web" },
       range: { start: 0 },
@@ -42,7 +42,7 @@ test("objectsOf gives each object's live source and verdict", async () => {
     },
     { object: { name: "api" }, applier: { decided: false }, live: { state: "off" }, verdict: undefined },
   ]);
-  const [finding] = await session.diagnosticsOf("web.yaml");
+  const [finding] = await session.getDiagnostics("web.yaml");
   expect(finding).toMatchObject({ code: "apply-conflict", document: 0, item: 0, range: { start: replicasAt, end: replicasAt + 8 } });
   session.dispose();
 });
@@ -57,16 +57,16 @@ test.each([
   const { session, open } = startSession(Object.fromEntries(live));
   const text = `${manifest}---\n${row.own ?? ""}${named("api")}`;
   const applied = async () =>
-    (await session.objectsOf("web.yaml")).map(({ applier }) => applier.decided && [applier.manager, applier.with]);
+    (await session.getObjects("web.yaml")).map(({ applier }) => applier.decided && [applier.manager, applier.with]);
   const expected = [
     [row.first, row.with ?? "server-side"],
     [row.second, row.with ?? "server-side"],
   ];
   open("web.yaml", row.head + text);
   expect(await applied()).toEqual(expected);
-  await session.diagnosticsOf("web.yaml");
+  await session.getDiagnostics("web.yaml");
   session.change("web.yaml", `# field-manager: other\n---\n${text}`, 2);
-  const managers = (await session.objectsOf("web.yaml")).map(({ applier }) => applier.decided && applier.manager);
+  const managers = (await session.getObjects("web.yaml")).map(({ applier }) => applier.decided && applier.manager);
   expect(managers).toEqual(["other", row.own?.includes("manager") ? "cd" : "other"]);
   session.dispose();
 });
@@ -74,11 +74,11 @@ test.each([
 test("finding and fix offsets account for preceding documents", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", manifest);
-  await session.diagnosticsOf("web.yaml");
+  await session.getDiagnostics("web.yaml");
   const above = `${named("api")}---\n`;
   session.change("web.yaml", above + manifest, 2);
   const start = above.length + replicasAt;
-  expect(await session.diagnosticsOf("web.yaml")).toMatchObject([{ document: 1, range: { start, end: start + 8 } }]);
+  expect(await session.getDiagnostics("web.yaml")).toMatchObject([{ document: 1, range: { start, end: start + 8 } }]);
   const [fix] = await session.fixesAt("web.yaml", { start, end: start });
   expect(fix).toMatchObject({
     version: 2,
@@ -100,14 +100,14 @@ test("the items of a List are separate objects", async () => {
     "list.yaml",
     `apiVersion: v1\nkind: List\nitems:\n${named("api", indented).replace("name: web\n    namespace", "name: api\n    namespace")}\n${indented}\n`,
   );
-  expect(await session.diagnosticsOf("list.yaml")).toMatchObject([{ code: "apply-conflict", item: 1, object: { name: "web" } }]);
+  expect(await session.getDiagnostics("list.yaml")).toMatchObject([{ code: "apply-conflict", item: 1, object: { name: "web" } }]);
   session.dispose();
 });
 
 test("the applier is inferred from the saved text, and is stable while editing", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", manifest);
-  const applier = async () => (await session.objectsOf("web.yaml"))[0]?.applier;
+  const applier = async () => (await session.getObjects("web.yaml"))[0]?.applier;
   const before = await applier();
   expect(before).toMatchObject({ decided: true, manager: "team-cd", evidence: expect.stringMatching(/^because it set/) });
   const stump = manifest.slice(0, replicasAt);
@@ -122,7 +122,7 @@ test("the applier of an unsaved object is inferred from the buffer", async () =>
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", "");
   session.change("web.yaml", manifest, 2);
-  expect(await session.diagnosticsOf("web.yaml")).toMatchObject([{ code: "apply-conflict" }]);
+  expect(await session.getDiagnostics("web.yaml")).toMatchObject([{ code: "apply-conflict" }]);
   session.dispose();
 });
 
@@ -139,13 +139,13 @@ test("an object from kubectl create takes its folder's applier, or else client-s
     "live/a.json": JSON.stringify(liveObject("a")),
   });
   open("made.yaml", named("made"));
-  const applier = async () => (await session.objectsOf("made.yaml"))[0]?.applier;
+  const applier = async () => (await session.getObjects("made.yaml"))[0]?.applier;
   expect(await applier()).toMatchObject({
     with: "client-side",
     evidence: "because it was made with kubectl create, and nothing has applied it yet",
   });
   open("a.yaml", named("a"));
-  await session.diagnosticsOf("a.yaml");
+  await session.getDiagnostics("a.yaml");
   expect(await applier()).toMatchObject({ manager: "team-cd", with: "server-side" });
   session.dispose();
 });
@@ -154,13 +154,13 @@ test("an undecided object takes its folder's applier once three others agree", a
   const tree = Object.fromEntries(["a", "b", "c"].map((name) => [`live/${name}.json`, JSON.stringify(liveObject(name))]));
   const { session, open } = startSession({ ...tree, "live/stranger.json": JSON.stringify(updatedBy("dashboard", "stranger")) });
   open("stranger.yaml", named("stranger"));
-  const codes = async () => (await session.diagnosticsOf("stranger.yaml")).map(({ code }) => code);
+  const codes = async () => (await session.getDiagnostics("stranger.yaml")).map(({ code }) => code);
   expect(await codes()).toEqual(["who-applies"]);
   for (const name of ["a", "b", "c"]) {
     open(`${name}.yaml`, named(name));
-    await session.diagnosticsOf(`${name}.yaml`);
+    await session.getDiagnostics(`${name}.yaml`);
   }
-  expect(await session.objectsOf("stranger.yaml")).toMatchObject([
+  expect(await session.getObjects("stranger.yaml")).toMatchObject([
     { applier: { manager: "team-cd", evidence: expect.stringMatching(/3 of the 3 objects/) } },
   ]);
   session.dispose();
@@ -193,14 +193,14 @@ test("no query result contains a Secret value", async () => {
     { settings: { live: { files: ["live/**"] }, cluster: { connect: "off" }, apply: { manager: "ci" } } },
   );
   open("s.yaml", text);
-  const findings = await session.diagnosticsOf("s.yaml");
+  const findings = await session.getDiagnostics("s.yaml");
   expect(findings).toMatchObject([{ code: "apply-conflict", message: expect.stringMatching(/hidden, 9 bytes/) }]);
   const print = (value: unknown): string =>
     JSON.stringify(value, (_, item) => (item instanceof Map ? [...item] : typeof item === "bigint" ? String(item) : item));
   const hovers = [];
   for (let offset = 0; offset < text.length; offset += 3) hovers.push(await session.hoverAt("s.yaml", offset));
-  const [placed] = await session.snapshotsOf("s.yaml");
-  const all = print([findings, hovers, await session.statusOf("s.yaml"), placed?.snapshot.live, placed?.snapshot.object.value]);
+  const [placed] = await session.getSnapshots("s.yaml");
+  const all = print([findings, hovers, await session.getStatus("s.yaml"), placed?.snapshot.live, placed?.snapshot.object.value]);
   for (const word of ["manifest-word", "plain-word", "live-word", "annotated-word"]) {
     expect(all).not.toContain(word);
     expect(all).not.toContain(secret(word));
@@ -217,11 +217,11 @@ test("a cluster response refreshes only the files that contain its object", asyn
   open("other.yaml", named("api"));
   await counted(asked, 2);
   expect(asked.map(({ key }) => key.name).sort()).toEqual(["api", "web"]);
-  expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
+  expect(await session.getDiagnostics("web.yaml")).toEqual([]);
   asked.find(({ key }) => key.name === "web")?.answer(liveObject());
   await counted(refreshed, 1);
   expect(refreshed).toEqual([["web.yaml"]]);
-  expect(await session.diagnosticsOf("web.yaml")).toHaveLength(1);
+  expect(await session.getDiagnostics("web.yaml")).toHaveLength(1);
   session.dispose();
 });
 
@@ -259,8 +259,8 @@ test("an object with managedFields at another version is read at that version to
   // The field means something else in the other version, so the verdict is undecided.
   asked[1]?.answer(autoscaler("autoscaling/v1", { maxReplicas: 7 }));
   await session.settled("web.yaml");
-  expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
-  expect(await session.objectsOf("web.yaml")).toMatchObject([{ verdict: "undecided", live: { state: "live" } }]);
+  expect(await session.getDiagnostics("web.yaml")).toEqual([]);
+  expect(await session.getObjects("web.yaml")).toMatchObject([{ verdict: "undecided", live: { state: "live" } }]);
   session.dispose();
 });
 
@@ -269,12 +269,12 @@ test("only settled() waits for the cluster", async () => {
   const { session, open } = startSession({}, { cluster });
   open("web.yaml", manifest);
   const settled = session.settled("web.yaml");
-  expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
-  expect((await session.statusOf("web.yaml"))?.text).toBe("reading the live object");
+  expect(await session.getDiagnostics("web.yaml")).toEqual([]);
+  expect((await session.getStatus("web.yaml"))?.text).toBe("reading the live object");
   await counted(asked, 1);
   asked[0]?.answer(liveObject());
   await settled;
-  expect(await session.diagnosticsOf("web.yaml")).toHaveLength(1);
+  expect(await session.getDiagnostics("web.yaml")).toHaveLength(1);
   session.dispose();
 });
 
@@ -305,7 +305,7 @@ test("closing a file aborts its reads, and late responses are ignored", async ()
   session.onRefresh((uris) => refreshed.push(uris));
   session.close("web.yaml");
   expect(asked[0]?.signal.aborted).toBe(true);
-  expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
+  expect(await session.getDiagnostics("web.yaml")).toEqual([]);
   open("web.yaml", manifest);
   await counted(asked, 2);
   await runAndFlushTimers(() => asked[0]?.answer(liveObject()));
@@ -326,7 +326,7 @@ test("the applier is inferred again only when the live object's managers change"
     await counted(asked, before + 1);
     asked.at(-1)?.answer({ ...live, metadata: { ...live.metadata, resourceVersion, managedFields } });
     await session.settled("web.yaml");
-    const [report] = await session.objectsOf("web.yaml");
+    const [report] = await session.getObjects("web.yaml");
     return report?.applier.decided === true ? report.applier.manager : undefined;
   };
   expect(await saveAndAnswer("1", (first) => first)).toBe("team-cd");
@@ -344,7 +344,7 @@ test("Secret values from a cluster are masked too", async () => {
   const data = { password: Buffer.from("live-word").toString("base64") };
   asked[0]?.answer({ apiVersion: "v1", kind: "Secret", metadata: { name: "s", namespace: "shop", uid: "u" }, data });
   await session.settled("s.yaml");
-  const [report] = await session.objectsOf("s.yaml");
+  const [report] = await session.getObjects("s.yaml");
   const live = report?.live.state === "live" ? report.live.live.object : expect.fail("no live object");
   expect(stringAt(live, "data", "password")).toMatch(/hidden:9:/);
   session.dispose();
@@ -367,7 +367,7 @@ test("an exception in the cluster module becomes a state", async () => {
   const { session, open } = startSession({}, { cluster: { ...cluster, get: () => Promise.reject(new Error("secret")) } });
   open("web.yaml", manifest);
   await session.settled("web.yaml");
-  expect(await session.objectsOf("web.yaml")).toMatchObject([
+  expect(await session.getObjects("web.yaml")).toMatchObject([
     { live: { state: "off", message: expect.stringContaining("The cluster could not be asked: the log says why") } },
   ]);
   session.dispose();
@@ -378,7 +378,7 @@ test("a query during the analysis of a long file uses its newest text", async ()
   session.setVisible([]);
   const many = Array.from({ length: 2_000 }, (_, index) => `${named(`web-${index}`)}---\n`).join("");
   open("web.yaml", many + manifest.replace("replicas: 3", "replicas: 5"));
-  const first = session.diagnosticsOf("web.yaml");
+  const first = session.getDiagnostics("web.yaml");
   await new Promise(setImmediate);
   session.change("web.yaml", many + manifest, 2);
   expect(await first).toMatchObject([{ code: "apply-conflict", document: 2_000 }]);
@@ -392,8 +392,8 @@ test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])("a hoo
   open("web.yaml", `# field-manager: ci\n${hook}`);
   session.setVisible(["web.yaml"]);
   await session.settled("web.yaml");
-  expect(await session.diagnosticsOf("web.yaml")).toEqual([]);
-  expect((await session.skippedOf("web.yaml")).map(({ reason }) => reason)).toEqual([
+  expect(await session.getDiagnostics("web.yaml")).toEqual([]);
+  expect((await session.getSkipped("web.yaml")).map(({ reason }) => reason)).toEqual([
     `a hook (${annotation.split(":")[0]}), which runs once and is gone`,
   ]);
   expect(asked).toEqual([]);
@@ -404,10 +404,10 @@ test("deployer annotations also apply to a configured manager, as soon as they a
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   const text = `# field-manager: kustomize-controller\n${manifest}`;
   open("web.yaml", text);
-  expect(await session.objectsOf("web.yaml")).toMatchObject([{ applier: { decided: true, force: true } }]);
+  expect(await session.getObjects("web.yaml")).toMatchObject([{ applier: { decided: true, force: true } }]);
   const left = text.replace("metadata:\n", "metadata:\n  labels: {kustomize.toolkit.fluxcd.io/reconcile: disabled}\n");
   session.change("web.yaml", left, 2);
-  expect(await session.objectsOf("web.yaml")).toMatchObject([
+  expect(await session.getObjects("web.yaml")).toMatchObject([
     { applier: { decided: false, ask: false, evidence: "Flux ignores it (reconcile: disabled)" } },
   ]);
   session.dispose();

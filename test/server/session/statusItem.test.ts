@@ -66,18 +66,18 @@ test.each<[string, readonly string[], object]>([
   ],
 ])("%s", async (_, texts, expected) => {
   const { session } = await opened(texts.map((text) => `${asCi}${text}`).join("---\n"));
-  expect(await session.statusOf("a.yaml")).toMatchObject(expected);
+  expect(await session.getStatus("a.yaml")).toMatchObject(expected);
   session.dispose();
 });
 
 test("a new object takes its folder's most common applier, or else kubectl", async () => {
   const { session, open } = await opened(configMap("new"));
-  const tooltip = async () => (await session.statusOf("a.yaml"))?.tooltip;
+  const tooltip = async () => (await session.getStatus("a.yaml"))?.tooltip;
   expect(await tooltip()).toContain("Applied server-side as kubectl");
   open("b.yaml", configMap("there"));
   session.setVisible(["a.yaml", "b.yaml"]);
   await session.settled("b.yaml");
-  await session.diagnosticsOf("b.yaml");
+  await session.getDiagnostics("b.yaml");
   expect(await tooltip()).toContain("Applied server-side as ci");
   session.dispose();
 });
@@ -110,7 +110,7 @@ test("the menu shows errors, the applier with alternatives, and the comparison t
 
 test("the menu opens at the applier if that is unknown", async () => {
   const { session } = await opened(configMap("edited"));
-  expect(await session.statusOf("a.yaml")).toMatchObject({ icon: "question", text: "choose which tool applies this file" });
+  expect(await session.getStatus("a.yaml")).toMatchObject({ icon: "question", text: "choose which tool applies this file" });
   expect(await session.menuAt("a.yaml", 0)).toMatchObject({ opensAt: "appliedBy", appliedBy: { text: "not known", comment: undefined } });
   session.dispose();
 });
@@ -121,7 +121,7 @@ test("a chosen context overrides settings, path rules and saved objects, until i
   const { session } = await opened(`${asCi}${configMap("there")}`, { tree: { ".field-ownership.yaml": rules, "live/there.yaml": saved } });
   const text = async () => {
     await session.settled("a.yaml");
-    return (await session.statusOf("a.yaml"))?.text;
+    return (await session.getStatus("a.yaml"))?.text;
   };
   expect(await text()).toMatch(/^1 field would change · live.there\.yaml$/);
   const menu = await session.menuAt("a.yaml", 0);

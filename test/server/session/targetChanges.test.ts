@@ -11,18 +11,18 @@ test.each<[string, readonly (typeof description)[], readonly boolean[]]>([
   ["a file that is being written", [other, description, description], [false, false, false]],
 ])("%s", (_, seen, expected) => {
   const meanings = createTargetChanges();
-  meanings.note(current, description);
-  expect(seen.map((one) => meanings.isOther(current, one))).toEqual(expected);
+  meanings.record(current, description);
+  expect(seen.map((one) => meanings.hasChanged(current, one))).toEqual(expected);
 });
 
 test("an unused target reports no change, and noting it again does not hide one", () => {
   const meanings = createTargetChanges();
-  expect([meanings.isOther(current, description), meanings.isOther(current, other), meanings.isOther(current, other)]).toEqual([
+  expect([meanings.hasChanged(current, description), meanings.hasChanged(current, other), meanings.hasChanged(current, other)]).toEqual([
     false,
     false,
     false,
   ]);
-  meanings.note(current, description);
-  meanings.note(current, other);
-  expect(meanings.isOther(current, other)).toBe(true);
+  meanings.record(current, description);
+  meanings.record(current, other);
+  expect(meanings.hasChanged(current, other)).toBe(true);
 });

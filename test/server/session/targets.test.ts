@@ -21,7 +21,7 @@ function start(tree: Readonly<Record<string, string>>, more: SessionOverrides = 
     async placeOf(name: string, text = manifest): Promise<string> {
       started.open(name, text);
       await started.session.settled(name);
-      const [report] = await started.session.objectsOf(name);
+      const [report] = await started.session.getObjects(name);
       const { live } = report ?? expect.fail(`${name} holds no object that is compared`);
       if (!("source" in live) || live.source.from === "file") return live.state;
       return `${live.source.context} / ${live.source.namespace}`;
@@ -65,7 +65,7 @@ test.each([
 ])("a namespace from %s that differs from the manifest's", async (_, more, rules, ...codes) => {
   const { placeOf, session } = start({ ".field-ownership.yaml": rules }, more);
   expect(await placeOf("web.yaml", `# field-manager: ci\n${manifest}`)).toBe("test / shop");
-  expect((await session.diagnosticsOf("web.yaml")).map(({ code }) => code)).toEqual(codes);
+  expect((await session.getDiagnostics("web.yaml")).map(({ code }) => code)).toEqual(codes);
   session.dispose();
 });
 
@@ -81,9 +81,9 @@ test("a changed project config switches context, and drops the old cluster's dat
   expect(await placeOf("prod/web.yaml")).toBe("prod / shop");
   write(".field-ownership.yaml", rules.replace("context: prod", "context: production"));
   session.filesChanged();
-  expect(await session.objectsOf("prod/web.yaml")).toMatchObject([{ live: { state: "pending" } }]);
+  expect(await session.getObjects("prod/web.yaml")).toMatchObject([{ live: { state: "pending" } }]);
   await session.settled("prod/web.yaml");
-  expect(await session.objectsOf("prod/web.yaml")).toMatchObject([{ live: { source: { context: "production" } } }]);
+  expect(await session.getObjects("prod/web.yaml")).toMatchObject([{ live: { source: { context: "production" } } }]);
   session.dispose();
 });
 
@@ -116,7 +116,7 @@ test.each<[string, string, string, SessionOverrides, string, string]>([
 ])("field manager from %s", async (_, name, head, more, manager, evidence) => {
   const { session, open } = startSession(saved, { settings: offline, ...more });
   open(name, head + manifest);
-  expect(await session.objectsOf(name)).toMatchObject([{ applier: { manager, evidence } }]);
+  expect(await session.getObjects(name)).toMatchObject([{ applier: { manager, evidence } }]);
   session.dispose();
 });
 
@@ -124,9 +124,9 @@ test("where .field-ownership.yaml is broken nothing is compared, and every manif
   const { session, open, write } = startSession({ ...saved, ".field-ownership.yaml": "paths: prod\n" }, { settings: offline });
   open("web.yaml", manifest);
   const reason = ".field-ownership.yaml, line 1: paths must be a list";
-  expect(await session.objectsOf("web.yaml")).toEqual([]);
-  expect(await session.skippedOf("web.yaml")).toMatchObject([{ reason, broken: true }]);
-  expect(await session.statusOf("web.yaml")).toMatchObject({
+  expect(await session.getObjects("web.yaml")).toEqual([]);
+  expect(await session.getSkipped("web.yaml")).toMatchObject([{ reason, broken: true }]);
+  expect(await session.getStatus("web.yaml")).toMatchObject({
     text: ".field-ownership.yaml is broken",
     icon: "fails",
     tooltip: expect.stringMatching(/line 1: paths must be a list/),
@@ -134,14 +134,14 @@ test("where .field-ownership.yaml is broken nothing is compared, and every manif
   expect((await session.hoverAt("web.yaml", manifest.indexOf("replicas")))?.markdown).toContain(reason);
   write(".field-ownership.yaml", rules);
   session.filesChanged();
-  expect(await session.diagnosticsOf("web.yaml")).toHaveLength(1);
+  expect(await session.getDiagnostics("web.yaml")).toHaveLength(1);
   session.dispose();
 });
 
 test("config warnings appear in the status of every manifest below", async () => {
   const { session, open } = startSession({ ...saved, ".field-ownership.yaml": rules.replace("manager", "owner") }, { settings: offline });
   open("web.yaml", manifest);
-  expect(await session.statusOf("web.yaml")).toMatchObject({
+  expect(await session.getStatus("web.yaml")).toMatchObject({
     tooltip: expect.stringMatching(/line 5: unknown key "owner"/),
   });
   session.dispose();
@@ -150,12 +150,12 @@ test("config warnings appear in the status of every manifest below", async () =>
 test("config diagnostics follow its unsaved text", async () => {
   const { session, open } = startSession({ ".field-ownership.yaml": rules });
   open(".field-ownership.yaml", rules);
-  expect(await session.rulesProblemsOf(".field-ownership.yaml")).toEqual([]);
+  expect(await session.getRulesProblems(".field-ownership.yaml")).toEqual([]);
   session.change(".field-ownership.yaml", rules.replace("manager", "owner"), 2);
-  expect(await session.rulesProblemsOf(".field-ownership.yaml")).toMatchObject([
+  expect(await session.getRulesProblems(".field-ownership.yaml")).toMatchObject([
     { severity: "warning", message: expect.stringMatching(/unknown key "owner"/) },
   ]);
   open("web.yaml", "paths: 1\n");
-  expect(await session.rulesProblemsOf("web.yaml")).toEqual([]);
+  expect(await session.getRulesProblems("web.yaml")).toEqual([]);
   session.dispose();
 });

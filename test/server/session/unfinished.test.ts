@@ -28,13 +28,13 @@ async function start(text = manifest) {
     },
     /** Each finding's code and underlined text. */
     async marked() {
-      const findings = await session.diagnosticsOf("web.yaml");
+      const findings = await session.getDiagnostics("web.yaml");
       return findings.map(({ code, range }) => `${code} ${current.slice(range.start, range.end)}`);
     },
-    messages: async () => (await session.diagnosticsOf("web.yaml")).map(({ message }) => message),
+    messages: async () => (await session.getDiagnostics("web.yaml")).map(({ message }) => message),
     hoverAt: async (word: string) => (await session.hoverAt("web.yaml", at(word)))?.markdown,
     fixes: () => session.fixesAt("web.yaml", { start: 0, end: current.length }),
-    status: async () => (await session.statusOf("web.yaml"))?.tooltip,
+    status: async () => (await session.getStatus("web.yaml"))?.tooltip,
   };
 }
 
@@ -61,7 +61,7 @@ test.each([
   expect(await one.hoverAt("replicas")).toBe(hover);
   expect(await one.status()).toBe(status);
   expect(await one.fixes()).toEqual([]);
-  expect(await one.session.fixAllOf("web.yaml", true)).toBeUndefined();
+  expect(await one.session.getFixAll("web.yaml", true)).toBeUndefined();
   expect(await one.session.verifyPlanAt("web.yaml", 0)).toHaveProperty("problem");
   one.session.dispose();
 });
@@ -86,7 +86,7 @@ test("a document that never parsed has findings for its readable fields, and non
   expect(await one.hoverAt("replicas")).toContain("kube-controller-manager");
   expect(await one.hoverAt("kind")).toContain("does not parse");
   expect(await one.fixes()).toEqual([]);
-  expect((await one.session.statusOf("web.yaml"))?.text).toBe("does not parse");
+  expect((await one.session.getStatus("web.yaml"))?.text).toBe("does not parse");
   one.session.dispose();
 });
 
@@ -107,7 +107,7 @@ test.each([
   vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
   const one = await start();
   one.change(from, to);
-  const codes = async () => (await one.session.diagnosticsOf("web.yaml")).map((finding) => finding.code);
+  const codes = async () => (await one.session.getDiagnostics("web.yaml")).map((finding) => finding.code);
   expect(await codes()).toEqual(["apply-conflict"]);
   const announced = new Promise((resolve) => one.session.onRefresh(resolve));
   await vi.advanceTimersByTimeAsync(1_000);

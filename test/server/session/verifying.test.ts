@@ -60,7 +60,7 @@ async function opened(text: string, port: Cluster, settings: object = {}) {
 test("a dry run is described before it is sent, and its result stays in the lens until the text changes", async () => {
   const { cluster: port, sent } = cluster(live, accepted(stored));
   const session = await opened(manifest, port);
-  const lens = async () => (await session.lensesOf("a.yaml")).map(({ title }) => title);
+  const lens = async () => (await session.getLenses("a.yaml")).map(({ title }) => title);
   expect(await lens()).toEqual(["Apply would change 1 field", "Try a dry run"]);
   expect(await session.verifyPlanAt("a.yaml", 0)).toEqual({
     object: "ConfigMap settings (namespace shop, from context test)",
@@ -90,7 +90,7 @@ test("a dry run is described before it is sent, and its result stays in the lens
 test("the lens stays while the text does not parse", async () => {
   const { cluster: port } = cluster(live, accepted(stored));
   const session = await opened(`${manifest}---\n${manifest.replace("settings", "others")}`, port);
-  const starts = async () => (await session.lensesOf("a.yaml")).filter(({ opens }) => opens === "preview").map(({ range }) => range.start);
+  const starts = async () => (await session.getLenses("a.yaml")).filter(({ opens }) => opens === "preview").map(({ range }) => range.start);
   const head = manifest.indexOf("apiVersion");
   expect(await starts()).toEqual([head, head + manifest.length + 4]);
   session.change("a.yaml", `${manifest.replace('{a: "2"}', "{a:")}---\n${manifest.replace("settings", "others")}`, 2);
@@ -163,7 +163,7 @@ test("verify.onSave sends one dry run per change", async () => {
   const session = await opened(manifest, port, { verify: { onSave: true } });
   const told = new Promise<void>((resolve) => {
     session.onRefresh(async () => {
-      if ((await session.lensesOf("a.yaml"))[1]?.title === "Confirmed by the cluster") resolve();
+      if ((await session.getLenses("a.yaml"))[1]?.title === "Confirmed by the cluster") resolve();
     });
   });
   session.save("a.yaml");
@@ -181,7 +181,7 @@ test("a denied dry run is reported as not checked", async () => {
     outcome: "failed",
     summary: "Not checked with the cluster: A dry run needs the right to patch",
   });
-  expect((await session.lensesOf("a.yaml")).map(({ title }) => title)).toEqual([
+  expect((await session.getLenses("a.yaml")).map(({ title }) => title)).toEqual([
     "Apply would change 1 field",
     "The dry run didn't work: try again",
   ]);

@@ -19,7 +19,7 @@ test("a duplicate object is reported and points to the first, while both exist",
   const second = configMap("web", "  a: x\n");
   const text = `# mine\n${first}---\n${configMap("api", "  a: x\n")}---\n${second}`;
   open("web.yaml", text);
-  const [finding, ...more] = await session.diagnosticsOf("web.yaml");
+  const [finding, ...more] = await session.getDiagnostics("web.yaml");
   expect(more).toEqual([]);
   expect(finding).toMatchObject({ code: "same-object-twice", document: 2, message: expect.stringContaining("delete data.b") });
   expect(text.slice(finding?.range.start).startsWith("name: web")).toBe(true);
@@ -32,7 +32,7 @@ test("a duplicate object is reported and points to the first, while both exist",
   const found: (string | undefined)[] = [];
   for (const [version, changed] of changes.entries()) {
     session.change("web.yaml", changed, version + 2);
-    found.push((await session.diagnosticsOf("web.yaml"))[0]?.message.match(/delete (.*?):/)?.[1]);
+    found.push((await session.getDiagnostics("web.yaml"))[0]?.message.match(/delete (.*?):/)?.[1]);
   }
   expect(found).toEqual(["data.b and data.c", undefined, "data.b"]);
   session.dispose();
@@ -40,7 +40,7 @@ test("a duplicate object is reported and points to the first, while both exist",
 
 test("a line deleted while editing is a definite removal; a field the file never had is a conditional one", async () => {
   const { session, open } = startSession({ "live/web.json": live("web", "a", "b", "c", "d") });
-  const codes = async (): Promise<string[]> => (await session.diagnosticsOf("web.yaml")).map(({ code }) => code);
+  const codes = async (): Promise<string[]> => (await session.getDiagnostics("web.yaml")).map(({ code }) => code);
   const whole = configMap("web", "  a: x\n  b: x\n  c: x\n  d: x\n");
   open("web.yaml", whole);
   expect(await codes()).toEqual([]);
@@ -51,6 +51,6 @@ test("a line deleted while editing is a definite removal; a field the file never
   session.close("web.yaml");
   // A newly opened file may be only a part of what is applied.
   open("web.yaml", whole.replace("  b: x\n", ""));
-  expect(await session.diagnosticsOf("web.yaml")).toMatchObject([{ code: "removes-field", verdict: "note" }]);
+  expect(await session.getDiagnostics("web.yaml")).toMatchObject([{ code: "removes-field", verdict: "note" }]);
   session.dispose();
 });
