@@ -39,11 +39,11 @@ export function createCatalog(files: Files, options: CatalogOptions = {}): UnitC
     },
     async findUnitsDeclaredIn(file, text) {
       const objects = findWrittenObjects(text, file, discoveries);
-      if (objects.length === 0 || files.index.isFragment(file) || ["template", "savedLive"].includes(files.roleOf(file).kind)) return [];
+      if (objects.length === 0 || files.index.isFragment(file) || ["template", "savedLive"].includes(files.getRole(file).kind)) return [];
       const declared = await Promise.all(objects.map((object) => files.index.declare(object, file)));
       return withLiveUnits(declared.flat().flatMap(finder.findEditedInstances));
     },
-    findUnindexed: () => files.listTruncated().map((place) => createUnindexedUnit(place, files.reach().repositoryRoots)),
+    findUnindexed: () => files.listTruncated().map((place) => createUnindexedUnit(place, files.getScope().repositoryRoots)),
   };
   return { ...catalog, ...createFileRenderings(files, finder, catalog) };
 }

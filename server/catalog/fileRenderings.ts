@@ -11,7 +11,7 @@ import { kindAndName } from "../files/indexedFile.ts";
 import type { RenderedObject } from "../render/model.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
 import type { UnitCatalog } from "./model.ts";
-import type { PartOf, RenderedUnit, Renderings } from "./renderings.ts";
+import type { RenderedUnit, Renderings, UnitLookup } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
 import { createKustomizationUnit } from "./units.ts";
 
@@ -19,54 +19,54 @@ type Texts = ReadonlyMap<string, string>;
 
 /** With more units than this, the user is asked which is meant before any is rendered. */
 const maxCandidates = 10;
-const choose = 'choose one with "overlay" in .field-ownership.yaml';
+const chooseHint = 'choose one with "overlay" in .field-ownership.yaml';
 
 export function createFileRenderings(files: Files, finder: UnitFinder, catalog: UnitCatalog): Renderings {
-  const renderedWith = memoize((_open: Texts) => new Map<string, Promise<RenderedUnit>>());
+  const getRenderCache = memoize((_open: Texts) => new Map<string, Promise<RenderedUnit>>());
   const render = (unit: ApplyUnit, open: Texts): Promise<RenderedUnit> =>
-    getOrCompute(renderedWith(open), unit.id, () => catalog.render(unit, { open }));
-  const nameOf = (place: string): string => relativeName(place, files.reach().repositoryRoots);
-  const isPart: Renderings["isPart"] = (file, role) =>
+    getOrCompute(getRenderCache(open), unit.id, () => catalog.render(unit, { open }));
+  const getName = (target: string): string => relativeName(target, files.getScope().repositoryRoots);
+  const isPart: Renderings["isUnitInput"] = (file, role) =>
     role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0;
 
-  async function findPart(file: string, open: Texts): Promise<PartOf | undefined> {
+  async function findPart(file: string, open: Texts): Promise<UnitLookup | undefined> {
     const available = finder.findUnitsUsing(file).filter(({ source }) => source.kind !== "unavailable");
     // Of several entries in .field-ownership.yaml the last wins.
     const units = available.every(({ source, declaration }) => source.kind === "chart" && !declaration) ? available.slice(-1) : available;
     if (units.length === 0) return undefined;
     const users = finder.findAllUnitsUsing(file);
     const undeployed = files
-      .appliedFoldersOf(file)
-      .flatMap(({ folder, declaration }) => (declaration ? [] : createKustomizationUnit(folder, files.reach().repositoryRoots)));
+      .listAppliedFolders(file)
+      .flatMap(({ folder, declaration }) => (declaration ? [] : createKustomizationUnit(folder, files.getScope().repositoryRoots)));
     const all = uniqueById([...users, ...undeployed]);
-    const choiceOf = createChoices(all);
-    const folders = [...new Set(all.flatMap((unit) => choiceOf(unit) ?? []))].sort();
+    const getChoice = createChoices(all);
+    const folders = [...new Set(all.flatMap((unit) => getChoice(unit) ?? []))].sort();
     const sameName = groupBy(all, ({ name }) => name);
     const shortName = (unit: ApplyUnit): string => {
-      const choice = (sameName.get(unit.name)?.length ?? 0) > 1 ? choiceOf(unit) : undefined;
-      return choice === undefined ? unit.name : nameOf(choice);
+      const choice = (sameName.get(unit.name)?.length ?? 0) > 1 ? getChoice(unit) : undefined;
+      return choice === undefined ? unit.name : getName(choice);
     };
     const parts = await Promise.all(
       (units.length > maxCandidates ? [] : units).map(async (unit): Promise<RenderedUnit> => {
-        const [chosen, rendered] = [choiceOf(unit), await render(unit, open)];
+        const [chosen, rendered] = [getChoice(unit), await render(unit, open)];
         const findOtherUnits = (other: string): readonly string[] =>
           other === file ? users.filter(({ id }) => id !== unit.id).map(shortName) : rendered.findOtherUnits(other);
         return { ...rendered, name: shortName(unit), findOtherUnits, folders, ...(chosen && { chosen }) };
       }),
     );
     // A deployer may exclude a file of its folder.
-    const taking = parts.filter(
+    const including = parts.filter(
       ({ rendering, release }) => rendering.refusal !== undefined || release !== undefined || rendering.files.has(file),
     );
-    const [first, second] = taking;
+    const [first, second] = including;
     if (first === undefined && parts.length > 0)
       return { problem: `${parts.map(({ name }) => name).join(", ")} does not apply this file`, folders };
     if (first !== undefined && second === undefined)
       return first.rendering.refusal ? { problem: first.rendering.refusal.message, folders } : first;
-    const candidates = taking.filter(({ rendering }) => rendering.refusal === undefined);
+    const candidates = including.filter(({ rendering }) => rendering.refusal === undefined);
     const problem =
       folders.length > 1
-        ? `it is part of ${folders.map(nameOf).join(", ")}: ${choose}`
+        ? `it is part of ${folders.map(getName).join(", ")}: ${chooseHint}`
         : `it is part of ${units.map(shortName).join(", ")}`;
     return { problem, folders, candidates };
   }
@@ -74,7 +74,7 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
   /** The units that a file declares, and those that it patches or gives values, a source or a version. */
   async function findConfiguredUnits(file: string, text: string, open: Texts): Promise<readonly ApplyUnit[]> {
     const units = [...(await catalog.findUnitsDeclaredIn(file, text)), ...files.index.findReferringTo(file).flatMap(finder.findInstances)];
-    const parents = files.isChanged(file) || files.roleOf(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
+    const parents = files.isChanged(file) || files.getRole(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
     for (const parent of parents.length > maxCandidates ? [] : parents) {
       const rendered = await render(parent, open);
       if (listBuiltObjects(rendered.rendering).length === 0) continue;
@@ -90,9 +90,9 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
   }
 
   return {
-    isPart,
-    async of(texts) {
-      const found = new Map<string, PartOf>();
+    isUnitInput: isPart,
+    async findUnits(texts) {
+      const found = new Map<string, UnitLookup>();
       for (const file of texts.keys()) {
         const part = await findPart(file, texts);
         if (part !== undefined) found.set(file, part);
@@ -103,12 +103,13 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
       const units = uniqueById([...files.index.findDeclaredIn(file), ...files.index.findBuiltFrom(file)].flatMap(finder.findInstances));
       const named = units.filter((unit) => unit.name === name && stringAt(unit.deployer?.value, "kind") === stringAt(value, "kind"));
       const all = await Promise.all((named.length > maxCandidates ? [] : named).map((unit) => render(unit, texts)));
-      const [one, other] = all.length === 1 ? all : all.filter(({ by }) => by !== undefined && equalValues(by.value, value));
+      const [one, other] =
+        all.length === 1 ? all : all.filter(({ deployer }) => deployer !== undefined && equalValues(deployer.value, value));
       if (one === undefined || other !== undefined) return undefined;
       const { refusal, leftOut, isUnsure } = one.rendering;
       return refusal === undefined && leftOut === undefined && isUnsure === undefined ? one : undefined;
     },
-    async setIn(texts) {
+    async findConfiguredBy(texts) {
       const found = new Map<string, RenderedUnit[]>();
       for (const [file, text] of texts) {
         for (const unit of await findConfiguredUnits(file, text, texts)) {
@@ -134,7 +135,7 @@ function setsContent({ sources }: RenderedObject, file: string): boolean {
 /** For each unit, the path that selects it as `overlay`: its folder, its deployer's file, or those of a unit above it. */
 function createChoices(units: readonly ApplyUnit[]): (unit: ApplyUnit) => string | undefined {
   const byPath = indexBy(units, listChoices);
-  return (unit) => listChoices(unit).find((place) => byPath.get(place)?.length === 1) ?? listChoices(unit)[0];
+  return (unit) => listChoices(unit).find((target) => byPath.get(target)?.length === 1) ?? listChoices(unit)[0];
 }
 
 function listChoices(unit: ApplyUnit): readonly string[] {

@@ -40,10 +40,10 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   let built: readonly ApplyUnit[] = [];
   let live: readonly ApplyUnit[] = [];
   let published = "";
-  /** By the id of a unit that may apply itself, the source that would tell. */
+  /** For each unit that may apply itself, by id, the unfetched source that would show whether it does. */
   let unfetched: ReadonlyMap<string, Refusal> = new Map();
 
-  const writtenOf = ({ declaration }: ApplyUnit): Declaration | undefined => declaration && finder.findWritten(declaration);
+  const findWrittenDeclaration = ({ declaration }: ApplyUnit): Declaration | undefined => declaration && finder.findWritten(declaration);
 
   async function findChildUnits({ unit, rendering }: RenderedUnit): Promise<readonly ApplyUnit[]> {
     const declared = await Promise.all(
@@ -53,7 +53,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   }
 
   function differsFromIndex(child: ApplyUnit): boolean {
-    const written = writtenOf(child);
+    const written = findWrittenDeclaration(child);
     return (
       written === undefined ||
       (child.parent !== undefined && (written.isIncomplete === true || describe(written) !== describe(child.declaration)))
@@ -62,7 +62,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
 
   function publish(units: readonly ApplyUnit[]): void {
     const ids = new Set(units.map(({ id }) => id));
-    const replaced = new Set(units.flatMap((unit) => writtenOf(unit) ?? []));
+    const replaced = new Set(units.flatMap((unit) => findWrittenDeclaration(unit) ?? []));
     // Other overlays still build a replaced object as it is written.
     const unchanged = [...replaced].flatMap((one) => (one.isIncomplete ? [] : finder.findInstances(one))).filter(({ id }) => !ids.has(id));
     const declarations = [...units, ...unchanged].flatMap((unit) => {
@@ -74,7 +74,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   }
 
   /** The releases in a file whose chart is known to make a deployer's objects. */
-  function findMakersIn(file: string): readonly ApplyUnit[] {
+  function findGeneratingReleases(file: string): readonly ApplyUnit[] {
     const releases = index.findDeclaredIn(file).filter(({ sources }) => sources.some(({ reads }) => reads === "chart"));
     return releases.filter(({ value }) => discoveries.some((one) => one.needsBuild?.(printJson(value)))).flatMap(finder.findInstances);
   }
@@ -98,7 +98,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     const found: ApplyUnit[] = [];
     for (let count = -1; count < found.length; ) {
       count = found.length;
-      const users = index.listIndirectFiles().flatMap((file) => [...finder.findUnitsUsing(file), ...findMakersIn(file)]);
+      const users = index.listIndirectFiles().flatMap((file) => [...finder.findUnitsUsing(file), ...findGeneratingReleases(file)]);
       const parents = users.filter(({ id }) => !seen.has(id) && seen.add(id));
       for await (const units of mapConcurrently(parents, maxBuildsAtOnce, searchBelow)) found.push(...units);
       if (count < found.length) publish([...found, ...live]);
@@ -117,19 +117,19 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   /** Whether the repository leaves open how a file is deployed. A manifest that names its namespace needs no deployer to be checked. */
   function isUnexplained([file, text]: readonly [string, string]): boolean {
     if (index.findDeclaredIn(file).some(({ unavailable }) => unavailable !== undefined)) return true;
-    const isComplete = files.roleOf(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
+    const isComplete = files.getRole(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
     const isKnown = (unit: ApplyUnit): boolean =>
       unit.tool !== "kubectl" && unit.source.kind !== "unavailable" && !listAncestors(unit).some(({ declaration }) => declaration?.isLive);
     return !isComplete && !finder.findUnitsUsing(file).some(isKnown);
   }
 
   async function searchCluster(list: ListLiveObjects, open: RenderContext["open"]): Promise<readonly ApplyUnit[]> {
-    const { repositoryRoots } = files.reach();
+    const { repositoryRoots } = files.getScope();
     const declared = [...index.listWritten(), ...built.flatMap(({ declaration }) => declaration ?? [])];
     const names = new Set(declared.filter(({ unavailable }) => unavailable === undefined).map(({ value }) => kindAndName(value)));
     const units: ApplyUnit[] = [];
     for (const root of repositoryRoots) {
-      const repository = await index.repositoryOf(path.join(root, ".git"));
+      const repository = await index.getRepository(path.join(root, ".git"));
       const generators = declared.filter(({ unavailable, file }) => unavailable !== undefined && isWithin(file, root));
       if (repository.remotes.length === 0 && generators.length === 0) continue;
       const [file] = [...(open ?? [])].find((entry) => isWithin(entry[0], root) && isUnexplained(entry)) ?? [];
@@ -147,13 +147,16 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     return units;
   }
 
-  /** It is located at the object that generates it, or else at the first file that it applies. */
+  /**
+   * Declares a cluster object. It is located at the object that generates it, or else at the first file that it
+   * applies.
+   */
   async function declareLive(value: Value, owner: Declaration | undefined, root: string): Promise<Declaration | undefined> {
     const declareIn = async (file: string): Promise<Declaration | undefined> =>
       (await index.declare({ value, key: getIndexKey(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
     const atRoot = await declareIn(path.join(root, ".git"));
-    const [place] = atRoot === undefined ? [] : listDeclaredPaths(atRoot);
-    const file = owner?.file ?? (place && index.findFirstFile(place));
+    const [firstPath] = atRoot === undefined ? [] : listDeclaredPaths(atRoot);
+    const file = owner?.file ?? (firstPath && index.findFirstFile(firstPath));
     const declaration = file ? await declareIn(file) : undefined;
     return declaration && { ...declaration, isLive: true };
   }

@@ -15,7 +15,7 @@ export interface DiscoveryContext extends RenderContext {
 export interface UnitCatalog extends ChartTargetConsumer {
   /** Adds the units that only a build or the cluster shows to the index; true where that changed it. Call it after a refresh. */
   discover(context: DiscoveryContext): Promise<boolean>;
-  /** One unavailable unit for each place at which the index stopped at a limit. */
+  /** Returns one unavailable unit for each path at which the index stopped at a limit. */
   findUnindexed(): readonly ApplyUnit[];
   /**
    * The units that take a file as input, narrowed by `.field-ownership.yaml`; none for a manifest that kubectl applies as written.
@@ -24,7 +24,7 @@ export interface UnitCatalog extends ChartTargetConsumer {
   findUnitsUsing(file: string): readonly ApplyUnit[];
   /** The units that a file declares as it is written: its Flux and Argo CD objects, or a helmfile's releases. */
   findUnitsDeclaredIn(file: string, text: string): Promise<readonly ApplyUnit[]>;
-  /** The same, only for a file that lists units and is no manifest. */
+  /** Like `findUnitsDeclaredIn`, but only for a file that lists units and is not a manifest. */
   findUnitsListedIn(file: string, text: string): Promise<readonly ApplyUnit[]>;
   /** The units that the objects of a rendered unit declare. */
   findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;

@@ -8,33 +8,36 @@ import { readLayers } from "../render/kustomize/layers.ts";
 import { canRenderLocalPart } from "../render/kustomize/renderer.ts";
 import { type Refusal, Refused, type Rendering } from "../render/model.ts";
 
-/** What a chart is told of the cluster that its unit goes to. */
+/** Provides what a chart needs to know about its unit's target cluster. */
 export interface ChartTargets {
   findCapabilities(unit: ApplyUnit): Promise<Capabilities>;
-  /** For a release of the helm command, which takes it from a flag or the context. */
+  /** Returns the namespace for a release of the helm command, which takes it from a flag or the context. */
   findNamespace(unit: ApplyUnit, release: string): Promise<string | undefined>;
 }
 
 export interface ChartTargetConsumer {
-  /** Sets how charts learn of their unit's cluster. The catalog exists before the session or service that may ask one. */
+  /**
+   * Sets where charts get their cluster's details. A setter, since the catalog exists before the session or service
+   * that provides them.
+   */
   useChartTargets(targets: ChartTargets): void;
 }
 
 export interface Renderings extends Partial<ChartTargetConsumer> {
   /** Whether a file may be a source of a rendered unit. */
-  isPart(file: string, role: FileRole["kind"]): boolean;
+  isUnitInput(file: string, role: FileRole["kind"]): boolean;
   /** Returns the unit of each file that belongs to one, keyed by path. The given texts override the disk. */
-  of(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, PartOf>>;
+  findUnits(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, UnitLookup>>;
   /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
-  setIn?(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
+  findConfiguredBy?(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
   /** Renders everything that a deployer object applies, using these texts; undefined if the result is incomplete. */
   appliedBy?(deployer: DeployerObject, files: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
 }
 
-/** What a file is a part of; or why that is unknown. */
-export type PartOf = RenderedUnit | UnresolvedPart;
+/** The unit that a file belongs to, or why that is unknown. */
+export type UnitLookup = RenderedUnit | UnresolvedUnit;
 
-interface UnresolvedPart {
+interface UnresolvedUnit {
   readonly problem: string;
   readonly folders: RenderedUnit["folders"];
   /** The units that could be meant, where none is chosen. */
@@ -48,11 +51,11 @@ export interface RenderedUnit {
   /** The path of the kustomization file. It need not exist if Flux or Argo CD applies the folder. */
   readonly path: string;
   /** The deployer's object as it is built. */
-  readonly by: DeployerObject | undefined;
+  readonly deployer: DeployerObject | undefined;
   /** The release, where it renders a chart. */
   readonly release?: Release;
   readonly rendering: Rendering;
-  /** How many of the unit's objects `Renderings.setIn` removed from the rendering. */
+  /** How many of the unit's objects `Renderings.findConfiguredBy` removed from the rendering. */
   readonly omittedObjects?: number;
   /** The names of the other units that take one of its files. */
   findOtherUnits(file: string): readonly string[];

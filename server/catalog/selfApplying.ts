@@ -15,7 +15,7 @@ export interface UnitBuilder {
 
 export interface SelfApplying {
   readonly unit?: ApplyUnit | undefined;
-  /** What has to be fetched before the answer is known. */
+  /** The source that has to be fetched before the answer is known. */
   readonly missing?: Refusal | undefined;
 }
 

@@ -20,12 +20,12 @@ export interface OverlayChoice {
 export interface UnitFinder {
   /** The releases that take the file, or else the folders that apply it; narrowed by the choice of overlay. */
   findUnitsUsing(file: string): readonly ApplyUnit[];
-  /** The same, not narrowed. */
+  /** Like `findUnitsUsing`, but not narrowed. */
   findAllUnitsUsing(file: string): readonly ApplyUnit[];
   findReleasesUsing(file: string): readonly ApplyUnit[];
-  /** One for each build of the declaring object. */
+  /** Returns one unit for each build of the declaring object. */
   findInstances(declaration: Declaration): readonly ApplyUnit[];
-  /** The same for a declaration in an unsaved text. */
+  /** Like `findInstances`, for a declaration in an unsaved text. */
   findEditedInstances(declaration: Declaration): readonly ApplyUnit[];
   /** The indexed declaration that a built or edited one comes from. */
   findWritten(declaration: Declaration): Declaration | undefined;
@@ -44,15 +44,15 @@ const tooNested = {
 
 export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice): UnitFinder {
   const bound = new WeakMap<Declaration, ApplyUnit>();
-  const cachesAt = memoize((_revision: object) => ({
+  const getCaches = memoize((_revision: object) => ({
     instances: new Map<Declaration, readonly ApplyUnit[]>(),
     users: new Map<string, readonly ApplyUnit[]>(),
     allUsers: new Map<string, readonly ApplyUnit[]>(),
   }));
-  const roots = (): readonly string[] => files.reach().repositoryRoots;
+  const roots = (): readonly string[] => files.getScope().repositoryRoots;
   const findWritten: UnitFinder["findWritten"] = (other) =>
     files.index.findDeclaredIn(other.file).find((one) => isSameDeclaration(one, other));
-  const unitsOf = ({ folder, declaration }: AppliedFolder): readonly ApplyUnit[] =>
+  const listUnits = ({ folder, declaration }: AppliedFolder): readonly ApplyUnit[] =>
     declaration === undefined ? [createKustomizationUnit(folder, roots())] : findInstances(declaration);
 
   function findReleasesUsing(file: string): readonly ApplyUnit[] {
@@ -61,25 +61,25 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
   }
 
   function findUsers(file: string, narrows: boolean): readonly ApplyUnit[] {
-    const rules = narrows ? files.rulesOf(file) : undefined;
+    const rules = narrows ? files.getRules(file) : undefined;
     const choice = narrows ? (chosen ?? (rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay))) : undefined;
     const releases = findReleasesUsing(file);
-    const folders = releases.length > 0 ? [] : files.appliedFoldersOf(file);
+    const folders = releases.length > 0 ? [] : files.listAppliedFolders(file);
     if (narrows && only !== undefined && releases.length === 0) return [createKustomizationUnit(only, roots())];
-    const all = [...releases, ...folders.flatMap(unitsOf)];
+    const all = [...releases, ...folders.flatMap(listUnits)];
     const preferred = choice ? all.filter((unit) => isChosen(unit, choice)) : [];
     // Where a deployer applies a file, kubectl does not.
     return [preferred, all.filter(({ tool }) => tool !== "kubectl")].find(({ length }) => length > 0) ?? all;
   }
 
   function findInstances(declaration: Declaration): readonly ApplyUnit[] {
-    const { instances } = cachesAt(files.revision());
-    const known = bound.get(declaration);
-    if (known !== undefined) return [known];
+    const { instances } = getCaches(files.revision());
+    const boundUnit = bound.get(declaration);
+    if (boundUnit !== undefined) return [boundUnit];
     return getOrCompute(instances, declaration, () => {
       // Ends the recursion where objects apply each other.
       instances.set(declaration, []);
-      const appliesItself = files.appliedFoldersOf(declaration.file).some((one) => one.declaration === declaration);
+      const appliesItself = files.listAppliedFolders(declaration.file).some((one) => one.declaration === declaration);
       const parents =
         declaration.isManifest && !appliesItself && files.isChanged(declaration.file) ? findUsers(declaration.file, true) : [];
       if (parents.length > maxInstances) return [createDeclaredUnit({ ...declaration, unavailable: tooNested }, roots())];
@@ -90,7 +90,7 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
 
   return {
     findUnitsUsing: (file) =>
-      getOrCompute(cachesAt(files.revision()).users, file, () => {
+      getOrCompute(getCaches(files.revision()).users, file, () => {
         const users = findUsers(file, true);
         const chart = users.length > 0 ? [] : findUnreleasedChart(file, files);
         // A kustomization that inflates a chart is indexed under its Chart.yaml.
@@ -100,7 +100,7 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
         const isReleased = chart.some(({ declaredAt }) => findReleasesUsing(declaredAt.file).length > 0);
         return [users, inflating].find(({ length }) => length > 0) ?? (isReleased ? [createUnusedValuesUnit(file, roots())] : chart);
       }),
-    findAllUnitsUsing: (file) => getOrCompute(cachesAt(files.revision()).allUsers, file, () => findUsers(file, false)),
+    findAllUnitsUsing: (file) => getOrCompute(getCaches(files.revision()).allUsers, file, () => findUsers(file, false)),
     findReleasesUsing,
     findInstances,
     findWritten,

@@ -28,7 +28,7 @@ import { createObjectReader, locateUnwritten } from "./writtenObjects.ts";
 export type RenderUnit = (unit: ApplyUnit, context: RenderContext) => Promise<RenderedUnit>;
 
 interface Outcome extends DeployedRendering {
-  /** With its deployer object as it is built. */
+  /** The unit, with its deployer object as built. */
   readonly unit: ApplyUnit;
 }
 
@@ -42,20 +42,20 @@ export function createUnitRenderer(
   const [kustomize, helm] = [createRenderer(), createChartRenderer()];
   const reader = createObjectReader();
   /** A run is identified by its map of unsaved texts. */
-  const runOf = memoize((_open: object) => ({
+  const getRunCache = memoize((_open: object) => ({
     parents: new Map<string, Promise<RenderedUnit>>(),
     declared: new Map<LocatedValue, Promise<readonly Declaration[]>>(),
   }));
 
-  const topOf = (place: string): string => files.reach().repositoryRoots.find((root) => isWithin(place, root)) ?? place;
-  const optionsOf = (unit: ApplyUnit, context: RenderContext) => ({
+  const findRoot = (target: string): string => files.getScope().repositoryRoots.find((root) => isWithin(target, root)) ?? target;
+  const buildRenderOptions = (unit: ApplyUnit, context: RenderContext) => ({
     ...context,
-    roots: files.reach().repositoryRoots,
-    trusted: files.reach().trusted,
+    roots: files.getScope().repositoryRoots,
+    trusted: files.getScope().trusted,
     capabilities: async () => (await chartTargets()?.findCapabilities(unit)) ?? {},
   });
 
-  function chartRenderer(unit: ApplyUnit, context: RenderContext, top?: string): UnitWorkspace["renderChart"] {
+  function bindChartRenderer(unit: ApplyUnit, context: RenderContext, top?: string): UnitWorkspace["renderChart"] {
     const { deployer, declaredAt } = unit;
     return async (request) => {
       const entry = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
@@ -63,14 +63,14 @@ export function createUnitRenderer(
       const targeted = isCommand ? await chartTargets()?.findNamespace(unit, request.name) : undefined;
       const release = {
         ...request,
-        namespace: targeted ?? request.namespace ?? files.rulesOf(entry)?.namespace ?? "default",
+        namespace: targeted ?? request.namespace ?? files.getRules(entry)?.namespace ?? "default",
         ...(deployer && { by: deployer }),
       };
       return {
         release,
         rendering: await helm.render(release, {
-          ...optionsOf(unit, context),
-          top: top ?? topOf(path.dirname(entry)),
+          ...buildRenderOptions(unit, context),
+          top: top ?? findRoot(path.dirname(entry)),
         }),
       };
     };
@@ -83,19 +83,19 @@ export function createUnitRenderer(
     texts: Map<string, string>,
   ): Promise<Outcome> {
     const { file, objectKey: key, range } = written;
-    const run = runOf(context.open ?? context);
+    const run = getRunCache(context.open ?? context);
     const ancestors = await Promise.all(
       listAncestors(unit.parent).map((above) => getOrCompute(run.parents, above.id, () => render(above, { ...context, trace: "fields" }))),
     );
-    const repository = await files.index.repositoryOf(file);
+    const repository = await files.index.getRepository(file);
     const notes: string[] = [];
-    const workspaceOf = (one: ApplyUnit): UnitWorkspace =>
+    const createWorkspace = (one: ApplyUnit): UnitWorkspace =>
       createUnitWorkspace({
         ...{ files, file, repository, context, ancestors, texts, notes, parse: reader.parse },
-        renderChart: chartRenderer(one, context, repository.top),
+        renderChart: bindChartRenderer(one, context, repository.top),
         buildKustomization: ({ folder, top }, overrides, generated) =>
           kustomize.render(folder, {
-            ...optionsOf(unit, context),
+            ...buildRenderOptions(unit, context),
             top,
             overrides,
             loadsOutsideRoot: overrides.loadsOutsideRoot === true,
@@ -114,7 +114,7 @@ export function createUnitRenderer(
       if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), isUnsure: true } };
       const built = withDeclaration(unit, { ...written, ...declaration });
       refuseUnavailable(built);
-      const { rendering, ...rest } = await discovery.render(declaration, object, workspaceOf(built));
+      const { rendering, ...rest } = await discovery.render(declaration, object, createWorkspace(built));
       return { ...rest, unit: built, rendering: { ...rendering, notes: [...new Set([...notes, ...(rendering.notes ?? [])])] } };
     }
 
@@ -126,7 +126,7 @@ export function createUnitRenderer(
       if (built !== undefined) recordSourceTexts(built.object, above, texts);
       return renderObject(built?.locate());
     }
-    const text = context.open?.get(file) ?? (await workspaceOf(unit).readText(file, repository.top)) ?? "";
+    const text = context.open?.get(file) ?? (await createWorkspace(unit).readText(file, repository.top)) ?? "";
     texts.set(file, text);
     const object = written.isLive ? locateUnwritten(written, text) : reader.find(written, text);
     const outcome = await renderObject(object);
@@ -142,9 +142,13 @@ export function createUnitRenderer(
     const { source, declaration } = unit;
     refuseUnavailable(unit);
     if (declaration !== undefined) return renderDeclared(unit, declaration, context, texts);
-    if (source.kind === "chart") return { unit, ...(await chartRenderer(unit, context)(source.release)) };
+    if (source.kind === "chart") return { unit, ...(await bindChartRenderer(unit, context)(source.release)) };
     if (source.kind !== "kustomization") throw new Error(`${unit.id} needs no rendering`);
-    const options = { ...optionsOf(unit, context), top: topOf(source.folder), ...(unit.isBootstrap && { loadsOutsideRoot: true }) };
+    const options = {
+      ...buildRenderOptions(unit, context),
+      top: findRoot(source.folder),
+      ...(unit.isBootstrap && { loadsOutsideRoot: true }),
+    };
     return { unit, rendering: await kustomize.render(source.folder, options) };
   }
 
@@ -167,14 +171,14 @@ export function createUnitRenderer(
       unit: release === undefined ? unit : { ...unit, source: unit.declaration ? toChartSource(release) : { kind: "chart", release } },
       name: unit.name,
       path: getEntryPath(unit),
-      by: unit.deployer,
+      deployer: unit.deployer,
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside },
       findOtherUnits(file) {
         const users = finder.findAllUnitsUsing(file);
         const sameName = groupBy(users, ({ name }) => name);
         const others = users.filter(({ id }) => !listAncestors(unit).some((own) => own.id === id));
-        const qualify = (one: ApplyUnit): string => qualifyName(one, files.reach().repositoryRoots);
+        const qualify = (one: ApplyUnit): string => qualifyName(one, files.getScope().repositoryRoots);
         return [...new Set(others.map((one) => (sameName.get(one.name)?.length === 1 ? one.name : qualify(one))))];
       },
       folders: [],
@@ -182,7 +186,7 @@ export function createUnitRenderer(
   }
 
   return async (unit, context) => {
-    const { parents } = runOf(context.open ?? context);
+    const { parents } = getRunCache(context.open ?? context);
     const rendered = await (parents.get(unit.id) ?? render(unit, { ...defaults, ...context }));
     const isParent = context.trace !== "objects" && listBuiltObjects(rendered.rendering).length > 0;
     if (isParent) parents.set(unit.id, Promise.resolve(rendered));

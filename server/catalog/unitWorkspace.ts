@@ -57,8 +57,8 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
 
   /** Undefined where a patch may change the object, or the nearest ones differ. */
   async function findWritten(candidates: readonly string[], matches: (object: Value) => boolean): Promise<LocatedValue | undefined> {
-    const distanceOf = (file: string): number => (file === inputs.file ? -1 : countLevelsBetween(inputs.file, file));
-    const byDistance = candidates.map((file) => ({ file, distance: distanceOf(file) })).sort((a, b) => a.distance - b.distance);
+    const getDistance = (file: string): number => (file === inputs.file ? -1 : countLevelsBetween(inputs.file, file));
+    const byDistance = candidates.map((file) => ({ file, distance: getDistance(file) })).sort((a, b) => a.distance - b.distance);
     const found: LocatedValue[] = [];
     let nearest = Number.POSITIVE_INFINITY;
     for (const { file, distance } of byDistance) {
@@ -126,7 +126,7 @@ export function recordSourceTexts({ sources }: RenderedObject, { files }: Render
 
 /** Copies for several clusters count as one where they have the same content. */
 function findUniqueDeclaration([first, ...others]: readonly LocatedValue[]): LocatedValue | undefined {
-  const contentOf = (object: LocatedValue | undefined): Value =>
+  const getContent = (object: LocatedValue | undefined): Value =>
     ["spec", "data", "stringData"].map((key) => valueAt(object?.value, key) ?? null);
-  return others.every((other) => equalValues(contentOf(other), contentOf(first))) ? first : undefined;
+  return others.every((other) => equalValues(getContent(other), getContent(first))) ? first : undefined;
 }

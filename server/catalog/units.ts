@@ -19,9 +19,9 @@ export function createUnusedValuesUnit(file: string, repositoryRoots: readonly s
   });
 }
 
-/** For a place where the index stopped at its size limit. */
-export function createUnindexedUnit(place: string, repositoryRoots: readonly string[]): ApplyUnit {
-  return createUnavailableUnit("unindexed", "kubectl", place, repositoryRoots, {
+/** Creates the unit for a path at which the index stopped at its size limit. */
+export function createUnindexedUnit(target: string, repositoryRoots: readonly string[]): ApplyUnit {
+  return createUnavailableUnit("unindexed", "kubectl", target, repositoryRoots, {
     reason: "the repository is too large to index, so overlays and deployers may be missing",
     nextStep: "Name the overlay with -k, or check a sparse checkout",
   });
@@ -30,12 +30,12 @@ export function createUnindexedUnit(place: string, repositoryRoots: readonly str
 function createUnavailableUnit(
   idPrefix: string,
   tool: ApplyUnit["tool"],
-  place: string,
+  target: string,
   repositoryRoots: readonly string[],
   why: { readonly reason: string; readonly nextStep: string },
 ): ApplyUnit {
-  const name = relativeName(place, repositoryRoots);
-  return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...why }, declaredAt: locateFileStart(place) };
+  const name = relativeName(target, repositoryRoots);
+  return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...why }, declaredAt: locateFileStart(target) };
 }
 
 /** `parent` builds the declaring object. `isShared`: other units build it too, so the id names the parent. */

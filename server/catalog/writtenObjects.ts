@@ -26,9 +26,9 @@ const maxFiles = 32;
 export function createObjectReader(): ObjectReader {
   const cache = createLruCache<string, ParsedText>(maxFiles);
   function read(file: string, text: string): ParsedText {
-    const known = cache.get(file);
+    const cached = cache.get(file);
     const parsed =
-      known?.text === text ? known : { text, objects: parseObjects(file, text), written: findWrittenObjects(text, file, discoveries) };
+      cached?.text === text ? cached : { text, objects: parseObjects(file, text), written: findWrittenObjects(text, file, discoveries) };
     cache.set(file, parsed);
     return parsed;
   }
@@ -44,8 +44,8 @@ export function createObjectReader(): ObjectReader {
 
 /** An object that exists in the cluster only: all its fields are located at its declaration. */
 export function locateUnwritten(declaration: Declaration, text: string): LocatedValue {
-  const place = { ...locateWholeFile(declaration.file, text), isOnePlace: true, rangeOf: () => declaration.range };
-  return parseLocatedDocuments(printJson(declaration.value), place)[0] ?? refuseMissing(declaration);
+  const textLocation = { ...locateWholeFile(declaration.file, text), isOnePlace: true, rangeOf: () => declaration.range };
+  return parseLocatedDocuments(printJson(declaration.value), textLocation)[0] ?? refuseMissing(declaration);
 }
 
 function refuseMissing({ name, file }: Declaration): never {

@@ -1,4 +1,7 @@
-/** `--helm`: the release that the flags name. Where they are silent, `.field-ownership.yaml` and the live objects decide. */
+/**
+ * `--helm`: the release that the flags name. Where they leave something open, `.field-ownership.yaml` and the live
+ * objects decide.
+ */
 
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
@@ -29,7 +32,7 @@ export async function readRelease(flags: ChartFlags, options: CheckOptions, envi
   const configs = createProjectConfigs(() => undefined);
   await configs.refresh([path.dirname(anchor)], roots, undefined);
   // The values of one release say nothing about another.
-  const named = configs.releasesOf(anchor, roots).filter(({ name }) => name === (flags.release ?? name));
+  const named = configs.listReleasesOf(anchor, roots).filter(({ name }) => name === (flags.release ?? name));
   const configured = chooseConfigured(named, given, options);
   // A configured release keeps its id. The namespace that it is rendered for is resolved later, and there the flag wins.
   const namespace = configured === undefined ? options.namespace : configured.rules.namespace;
@@ -47,12 +50,13 @@ export async function readRelease(flags: ChartFlags, options: CheckOptions, envi
   return { inputs, problems, unit: flags.detectsTool ? { ...unit, tool: "kubectl" } : unit, isReleaseGuessed: name === undefined };
 }
 
-/** `name` is a guess at the release's. */
+/** The returned `name` is a guess at the release name. */
 function resolveChart({ folder, version }: ChartFlags, values: readonly Input[], cwd: string): Pick<Release, "chart" | "remote" | "name"> {
   const reference = parseChartReference(folder, cwd);
   const chart = path.resolve(cwd, folder);
   if (reference === undefined) return { chart, name: path.basename(chart).replace(/(?:-v?\d+\.\d+\.\d[\w.+-]{0,99})?\.tgz$/, "") };
-  // No line names the chart, so what it decides stands at the top of the file in which it can be overridden.
+  // No line names the chart, so its findings are shown at the top of the file in which its values can be
+  // overridden.
   const { name = folder, path: file = name, text = "" } = values.at(-1) ?? {};
   const source = { kind: "chart", ...reference, ...(version !== undefined && { version }) } as const;
   return { chart: "", name: reference.chart, remote: { source, declaredAt: { file, text, range: { start: 0, end: 0 } } } };

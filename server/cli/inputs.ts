@@ -35,7 +35,7 @@ export const extensions: readonly string[] = [".yaml", ".yml", ".json"];
 const maxMegabytes = 100;
 const maxBytes = maxMegabytes * 1024 * 1024;
 /** The number of concurrent reads, which are I/O-bound. */
-const maxAtOnce = 16;
+const maxConcurrentReads = 16;
 
 export interface ReadOptions {
   readonly cwd: string;
@@ -61,8 +61,10 @@ export async function readInputs(names: readonly string[], reading: ReadOptions)
 
   const inputs: Input[] = [];
   const problems: string[] = [];
-  for (let at = 0; at < listed.length; at += maxAtOnce) {
-    const some = await Promise.all(listed.slice(at, at + maxAtOnce).map((one) => ("problem" in one ? one : readOne(one, reading))));
+  for (let at = 0; at < listed.length; at += maxConcurrentReads) {
+    const some = await Promise.all(
+      listed.slice(at, at + maxConcurrentReads).map((one) => ("problem" in one ? one : readOne(one, reading))),
+    );
     for (const one of some) {
       if ("problem" in one) problems.push(one.problem);
       else inputs.push(one);
@@ -86,10 +88,10 @@ export async function readCrdFiles(names: readonly string[], reading: ReadOption
     const found = inputs.map((input) => ({ ...parseCrds(input.text, undefined), file: input.name }));
     const broken = found.flatMap(({ file, problem }) => (problem === undefined ? [] : [describePartlyUnreadable(file, problem)]));
     const own = found.flatMap((one) => one.definitions);
-    const wrong = [...unread, ...broken];
-    if (own.length + wrong.length === 0) wrong.push(`no CustomResourceDefinition (apiextensions.k8s.io/v1) in ${name}`);
+    const inputProblems = [...unread, ...broken];
+    if (own.length + inputProblems.length === 0) inputProblems.push(`no CustomResourceDefinition (apiextensions.k8s.io/v1) in ${name}`);
     definitions.push(...own);
-    problems.push(...wrong);
+    problems.push(...inputProblems);
   }
   return { definitions, problems };
 }

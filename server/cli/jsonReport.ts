@@ -92,10 +92,10 @@ export interface JsonObjectReport {
 
 /** Builds the report: all findings, including hints, and how each object was compared. */
 export function buildJsonReport(run: PlanRun): JsonReport {
-  const { plans, nameOf } = run;
+  const { plans, getFileName } = run;
   return {
     findings: plans.flatMap((plan) => listFindings([plan]).map((finding) => toJsonFinding(run, plan, finding))),
-    objects: listSentObjects(plans).map((object) => toJsonObject(nameOf(object.file), object)),
+    objects: listSentObjects(plans).map((object) => toJsonObject(getFileName(object.file), object)),
     leftOut: plans.flatMap((plan) => listSkipped(plan).map((one) => ({ ...toJsonLocation(run, plan, one), reason: one.reason }))),
     units: plans.map((plan) => toJsonUnit(run, plan)),
     summary: countRun(run),
@@ -121,18 +121,18 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
   };
 }
 
-function toJsonLocation({ nameOf }: PlanRun, plan: Plan, { file, range }: SourceLocation): JsonLocation {
-  return { file: nameOf(file), line: toJsonPosition(plan, file, range.start).line };
+function toJsonLocation({ getFileName }: PlanRun, plan: Plan, { file, range }: SourceLocation): JsonLocation {
+  return { file: getFileName(file), line: toJsonPosition(plan, file, range.start).line };
 }
 
-function toJsonFinding({ nameOf }: PlanRun, plan: Plan, finding: PlannedFinding): JsonFinding {
+function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlannedFinding): JsonFinding {
   return {
     code: finding.code,
     severity: finding.severity,
     message: finding.message,
     advice: finding.advice,
     unit: plan.unit.id,
-    file: nameOf(finding.file),
+    file: getFileName(finding.file),
     range: { start: toJsonPosition(plan, finding.file, finding.range.start), end: toJsonPosition(plan, finding.file, finding.range.end) },
     path: printPath(finding.path),
     object: toJsonKey(finding.object),

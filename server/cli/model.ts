@@ -31,7 +31,10 @@ export const exitCodes = {
   usage: 2,
   /** The cluster gave no answer for some object. */
   unreachable: 3,
-  /** Of `diff`, where 1 means differences: the apply will fail, or no difference was found and not all was checked. */
+  /**
+   * Only for `diff`, where 1 means differences: the apply will fail, or no difference was found and not all was
+   * checked.
+   */
   diffTrouble: 4,
   /** An internal error, which must be distinct from findings (EX_SOFTWARE in sysexits). */
   bug: 70,
@@ -55,7 +58,7 @@ export interface CheckSubject extends Inputs {
 export interface PlanRun {
   readonly plans: readonly Plan[];
   /** A file's name in messages: as it was given, or relative to the current folder. */
-  nameOf(file: string): string;
+  getFileName(file: string): string;
   readonly repositoryRoots?: readonly string[];
   readonly fileCount: number;
   /** False where some input could not be read. */

@@ -30,8 +30,12 @@ export async function openNamedObjects(
     ...definitions.flatMap(({ crd }) => readCrdKinds(crd)),
     ...saved.inputs.flatMap((input) => readDocumentsAsKubectl(input.text).documents.map(resolveKind)),
   ];
-  const asked = { ...options, recursive: false, fieldManager: undefined, applyWith: undefined, forceConflicts: false };
-  const workspace = toWorkspaceOptions(asked, { ...(await toSavedFilesOptions(asked, environment.cwd)), definitions }, environment);
+  const sessionFlags = { ...options, recursive: false, fieldManager: undefined, applyWith: undefined, forceConflicts: false };
+  const workspace = toWorkspaceOptions(
+    sessionFlags,
+    { ...(await toSavedFilesOptions(sessionFlags, environment.cwd)), definitions },
+    environment,
+  );
   const session = openSession(
     options.isOffline ? { ...workspace, settings: { ...workspace.settings, "cluster.connect": "off" } } : workspace,
   );

@@ -9,11 +9,11 @@ import { listSentObjects, listSkipped, type SentObject } from "../plan/summary.t
 import type { PlanRun } from "./model.ts";
 
 /** All notes, in the order of the files. `saved`: where the live objects were looked for, if not in a cluster. */
-export function listNotes({ plans, nameOf }: PlanRun, saved: string | undefined): string[] {
+export function listNotes({ plans, getFileName }: PlanRun, saved: string | undefined): string[] {
   const reports = listSentObjects(plans);
   const broken = plans.flatMap(({ leftOut }) => leftOut.filter((one) => one.broken));
   return [
-    ...new Set(broken.map(({ file, reason }) => `error: ${nameOf(file)}: ${reason}`)),
+    ...new Set(broken.map(({ file, reason }) => `error: ${getFileName(file)}: ${reason}`)),
     ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
     ...new Set(plans.flatMap((plan) => plan.notes ?? []).map((text) => `note: ${text}`)),
     ...groupNotes(
@@ -22,7 +22,7 @@ export function listNotes({ plans, nameOf }: PlanRun, saved: string | undefined)
     ...groupNotes(reports.flatMap(noteUnreadRelease)),
     ...groupNotes(reports.flatMap(noteMissingSchema)),
     ...groupNotes(reports.flatMap(({ object, live }) => noteMissingLiveObject(formatObjectKey(object), live, saved))),
-    ...groupNotes(plans.flatMap((plan) => noteSkipped(plan, nameOf))),
+    ...groupNotes(plans.flatMap((plan) => noteSkipped(plan, getFileName))),
   ];
 }
 
@@ -39,18 +39,24 @@ function groupNotes(all: readonly Note[]): string[] {
 }
 
 /** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */
-function noteApplier(subject: string, as: Applier): Note[] {
-  if (as.decided) {
-    if (!as.inferred) return [];
-    const way = describeApplier(as);
-    return [{ group: way, subject, text: (of) => `applies ${way}: ${of} (${as.evidence})` }];
+function noteApplier(subject: string, applier: Applier): Note[] {
+  if (applier.decided) {
+    if (!applier.inferred) return [];
+    const description = describeApplier(applier);
+    return [{ group: description, subject, text: (subjectText) => `applies ${description}: ${subjectText} (${applier.evidence})` }];
   }
-  if (as.isExempt) return [{ group: as.evidence, subject, text: (of) => `not applied: ${of}; ${as.evidence}` }];
-  if (!as.ask) return [{ group: as.evidence, subject, text: (of) => `not checked: ${of}; ${as.evidence}` }];
-  const [likely] = as.candidates;
-  const because = likely === undefined ? as.evidence : describeLikelyApplier(likely);
+  if (applier.isExempt)
+    return [{ group: applier.evidence, subject, text: (subjectText) => `not applied: ${subjectText}; ${applier.evidence}` }];
+  if (!applier.ask)
+    return [{ group: applier.evidence, subject, text: (subjectText) => `not checked: ${subjectText}; ${applier.evidence}` }];
+  const [likely] = applier.candidates;
+  const because = likely === undefined ? applier.evidence : describeLikelyApplier(likely);
   return [
-    { group: because, subject, text: (of) => `not checked: ${of}; name the tool that applies it with --field-manager=NAME (${because})` },
+    {
+      group: because,
+      subject,
+      text: (subjectText) => `not checked: ${subjectText}; name the tool that applies it with --field-manager=NAME (${because})`,
+    },
   ];
 }
 
@@ -58,23 +64,24 @@ function noteApplier(subject: string, as: Applier): Note[] {
 function noteUnreadRelease({ object, release }: SentObject): Note[] {
   if (release === undefined || release.isKnown) return [];
   const { mayReset } = release;
-  const text = (of: string): string =>
+  const text = (subjectText: string): string =>
     mayReset === undefined
-      ? `removed fields are estimated: ${of}; for exact results, pass --read-release or --released FILE`
-      : `may also ${mayReset}: ${of}; Helm 3 does so if its last release set them. To find out, pass --read-release or --released FILE`;
+      ? `removed fields are estimated: ${subjectText}; for exact results, pass --read-release or --released FILE`
+      : `may also ${mayReset}: ${subjectText}; Helm 3 does so if its last release set them. To find out, pass --read-release or --released FILE`;
   return [{ group: mayReset ?? "release", subject: formatObjectKey(object), text }];
 }
 
 /** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */
 function noteMissingSchema({ object, live, schemaSource }: SentObject): Note[] {
   if (live.state !== "live" || schemaSource !== "deduced") return [];
-  const text = (of: string): string => `lists not checked: ${of}; no schema found, give the CustomResourceDefinition with --crds FILE`;
+  const text = (subjectText: string): string =>
+    `lists not checked: ${subjectText}; no schema found, give the CustomResourceDefinition with --crds FILE`;
   return [{ group: "schema", subject: formatObjectKey(object), text }];
 }
 
 function noteMissingLiveObject(subject: string, live: LiveStatus, saved: string | undefined): Note[] {
   const reason = describeNotChecked(live, saved);
-  return reason === undefined ? [] : [{ group: reason, subject, text: (of) => `not checked: ${of}; ${reason}` }];
+  return reason === undefined ? [] : [{ group: reason, subject, text: (subjectText) => `not checked: ${subjectText}; ${reason}` }];
 }
 
 function describeNotChecked(live: LiveStatus, saved: string | undefined): string | undefined {
@@ -93,12 +100,12 @@ function describeNotChecked(live: LiveStatus, saved: string | undefined): string
   }
 }
 
-function noteSkipped(plan: Plan, nameOf: PlanRun["nameOf"]): Note[] {
+function noteSkipped(plan: Plan, getFileName: PlanRun["getFileName"]): Note[] {
   return listSkipped(plan)
     .filter(({ broken }) => broken !== true)
     .map(({ file, range, reason, nextStep }) => ({
       group: reason,
-      subject: `${nameOf(file)}:${plan.texts.positionAt(file, range.start).line + 1}`,
-      text: (of) => `not checked: ${of}; ${reason}${nextStep === undefined ? "" : `. ${nextStep}`}`,
+      subject: `${getFileName(file)}:${plan.texts.positionAt(file, range.start).line + 1}`,
+      text: (subjectText) => `not checked: ${subjectText}; ${reason}${nextStep === undefined ? "" : `. ${nextStep}`}`,
     }));
 }

@@ -26,7 +26,7 @@ export interface PlanRequest extends PlanOptions {
   /** Plans all objects of a unit even where only one of its manifests is named. */
   readonly whole?: boolean;
   /** Sees each plan as it arrives, and returns what is to be kept of it. */
-  readonly reduce?: (plan: Plan, nameOf: PlanRun["nameOf"]) => Plan;
+  readonly reduce?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
 }
 
 /** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
@@ -43,7 +43,7 @@ export async function planInputs(options: CheckOptions, environment: Environment
     { inputs: [], problems: saved.problems },
     { ...options, live: undefined, useFileContext: true },
     { ...environment, cluster: async () => replayCluster(cluster, recording.name) },
-    { ...request, reduce: (plan, nameOf) => reduce(withoutMasked(plan), nameOf) },
+    { ...request, reduce: (plan, getFileName) => reduce(withoutMasked(plan), getFileName) },
   );
 }
 
@@ -56,7 +56,7 @@ async function planWith(
 ): Promise<PlanRun | undefined> {
   const { cwd } = environment;
   const progress = createProgress(environment);
-  const say = (line: string): void => {
+  const printNote = (line: string): void => {
     progress.clear();
     printLine(environment.stderr, line);
   };
@@ -65,7 +65,7 @@ async function planWith(
   const crds = await readCrdFiles(options.crds, reading);
   const released = await readInputs(options.released === undefined ? [] : [options.released], reading);
   const fatal = [...saved.problems, ...crds.problems, ...released.problems];
-  for (const problem of [...subject.problems, ...fatal]) say(`error: ${problem}`);
+  for (const problem of [...subject.problems, ...fatal]) printNote(`error: ${problem}`);
   const { unit } = subject;
   const inputs = subject.inputs.filter(({ text }) => subject.inputs.length === 1 || !isSavedCluster(text));
   if (fatal.length > 0 || (inputs.length === 0 && unit === undefined)) return undefined;
@@ -75,7 +75,7 @@ async function planWith(
     cwd,
   );
   const changed = await findChanges(options, repositoryRoots, environment);
-  if ("problem" in changed) return void say(`error: --changed-since: ${changed.problem}`);
+  if ("problem" in changed) return void printNote(`error: --changed-since: ${changed.problem}`);
   // A custom resource that is applied together with its CRD is judged by it.
   const own = inputs.flatMap(({ text, name, path = name }) => parseCrds(text, getDisplayName(path, repositoryRoots)).definitions);
   const disk = { ...(await toSavedFilesOptions(options, cwd)), repositoryRoots, definitions: [...crds.definitions, ...own] };
@@ -84,7 +84,7 @@ async function planWith(
     released: released.inputs.map(({ text }) => text).join("\n---\n"),
   });
   const names = new Map(inputs.map(({ name, path = name }) => [path, name]));
-  const nameOf = (file: string): string => names.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
+  const getFileName = (file: string): string => names.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
 
   const plans: Plan[] = [];
   try {
@@ -94,24 +94,25 @@ async function planWith(
       changed: changed.files,
       shard: options.shard,
     });
-    if (changed.files !== undefined) say(`the changes since ${options.changedSince} affect ${formatCount(units.length, "apply unit")}`);
-    const planOptions = { ...request, ...toClusterOptions(options, say), onProgress: progress.show };
+    if (changed.files !== undefined)
+      printNote(`the changes since ${options.changedSince} affect ${formatCount(units.length, "apply unit")}`);
+    const planOptions = { ...request, ...toClusterOptions(options, printNote), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
       const isSubject = plan.unit.id === unit?.id && (options.chart !== undefined || subject.mustRender === true);
       const [gap] = isSubject && plan.objects.length === 0 ? plan.gaps : [];
       if (gap !== undefined)
-        return void say(
+        return void printNote(
           `error: ${describeUnreadable(options.chart?.folder ?? options.kustomize ?? "", [gap.reason, gap.nextStep ?? []].flat().join(". "))}`,
         );
       const chart =
         isSubject && subject.isReleaseGuessed && options.chart !== undefined ? correctGuessedRelease(options.chart, plan) : undefined;
       if (chart !== undefined && chart.release === undefined)
-        say(
+        printNote(
           "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, pass --release NAME",
         );
       if (chart !== undefined) return await planWith(saved, { ...options, chart }, environment, request);
-      if (isSubject && subject.isReleaseGuessed) noteMissingRelease(plan).forEach(say);
-      plans.push(request.reduce?.(plan, nameOf) ?? plan);
+      if (isSubject && subject.isReleaseGuessed) noteMissingRelease(plan).forEach(printNote);
+      plans.push(request.reduce?.(plan, getFileName) ?? plan);
     }
   } finally {
     progress.clear();
@@ -119,8 +120,8 @@ async function planWith(
   }
   const malformed = findMalformedSaved(plans, saved.inputs);
   const fileCount = new Set([...names.keys(), ...plans.flatMap(({ objects }) => objects.map(({ file }) => file))]).size;
-  const run = { plans, nameOf, repositoryRoots, fileCount, isComplete: subject.problems.length + malformed.length === 0 };
-  for (const line of [...malformed, ...listNotes(run, options.live)]) say(line);
+  const run = { plans, getFileName, repositoryRoots, fileCount, isComplete: subject.problems.length + malformed.length === 0 };
+  for (const line of [...malformed, ...listNotes(run, options.live)]) printNote(line);
   return run;
 }
 
@@ -136,16 +137,16 @@ async function findChanges(
 }
 
 /** `--verify` and `--read-release` announce each request before it is sent. */
-function toClusterOptions({ verify, readRelease }: CheckOptions, say: (line: string) => void): PlanOptions {
+function toClusterOptions({ verify, readRelease }: CheckOptions, printNote: (line: string) => void): PlanOptions {
   return {
     ...(verify && {
-      onDryRun: ({ object, context, server, as }) => say(`dry run: sending ${object} to context ${context} (${server}), as ${as}`),
+      onDryRun: ({ object, context, server, as }) => printNote(`dry run: sending ${object} to context ${context} (${server}), as ${as}`),
     }),
     ...(readRelease && {
       readReleases: {
         onRead: (release, parts) =>
-          say(`reading the Secret of Helm's ${release}: only its ${parts} ${parts === "manifest" ? "is" : "are"} used`),
-        onProblem: (problem) => say(`warning: ${problem}`),
+          printNote(`reading the Secret of Helm's ${release}: only its ${parts} ${parts === "manifest" ? "is" : "are"} used`),
+        onProblem: (problem) => printNote(`warning: ${problem}`),
       },
     }),
   };

@@ -13,31 +13,31 @@ import { type DiffSide, printUnifiedDiff } from "./unifiedDiff.ts";
 export function mergeRewrites(plans: readonly Plan[]): readonly FileRewrite[] {
   const byFile = new Map<string, FileRewrite>();
   for (const next of plans.flatMap(({ rewrites = [] }) => rewrites)) {
-    const known = byFile.get(next.file) ?? { ...next, edits: [], fields: [], resolved: [] };
-    if (known.text !== next.text || next.edits.some(({ range }) => known.edits.some((edit) => touches(edit.range, range)))) continue;
+    const merged = byFile.get(next.file) ?? { ...next, edits: [], fields: [], resolved: [] };
+    if (merged.text !== next.text || next.edits.some(({ range }) => merged.edits.some((edit) => touches(edit.range, range)))) continue;
     byFile.set(next.file, {
-      ...known,
-      edits: [...known.edits, ...next.edits],
-      fields: [...known.fields, ...next.fields],
-      resolved: [...known.resolved, ...next.resolved],
+      ...merged,
+      edits: [...merged.edits, ...next.edits],
+      fields: [...merged.fields, ...next.fields],
+      resolved: [...merged.resolved, ...next.resolved],
     });
   }
   return [...byFile.values()];
 }
 
-/** The diff hides what code frames hide. `findings`: those that stand in the file. */
+/** The diff hides what code frames hide. `findings`: those in the file. */
 export function printRewrite(
   { file, text, edits }: FileRewrite,
   name: string,
   findings: readonly PlannedFinding[],
   colored: boolean,
 ): string {
-  const sideOf = (content: string, marked: readonly PlannedFinding[]): DiffSide => {
+  const toDiffSide = (content: string, marked: readonly PlannedFinding[]): DiffSide => {
     const redacted = redactForFrames(file, content, marked).split(/\r?\n/);
     return { name, text: content, show: (line, written) => (redacted[line]?.trim() ? redacted[line] : written.replace(/\S.*/s, "•••")) };
   };
   const remaining = findings.flatMap((finding) => shiftFinding(finding, edits));
-  return printUnifiedDiff(sideOf(text, findings), sideOf(applyEdits(text, edits), remaining), colored);
+  return printUnifiedDiff(toDiffSide(text, findings), toDiffSide(applyEdits(text, edits), remaining), colored);
 }
 
 /** The finding's position after the edits; none if an edit replaces it. */

@@ -70,16 +70,16 @@ function formatGroup(run: PlanRun, [{ plan, finding }, ...repeats]: readonly [Oc
   ].join("\n");
 }
 
-function formatLocation({ nameOf }: PlanRun, { texts }: Plan, { file, range }: SourceLocation): string {
+function formatLocation({ getFileName }: PlanRun, { texts }: Plan, { file, range }: SourceLocation): string {
   const { line, column } = texts.positionAt(file, range.start);
-  return `${sanitizeLine(nameOf(file))}:${line + 1}:${column + 1}`;
+  return `${sanitizeLine(getFileName(file))}:${line + 1}:${column + 1}`;
 }
 
 export function summarizeRun(run: PlanRun): string {
   return formatSummary(run, createPaint(false));
 }
 
-/** "no findings" is said only where there are objects, none fails and all were checked. */
+/** Says "no findings" only if there are objects, none fails and all were checked. */
 function formatSummary(run: PlanRun, paint: Paint): string {
   const { files, errors, warnings, information } = countRun(run);
   const counts = countActions(run.plans);
@@ -114,7 +114,7 @@ function describeDryRuns(plans: readonly Plan[]): readonly string[] {
   return [...describe(false, "refused by the server"), ...describe(undefined, "without a dry run")];
 }
 
-/** The most common reason for "not checked" stands for all. */
+/** Shows only the most common reason for "not checked", and counts the others. */
 function formatReasons(plans: readonly Plan[]): string {
   const reasons = listReasonsNotChecked(plans);
   const { text, count } = findMostCommon(reasons);

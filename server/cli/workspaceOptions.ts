@@ -26,8 +26,8 @@ export function toWorkspaceOptions(
   environment: Pick<Environment, "cluster" | "now" | "variables">,
 ): WorkspaceOptions {
   const cluster = async (): Promise<Cluster> => {
-    const whole = await environment.cluster(options.requestTimeoutMs);
-    return options.useFileContext ? whole : refuseRepositoryContexts(whole);
+    const client = await environment.cluster(options.requestTimeoutMs);
+    return options.useFileContext ? client : refuseRepositoryContexts(client);
   };
   const env = { ...process.env, ...environment.variables };
   // `--helm` asks for the user's helm, wherever their PATH has it. A chart that is merely found never runs one from the repository.

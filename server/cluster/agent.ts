@@ -20,7 +20,7 @@ export interface Certificates {
 }
 
 /** Idle connections are dropped before load balancers drop them. */
-const kept = { keepAlive: true, keepAliveMsecs: 30_000, timeout: 50_000 };
+const keepAliveOptions = { keepAlive: true, keepAliveMsecs: 30_000, timeout: 50_000 };
 /** Longer than any request waits for its connection. */
 const maxTunnelMs = 50_000;
 
@@ -33,7 +33,7 @@ export function createAgent(route: Route, certificates: Certificates): http.Agen
   const secure = server.protocol === "https:";
   const trust = secure ? { secureContext: buildSecureContext(route, certificates), rejectUnauthorized: !cluster.insecure } : {};
   const servername = cluster.tlsServerName || getServerName(server);
-  const agent = secure ? new https.Agent({ ...kept, ...trust, servername }) : new http.Agent(kept);
+  const agent = secure ? new https.Agent({ ...keepAliveOptions, ...trust, servername }) : new http.Agent(keepAliveOptions);
   if (proxy === undefined) return agent;
   // Node asks the agent for each new connection.
   const connect = callbackify(async (): Promise<Duplex> => {
@@ -51,7 +51,7 @@ function getServerName(url: URL): string {
 }
 
 /** Drops the connections that no request uses now. */
-export function dropIdle({ freeSockets }: http.Agent): void {
+export function dropIdleSockets({ freeSockets }: http.Agent): void {
   const idle = Object.values(freeSockets).flatMap((sockets) => sockets ?? []);
   for (const socket of idle) socket.destroy();
 }
@@ -82,12 +82,12 @@ async function openTunnel(proxy: URL, server: URL, trust: Trust): Promise<Duplex
     return socket;
   }
   return new Promise((resolve, reject) => {
-    const to = `${server.hostname}:${port}`;
-    const signIn = Buffer.from(`${userId}:${password}`).toString("base64");
+    const destination = `${server.hostname}:${port}`;
+    const basicAuth = Buffer.from(`${userId}:${password}`).toString("base64");
     const request = (proxy.protocol === "https:" ? https : http).request(proxy, {
       method: "CONNECT",
-      path: to,
-      headers: { host: to, ...(proxy.username + proxy.password !== "" && { "proxy-authorization": `Basic ${signIn}` }) },
+      path: destination,
+      headers: { host: destination, ...(proxy.username + proxy.password !== "" && { "proxy-authorization": `Basic ${basicAuth}` }) },
       auth: null,
       agent: false,
       signal: AbortSignal.timeout(maxTunnelMs),
@@ -118,11 +118,11 @@ function buildSecureContext({ cluster, user }: Route, { authority, certificate, 
       ...(certificate === "" ? {} : { cert: certificate, key }),
     });
   } catch (error) {
-    const at =
+    const subject =
       certificate === ""
         ? `certificate-authority of cluster "${cluster.name}"`
         : `client-certificate and client-key of user "${user?.name}"`;
-    throw new Error(`${at} cannot be used: ${describeTlsProblem(error)}`);
+    throw new Error(`${subject} cannot be used: ${describeTlsProblem(error)}`);
   }
 }
 

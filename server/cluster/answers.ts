@@ -11,33 +11,33 @@ import type { Route } from "./route.ts";
 /** Long enough for a server's error message or list of conflicts. */
 const maxMessage = 4_000;
 
-/** `place` names the server and the cluster entry in messages. */
+/** `serverName` names the server and the cluster entry in messages. */
 export function readAnswer(
   response: Pick<IncomingMessage, "statusCode" | "headers">,
   text: string,
-  place: string,
+  serverName: string,
   maxValues: number,
   parse?: BodyParser,
 ): ApiAnswer {
   const status = response.statusCode ?? 0;
   const isSuccess = status >= 200 && status < 300;
   const { value, problem } = isSuccess && parse !== undefined ? parse(text, maxValues) : parseJson(text, "copies", maxValues);
-  if (problem === tooManyValues) return { state: "unreachable", message: `${place} sent more than ${maxValues} values`, status };
+  if (problem === tooManyValues) return { state: "unreachable", message: `${serverName} sent more than ${maxValues} values`, status };
   if (isSuccess) {
     if (problem === undefined) return { state: "ok", body: value };
-    return { state: "unreachable", message: `${place} sent no valid JSON${describeNonJson(response)}`, status };
+    return { state: "unreachable", message: `${serverName} sent no valid JSON${describeNonJson(response)}`, status };
   }
-  const said = stringAt(value, "message")?.slice(0, maxMessage) ?? extractPlainError(response, text);
+  const serverMessage = stringAt(value, "message")?.slice(0, maxMessage) ?? extractPlainError(response, text);
   const failed = problem === undefined ? { status, body: value } : { status };
   if (status === 401) {
-    const message = `${place} does not accept the credentials (401${said ? ` ${said}` : ""}): they are wrong, expired or of another cluster`;
+    const message = `${serverName} does not accept the credentials (401${serverMessage ? ` ${serverMessage}` : ""}): they are wrong, expired or of another cluster`;
     return { state: "signedOut", message, ...failed };
   }
-  if (status === 403) return { state: "denied", message: said ?? `${place} answered HTTP 403`, ...failed };
-  if (status === 404) return { state: "notFound", name: stringAt(value, "details", "name"), message: said ?? "HTTP 404" };
+  if (status === 403) return { state: "denied", message: serverMessage ?? `${serverName} answered HTTP 403`, ...failed };
+  if (status === 404) return { state: "notFound", name: stringAt(value, "details", "name"), message: serverMessage ?? "HTTP 404" };
   return {
     state: "unreachable",
-    message: `${place} answered HTTP ${status}${said ? `: ${said}` : describeForeignResponse(response)}`,
+    message: `${serverName} answered HTTP ${status}${serverMessage ? `: ${serverMessage}` : describeForeignResponse(response)}`,
     ...failed,
   };
 }
@@ -70,8 +70,8 @@ function describeForeignResponse({ statusCode = 0, headers }: Pick<IncomingMessa
 /** Explains why a server is unreachable and what to do, without exposing Node or OpenSSL error codes. */
 export function describeNetworkError(error: unknown, route: Route): string {
   const cause = unwrapCause(error);
-  const words = (route.proxy && describeProxyError(cause, route.proxy)) ?? describeErrorCode(cause, route);
-  if (words !== undefined) return words;
+  const description = (route.proxy && describeProxyError(cause, route.proxy)) ?? describeErrorCode(cause, route);
+  if (description !== undefined) return description;
   return (cause.message ?? "").trim().split("\n", 1)[0]?.slice(0, 300) || cause.code || "unknown reason";
 }
 
@@ -98,8 +98,8 @@ function describeProxyError(error: NodeError, { host }: URL): string | undefined
     return `the proxy ${host} answered ${status} ${STATUS_CODES[status] ?? ""}${advice}`;
   }
   const { code = "", message = "" } = error;
-  const said = proxyMessages.find(([part]) => code === part || message.includes(part));
-  return said && `the proxy ${host} ${said[1]}`;
+  const serverMessage = proxyMessages.find(([part]) => code === part || message.includes(part));
+  return serverMessage && `the proxy ${host} ${serverMessage[1]}`;
 }
 
 /** With a proxy, DNS and connection errors always concern the proxy's own address. */
@@ -170,6 +170,6 @@ function listCertificateNames(list: string | undefined): string {
     .map((name) => name.replace(/^(DNS|IP Address):/, ""))
     .filter((name) => name !== "");
   if (names.length === 0) return "no name";
-  const known = names.filter((name) => isIP(name) === 0 || names.length < 4);
-  return (known.length > 0 ? known : names).slice(0, 5).join(", ");
+  const preferred = names.filter((name) => isIP(name) === 0 || names.length < 4);
+  return (preferred.length > 0 ? preferred : names).slice(0, 5).join(", ");
 }

@@ -22,7 +22,7 @@ export function groupVersionPath(apiVersion: string): string {
 }
 
 /** Whether a path is absolute and free of `.` and `..` segments, including percent-encoded ones. */
-export function isDirect(path: string): boolean {
+export function isFreeOfTraversal(path: string): boolean {
   const [before = ""] = path.split(/[?#]/, 1);
   return before.startsWith("/") && !/(?:^|[/\\])(?:\.|%2e){1,2}(?:[/\\]|$)/i.test(before);
 }

@@ -5,11 +5,11 @@ import type { Discovery } from "./discovery.ts";
 import type { Capabilities } from "./ports.ts";
 import { createSingleFlightCache } from "./singleFlightCache.ts";
 
-const keepMs = 600_000;
-const keepFailureMs = 5_000;
+const ttlMs = 600_000;
+const failureTtlMs = 5_000;
 
 export function createCapabilityReader(connection: Connection, discovery: Discovery): (signal: AbortSignal) => Promise<Capabilities> {
-  const versions = createSingleFlightCache<Capabilities>(({ kubeVersion }) => (kubeVersion === undefined ? keepFailureMs : keepMs), 1);
+  const versions = createSingleFlightCache<Capabilities>(({ kubeVersion }) => (kubeVersion === undefined ? failureTtlMs : ttlMs), 1);
 
   async function readVersion(signal: AbortSignal): Promise<Capabilities> {
     const response = await connection.get("/version", signal);

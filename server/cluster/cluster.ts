@@ -17,10 +17,10 @@ import { createOpenApi, type OpenApi } from "./openapi.ts";
 import type { Cluster, ClusterAnswer, ClusterKind, ClusterTarget, Log, ObjectKey } from "./ports.ts";
 import { createReleaseObjectFinder, type ReleaseObjectFinder } from "./releaseObjects.ts";
 import { withRequestLog } from "./requestLog.ts";
-import { abandoned, type RestLocation, resolveRestLocation } from "./restLocation.ts";
+import { abortedAnswer, type RestLocation, resolveRestLocation } from "./restLocation.ts";
 import type { SchemaFiles } from "./schemaFiles.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
-import { createWatching, type Watcher } from "./watching.ts";
+import { createWatcher, type Watcher } from "./watching.ts";
 
 interface ClusterLink {
   readonly connection: Connection;
@@ -51,14 +51,14 @@ const defaults: ClusterOptions = {
   limits: defaultLimits,
 };
 
-export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
-  const options = { ...defaults, ...changed };
+export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster {
+  const options = { ...defaults, ...overrides };
   const kubeconfigs = createKubeconfigs(options);
   const links = createLruCache<string, ClusterLink>(maxLinks, close);
-  const flights: SingleFlightCache<ClusterAnswer> = createSingleFlightCache(() => 0, 0);
+  const inFlightReads: SingleFlightCache<ClusterAnswer> = createSingleFlightCache(() => 0, 0);
   const slots = createSemaphore(maxWatches);
   const watches = new Set<AbortController>();
-  const never = new AbortController().signal;
+  const neverAborted = new AbortController().signal;
 
   function open(target: ClusterTarget): OrProblem<{ readonly id: string; readonly resolved: UsableTarget; readonly link: ClusterLink }> {
     const resolved = kubeconfigs.resolve(target);
@@ -67,8 +67,8 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
       return { problem: "The kubeconfig changed a moment ago: refresh to use it as it is now" };
     }
     const id = getConnectionKey(resolved.value);
-    const known = links.get(id);
-    const link = known === undefined ? openLink(resolved.value, options, slots) : { value: known };
+    const cached = links.get(id);
+    const link = cached === undefined ? openLink(resolved.value, options, slots) : { value: cached };
     if ("problem" in link) return link;
     links.set(id, link.value);
     return { value: { id, resolved: resolved.value, link: link.value } };
@@ -79,12 +79,12 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
     target: ClusterTarget,
     key: ObjectKey,
     signal: AbortSignal,
-  ): Promise<{ readonly place: RestLocation; readonly link: ClusterLink } | { readonly answer: ClusterAnswer }> {
+  ): Promise<{ readonly location: RestLocation; readonly link: ClusterLink } | { readonly answer: ClusterAnswer }> {
     const opened = open(target);
     if ("problem" in opened) return { answer: { state: "off", message: opened.problem } };
     const { resolved, link } = opened.value;
-    const place = await resolveRestLocation(link.discovery, resolved, key, signal);
-    return "answer" in place ? place : { place, link };
+    const location = await resolveRestLocation(link.discovery, resolved, key, signal);
+    return "answer" in location ? location : { location, link };
   }
 
   return {
@@ -94,16 +94,16 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
       const opened = open(target);
       if ("problem" in opened) return { state: "off", message: opened.problem };
       const { id, resolved, link } = opened.value;
-      const flight = [id, resolved.context, resolved.namespace, key.apiVersion, key.kind, key.namespace, key.name].join("\n");
-      const answer = await flights.get(flight, signal, async (stop) => {
-        const place = await resolveRestLocation(link.discovery, resolved, key, stop);
-        return "answer" in place ? place.answer : link.objects.get(place, stop);
+      const readKey = [id, resolved.context, resolved.namespace, key.apiVersion, key.kind, key.namespace, key.name].join("\n");
+      const answer = await inFlightReads.get(readKey, signal, async (stop) => {
+        const location = await resolveRestLocation(link.discovery, resolved, key, stop);
+        return "answer" in location ? location.answer : link.objects.get(location, stop);
       });
-      return answer ?? abandoned;
+      return answer ?? abortedAnswer;
     },
     prioritize(target, key) {
-      void find(target, key, never).then((found) => {
-        if ("place" in found) found.link.objects.prioritize(found.place);
+      void find(target, key, neverAborted).then((found) => {
+        if ("location" in found) found.link.objects.prioritize(found.location);
       });
     },
     watch(target, key, listener) {
@@ -111,7 +111,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
       watches.add(stop);
       void find(target, key, stop.signal).then((found) => {
         if (stop.signal.aborted) return;
-        if ("place" in found) found.link.watching.watch(found.place, listener, stop.signal);
+        if ("location" in found) found.link.watching.watch(found.location, listener, stop.signal);
         else listener.ended();
       });
       return () => {
@@ -124,9 +124,9 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
       if ("problem" in opened) return undefined;
       return findKind(opened.value.link, apiVersion, kind, signal);
     },
-    async kindCalled(target, name, signal) {
+    async findKindByName(target, name, signal) {
       const opened = open(target);
-      return "problem" in opened ? undefined : opened.value.link.discovery.called(name, signal);
+      return "problem" in opened ? undefined : opened.value.link.discovery.findByName(name, signal);
     },
     async capabilities(target, signal) {
       const opened = open(target);
@@ -134,7 +134,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
     },
     async dryRun(target, key, request, signal) {
       const found = await find(target, key, signal);
-      if ("place" in found) return found.link.dryRuns.run(found.place, request, signal);
+      if ("location" in found) return found.link.dryRuns.run(found.location, request, signal);
       return "message" in found.answer ? found.answer : { state: "unreachable", message: "The kind of the object is not known" };
     },
     async listObjects(target, resource, signal) {
@@ -159,7 +159,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
     refresh() {
       for (const link of links.values()) {
         link.connection.retry();
-        link.discovery.forget();
+        link.discovery.invalidate();
         link.openApi.refresh();
         link.releaseObjects.clear();
       }
@@ -167,7 +167,7 @@ export function createCluster(changed: Partial<ClusterOptions> = {}): Cluster {
     dispose() {
       for (const watch of watches) watch.abort();
       watches.clear();
-      flights.clear();
+      inFlightReads.clear();
       for (const link of links.values()) close(link);
       links.clear();
     },
@@ -181,12 +181,12 @@ function close({ connection }: ClusterLink): void {
 function openLink(target: UsableTarget, { env, limits, log, schemas }: ClusterOptions, slots: Semaphore): OrProblem<ClusterLink> {
   const endpoint = resolveEndpoint(target, env, limits);
   if ("problem" in endpoint) return endpoint;
-  const { place } = endpoint.value;
-  log?.("info", `Context ${target.context} is read from ${place}`);
+  const { serverName } = endpoint.value;
+  log?.("info", `Context ${target.context} is read from ${serverName}`);
   const connected = connect(endpoint.value, limits);
-  const connection = log === undefined ? connected : withRequestLog(connected, place, log);
+  const connection = log === undefined ? connected : withRequestLog(connected, serverName, log);
   const discovery = createDiscovery(connection);
-  const openApi = createOpenApi(connection, { files: schemas, identity: target.identity, onChange: () => discovery.forget(), log });
+  const openApi = createOpenApi(connection, { files: schemas, identity: target.identity, onChange: () => discovery.invalidate(), log });
   const objects = createLiveObjects(connection);
   return {
     value: {
@@ -195,7 +195,7 @@ function openLink(target: UsableTarget, { env, limits, log, schemas }: ClusterOp
       readCapabilities: createCapabilityReader(connection, discovery),
       openApi,
       objects,
-      watching: createWatching(connection, objects, slots),
+      watching: createWatcher(connection, objects, slots),
       releaseObjects: createReleaseObjectFinder(connection, discovery),
       dryRuns: createDryRuns(connection, openApi),
     },
@@ -208,7 +208,7 @@ function getConnectionKey({ identity, cluster, user }: UsableTarget): string {
 }
 
 /** Built-in kinds have the same REST paths on every server, so they skip discovery and only fetch their schema. */
-const everyVerb = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
+const allVerbs = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
 /** Returns undefined if the server doesn't know the kind or is unavailable. */
 async function findKind(
@@ -220,12 +220,12 @@ async function findKind(
   const bundled = findBundledKind(apiVersion, kind);
   const [found, type] = await Promise.all([
     bundled === undefined ? link.discovery.find(apiVersion, kind, signal) : toBuiltInResource(bundled),
-    link.openApi.typeOf(apiVersion, kind, signal),
+    link.openApi.getType(apiVersion, kind, signal),
   ]);
   if (found?.state !== "found" || type === "unknown") return undefined;
   return { ...found.resource, type };
 }
 
 function toBuiltInResource({ resource, namespaced, subresources }: NonNullable<ReturnType<typeof findBundledKind>>): FoundResource {
-  return { state: "found", resource: { resource, namespaced, subresources, verbs: everyVerb } };
+  return { state: "found", resource: { resource, namespaced, subresources, verbs: allVerbs } };
 }

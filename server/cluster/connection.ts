@@ -14,7 +14,7 @@ import { describeNetworkError, readAnswer, readRetryAfterMs } from "./answers.ts
 import type { Credentials } from "./credentials.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { readBody, readLines, sendRequest, TooLarge } from "./http.ts";
-import { type ApiAnswer, type ApiRequest, type Failed, type Limits, notWaitedFor } from "./model.ts";
+import { type ApiAnswer, type ApiRequest, abortedFailure, type Failed, type Limits } from "./model.ts";
 import { findRedirect } from "./redirect.ts";
 import { refuseWrites } from "./refuseWrites.ts";
 
@@ -39,8 +39,8 @@ const maxRequests = 4;
 const maxRepeats = 10;
 
 export function connect(endpoint: Endpoint, limits: Limits): Connection {
-  const { server, place } = endpoint;
-  const turns = createSemaphore(maxRequests);
+  const { server, serverName } = endpoint;
+  const requestSlots = createSemaphore(maxRequests);
   const health = createHealth(limits);
 
   /** Sends a request, follows redirects, honours `Retry-After` for up to `retryMs`, and renews refused credentials once. */
@@ -48,16 +48,16 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     const { method = "GET", path, body, contentType, accept = "application/json" } = request;
     let url = new URL(server.origin + server.pathname.replace(/\/$/, "") + path);
     // The User-Agent identifies us in the audit log.
-    const named = { "User-Agent": "kubernetes-field-ownership" };
+    const userAgent = { "User-Agent": "kubernetes-field-ownership" };
     const type = contentType === undefined ? {} : { "Content-Type": contentType };
     let isRenewed = false;
     let waitedMs = 0;
     for (let repeats = 0; ; repeats++) {
       const used = await endpoint.credentials();
       if ("state" in used) return used;
-      const kept = health.resting(used);
-      if (kept !== undefined) return kept;
-      const headers = { ...named, Accept: accept, "Accept-Encoding": encoding, ...type, ...used.headers };
+      const cachedFailure = health.getActiveFailure(used);
+      if (cachedFailure !== undefined) return cachedFailure;
+      const headers = { ...userAgent, Accept: accept, "Accept-Encoding": encoding, ...type, ...used.headers };
       const response = await sendRequest({ method, url, body, ...used, headers }, stop);
       if (repeats >= maxRepeats) return { response, used };
       const redirect = findRedirect(response, url, request);
@@ -73,38 +73,43 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
   }
 
   /** Updates the connection's health from a response. */
-  function onAnswer(got: ApiAnswer, { response, used }: OpenResponse): ApiAnswer {
-    if (got.state === "signedOut") return health.refused({ ...got, message: `${got.message}: ${endpoint.signIn}` }, used);
+  function onAnswer(answer: ApiAnswer, { response, used }: OpenResponse): ApiAnswer {
+    if (answer.state === "signedOut")
+      return health.recordRejection({ ...answer, message: `${answer.message}: ${endpoint.signInAdvice}` }, used);
     const wait = readRetryAfterMs(response);
-    if (got.state === "unreachable" && (response.statusCode === 429 || wait !== undefined)) return health.asksToWait(got, wait);
-    health.answered();
-    return got;
+    if (answer.state === "unreachable" && (response.statusCode === 429 || wait !== undefined)) return health.recordRetryAfter(answer, wait);
+    health.recordSuccess();
+    return answer;
   }
 
-  function onFailure(error: unknown, late: boolean, ms: number): Failed {
-    if (late) return health.late({ state: "slow", message: `${place} did not answer within ${ms / 1000} s` });
-    return health.unreached({ state: "unreachable", message: `${place} cannot be reached: ${describeNetworkError(error, endpoint)}` });
+  function onFailure(error: unknown, isTimeout: boolean, ms: number): Failed {
+    if (isTimeout) return health.recordTimeout({ state: "slow", message: `${serverName} did not answer within ${ms / 1000} s` });
+    return health.recordUnreachable({
+      state: "unreachable",
+      message: `${serverName} cannot be reached: ${describeNetworkError(error, endpoint)}`,
+    });
   }
 
   /** A truncated or oversized body fails only this request and starts no backoff. */
-  function brokenOff(error: unknown): Failed {
+  function toBrokenResponseFailure(error: unknown): Failed {
     const what = error instanceof TooLarge ? error.message : `the answer broke off (${describeNetworkError(error, endpoint)})`;
-    return { state: "unreachable", message: `${place}: ${what}` };
+    return { state: "unreachable", message: `${serverName}: ${what}` };
   }
 
   async function send(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer> {
     refuseWrites(request);
     const { answerMs: ms, signInMs = ms } = limits;
     // Wait for the plugin without holding a request slot. Its credentials may be replaced by the time a slot is free.
-    const waited = AbortSignal.timeout(signInMs);
-    const ready = await raceAbort(endpoint.credentials(), AbortSignal.any([signal, waited]));
-    if (signal.aborted) return notWaitedFor;
-    if (ready === undefined) return { state: "slow", message: `${place} was not asked within ${signInMs / 1000} s: ${endpoint.waitsFor}` };
+    const signInTimeout = AbortSignal.timeout(signInMs);
+    const ready = await raceAbort(endpoint.credentials(), AbortSignal.any([signal, signInTimeout]));
+    if (signal.aborted) return abortedFailure;
+    if (ready === undefined)
+      return { state: "slow", message: `${serverName} was not asked within ${signInMs / 1000} s: ${endpoint.waitsFor}` };
     if ("state" in ready) return ready;
-    const end = await turns.acquire(signal);
-    if (end === undefined) return notWaitedFor;
-    const late = AbortSignal.timeout(ms);
-    const stop = AbortSignal.any([signal, late]);
+    const release = await requestSlots.acquire(signal);
+    if (release === undefined) return abortedFailure;
+    const timeout = AbortSignal.timeout(ms);
+    const stop = AbortSignal.any([signal, timeout]);
     let opened: OpenResponse | undefined;
     try {
       const answer = await raceAbort(open(request, endpoint.cluster.compress ? "gzip" : "identity", stop, limits.retryMs), stop);
@@ -113,12 +118,12 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
       opened = answer;
       const max = request.answers === "object" ? limits.object : limits.body;
       const text = await readBody(opened.response, max.bytes);
-      return onAnswer(readAnswer(opened.response, text, place, max.values, request.parse), opened);
+      return onAnswer(readAnswer(opened.response, text, serverName, max.values, request.parse), opened);
     } catch (error) {
-      if (signal.aborted) return notWaitedFor;
-      return opened === undefined || late.aborted ? onFailure(error, late.aborted, ms) : brokenOff(error);
+      if (signal.aborted) return abortedFailure;
+      return opened === undefined || timeout.aborted ? onFailure(error, timeout.aborted, ms) : toBrokenResponseFailure(error);
     } finally {
-      end();
+      release();
     }
   }
 
@@ -137,23 +142,23 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
       const { response } = answer;
       if (response.statusCode !== 200) {
         const { bytes, values } = limits.object;
-        return onAnswer(readAnswer(response, await readBody(response, bytes), place, values), answer);
+        return onAnswer(readAnswer(response, await readBody(response, bytes), serverName, values), answer);
       }
       opened = answer;
       onAnswer({ state: "ok", body: null }, opened);
-      const alive = (): void => {
+      const resetIdleTimer = (): void => {
         clearTimeout(timer);
-        timer = setTimeout(() => silence.abort(), limits.silentMs);
+        timer = setTimeout(() => silence.abort(), limits.watchIdleMs);
       };
-      alive();
-      response.on("data", alive);
+      resetIdleTimer();
+      response.on("data", resetIdleTimer);
       await readLines(response, limits.object.bytes, onLine);
       return { state: "ok", body: null };
     } catch (error) {
-      if (signal.aborted) return notWaitedFor;
+      if (signal.aborted) return abortedFailure;
       if (opened === undefined) return onFailure(error, silence.signal.aborted, limits.answerMs);
-      if (!silence.signal.aborted) return brokenOff(error);
-      return { state: "slow", message: `${place} said nothing for ${limits.silentMs / 1000} s` };
+      if (!silence.signal.aborted) return toBrokenResponseFailure(error);
+      return { state: "slow", message: `${serverName} said nothing for ${limits.watchIdleMs / 1000} s` };
     } finally {
       clearTimeout(timer);
     }
@@ -164,8 +169,8 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
     send,
     stream,
     retry() {
-      health.forget();
-      endpoint.forget();
+      health.reset();
+      endpoint.clearFailures();
     },
     close: () => endpoint.close(),
   };
@@ -173,56 +178,56 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
 
 interface Health {
   /** Returns the cached failure during backoff. Credentials other than the rejected ones get a new attempt. */
-  resting(using: Credentials): Failed | undefined;
+  getActiveFailure(using: Credentials): Failed | undefined;
   /** Records that the server responded. */
-  answered(): void;
+  recordSuccess(): void;
   /** Records a request from the server to back off. */
-  asksToWait(answer: Failed, ms: number | undefined): Failed;
+  recordRetryAfter(answer: Failed, ms: number | undefined): Failed;
   /** Records that the server rejected these credentials. */
-  refused(answer: Failed, used: Credentials): Failed;
+  recordRejection(answer: Failed, used: Credentials): Failed;
   /** Records that the server is unreachable. */
-  unreached(answer: Failed): Failed;
+  recordUnreachable(answer: Failed): Failed;
   /** Clears failures when the user asks to retry. */
-  forget(): void;
+  reset(): void;
   /** Records a timeout. One may be specific to the object; two in a row are attributed to the server. */
-  late(answer: Failed): Failed;
+  recordTimeout(answer: Failed): Failed;
 }
 
 function createHealth(limits: Limits): Health {
-  const backoff = createBackoff(limits.restMs, limits.maxRestMs);
+  const backoff = createBackoff(limits.backoffMs, limits.maxBackoffMs);
   let failure: Failed | undefined;
-  let refusedOnes: Credentials | undefined;
-  let lateInARow = 0;
+  let rejectedCredentials: Credentials | undefined;
+  let consecutiveTimeouts = 0;
 
-  function rest(answer: Failed, leastMs?: number): Failed {
+  function startBackoff(answer: Failed, leastMs?: number): Failed {
     failure = answer;
     return { ...answer, retryAfterMs: backoff.recordFailure(leastMs) };
   }
 
-  const answered = (): void => {
-    lateInARow = 0;
+  const recordSuccess = (): void => {
+    consecutiveTimeouts = 0;
     failure = undefined;
     backoff.reset();
   };
 
   return {
-    resting(using) {
+    getActiveFailure(using) {
       const left = backoff.remainingMs();
-      if (failure === undefined || left === 0 || (failure.state === "signedOut" && using !== refusedOnes)) return undefined;
+      if (failure === undefined || left === 0 || (failure.state === "signedOut" && using !== rejectedCredentials)) return undefined;
       return { ...failure, retryAfterMs: left };
     },
-    answered,
-    forget: answered,
-    asksToWait(answer, ms) {
-      lateInARow = 0;
-      return rest(answer, ms);
+    recordSuccess,
+    reset: recordSuccess,
+    recordRetryAfter(answer, ms) {
+      consecutiveTimeouts = 0;
+      return startBackoff(answer, ms);
     },
-    refused(answer, used) {
-      lateInARow = 0;
-      refusedOnes = used;
-      return rest(answer);
+    recordRejection(answer, used) {
+      consecutiveTimeouts = 0;
+      rejectedCredentials = used;
+      return startBackoff(answer);
     },
-    unreached: (answer) => rest(answer),
-    late: (answer) => (++lateInARow > 1 ? rest(answer) : answer),
+    recordUnreachable: (answer) => startBackoff(answer),
+    recordTimeout: (answer) => (++consecutiveTimeouts > 1 ? startBackoff(answer) : answer),
   };
 }

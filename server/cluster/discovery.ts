@@ -31,13 +31,13 @@ export type ListableKind = KindName & Resource;
 export interface Discovery {
   find(apiVersion: string, kind: string, signal: AbortSignal): Promise<FoundResource | undefined>;
   /** Resolves a resource name as typed by a user; undefined if there is no match or discovery is incomplete. */
-  called(name: string, signal: AbortSignal): Promise<KindName | undefined>;
+  findByName(name: string, signal: AbortSignal): Promise<KindName | undefined>;
   /** Each kind that can be listed and deleted, at its preferred version. Undefined where the server has no aggregated discovery. */
   listableKinds(signal: AbortSignal): Promise<readonly ListableKind[] | undefined>;
   /** Each group version, alone and with each of its kinds; undefined where the server does not list them all. */
   listApiVersions(signal: AbortSignal): Promise<readonly string[] | undefined>;
   /** Invalidates the cache. */
-  forget(): void;
+  invalidate(): void;
 }
 
 /** Resources by kind; "stale" where the server behind an APIService did not answer the API server. */
@@ -46,24 +46,24 @@ type Kinds = ReadonlyMap<string, Resource> | "stale";
 /** A discovery result, with kinds keyed by apiVersion. */
 type DiscoveryResult = { readonly state: "ok"; readonly versions: ReadonlyMap<string, Kinds>; readonly readAt: number } | NotOk;
 
-/** A long TTL is safe because the OpenAPI index reveals changes much sooner; see `forget`. */
-const keepMs = 600_000;
-const keepFailureMs = 5_000;
+/** A long TTL is safe because the OpenAPI index reveals changes much sooner; see `invalidate`. */
+const ttlMs = 600_000;
+const failureTtlMs = 5_000;
 /** The maximum age of a response from which a kind may be reported missing. */
-const missingMs = 5_000;
+const maxAgeForMissingMs = 5_000;
 const aggregated = ["v2", "v2beta1"].map((version) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`);
 const accept = [...aggregated, "application/json"].join(",");
 
 export function createDiscovery(connection: Connection): Discovery {
-  const lists: SingleFlightCache<DiscoveryResult> = createSingleFlightCache((list) => (list.state === "ok" ? keepMs : keepFailureMs), 200);
+  const lists: SingleFlightCache<DiscoveryResult> = createSingleFlightCache((list) => (list.state === "ok" ? ttlMs : failureTtlMs), 200);
 
   /** All kinds below a root, or of the one group-version. */
   async function list(apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult | undefined> {
     const root = apiVersion.includes("/") ? "/apis" : "/api";
-    const all = await lists.get(root, signal, (flight) => listAll(connection, root, flight));
+    const all = await lists.get(root, signal, (flightSignal) => listAll(connection, root, flightSignal));
     // If aggregated discovery is unsupported or forbidden, fall back to the single group-version.
     if (all === undefined || !["denied", "notFound"].includes(all.state)) return all;
-    return lists.get(apiVersion, signal, (flight) => listOne(connection, apiVersion, flight));
+    return lists.get(apiVersion, signal, (flightSignal) => listOne(connection, apiVersion, flightSignal));
   }
 
   return {
@@ -80,15 +80,15 @@ export function createDiscovery(connection: Connection): Discovery {
           const served = found.state === "ok" ? listServedVersions(found.versions, apiVersion, kind) : undefined;
           return { state: "found", resource: served === undefined ? resource : { ...resource, served } };
         }
-        if (found.state === "ok" && performance.now() - found.readAt > missingMs) lists.forget(found);
+        if (found.state === "ok" && performance.now() - found.readAt > maxAgeForMissingMs) lists.evict(found);
         else if (kinds === "stale")
           return { state: "unreachable", message: `the server behind ${apiVersion} does not answer the API server` };
-        else return { state: "notFound", name: undefined, message: missing(found, apiVersion, kind) };
+        else return { state: "notFound", name: undefined, message: describeMissingKind(found, apiVersion, kind) };
       }
     },
-    async called(name, signal) {
+    async findByName(name, signal) {
       for (const root of ["/api", "/apis"]) {
-        const all = await lists.get(root, signal, (flight) => listAll(connection, root, flight));
+        const all = await lists.get(root, signal, (flightSignal) => listAll(connection, root, flightSignal));
         for (const [apiVersion, kinds] of all?.state === "ok" ? all.versions : []) {
           const found = kinds === "stale" ? undefined : [...kinds].find(([kind, own]) => isCalled(name, { apiVersion, kind, ...own }));
           if (found !== undefined) return { apiVersion, kind: found[0] };
@@ -98,13 +98,13 @@ export function createDiscovery(connection: Connection): Discovery {
     },
     async listableKinds(signal) {
       const roots = await Promise.all(
-        ["/api", "/apis"].map((root) => lists.get(root, signal, (flight) => listAll(connection, root, flight))),
+        ["/api", "/apis"].map((root) => lists.get(root, signal, (flightSignal) => listAll(connection, root, flightSignal))),
       );
       if (!roots.every((root) => root?.state === "ok")) return undefined;
       const found = new Map<string, ListableKind>();
       for (const [apiVersion, kinds] of roots.flatMap(({ versions }) => [...versions])) {
         for (const [kind, resource] of kinds === "stale" ? [] : kinds) {
-          const id = `${groupOf(apiVersion)}/${kind}`;
+          const id = `${getGroup(apiVersion)}/${kind}`;
           if (!found.has(id)) found.set(id, { apiVersion, kind, ...resource });
         }
       }
@@ -112,23 +112,23 @@ export function createDiscovery(connection: Connection): Discovery {
     },
     async listApiVersions(signal) {
       const roots = await Promise.all(
-        ["/api", "/apis"].map((root) => lists.get(root, signal, (flight) => listAll(connection, root, flight))),
+        ["/api", "/apis"].map((root) => lists.get(root, signal, (flightSignal) => listAll(connection, root, flightSignal))),
       );
       if (roots.some((root) => root?.state !== "ok")) return undefined;
       return roots
         .flatMap((root) => (root?.state === "ok" ? [...root.versions] : []))
         .flatMap(([version, kinds]) => (kinds === "stale" ? [] : [version, ...[...kinds.keys()].map((kind) => `${version}/${kind}`)]));
     },
-    forget: lists.forgetAll,
+    invalidate: lists.evictAll,
   };
 }
 
 async function listAll(connection: Connection, root: string, signal: AbortSignal): Promise<DiscoveryResult> {
-  const got = await connection.send({ path: root, accept }, signal);
-  if (got.state !== "ok") return got;
-  if (stringAt(got.body, "kind") !== "APIGroupDiscoveryList") return { state: "notFound", name: undefined, message: "not aggregated" };
+  const response = await connection.send({ path: root, accept }, signal);
+  if (response.state !== "ok") return response;
+  if (stringAt(response.body, "kind") !== "APIGroupDiscoveryList") return { state: "notFound", name: undefined, message: "not aggregated" };
   const versions = new Map<string, Kinds>();
-  for (const group of listAt(got.body, "items")) {
+  for (const group of listAt(response.body, "items")) {
     const name = stringAt(group, "metadata", "name") ?? "";
     for (const version of listAt(group, "versions")) {
       const apiVersion = [name, stringAt(version, "version") ?? ""].filter((part) => part !== "").join("/");
@@ -155,9 +155,9 @@ function readResourceFields(item: Value): Pick<Resource, "verbs" | "shortNames">
 }
 
 async function listOne(connection: Connection, apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult> {
-  const got = await connection.get(groupVersionPath(apiVersion), signal);
-  if (got.state !== "ok") return got;
-  const items = listAt(got.body, "resources");
+  const response = await connection.get(groupVersionPath(apiVersion), signal);
+  if (response.state !== "ok") return response;
+  const items = listAt(response.body, "resources");
   const names = items.map((item) => stringAt(item, "name") ?? "");
   const resources = items.flatMap((item): (readonly [string, Resource])[] => {
     const resource = stringAt(item, "name") ?? "";
@@ -174,28 +174,29 @@ function indexByKind(resources: readonly (readonly [kind: string, Resource])[]):
   return new Map(resources.filter(([kind, { resource, verbs }]) => kind !== "" && isSegment(resource) && verbs.length > 0).toReversed());
 }
 
-function missing(list: DiscoveryResult, apiVersion: string, kind: string): string {
-  const group = groupOf(apiVersion);
-  const elsewhere = [...(list.state === "ok" ? list.versions : [])].filter(([other]) => groupOf(other) === group);
-  const having = elsewhere.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([other]) => other);
-  const others = elsewhere.map(([other]) => other).filter((other) => other !== apiVersion);
-  if (having.length > 0) return `the server knows no kind ${kind} in ${apiVersion}, only in ${first(having)}`;
-  const served = others.length > 0 ? ` (of this group it serves ${first(others)})` : "";
+function describeMissingKind(list: DiscoveryResult, apiVersion: string, kind: string): string {
+  const group = getGroup(apiVersion);
+  const sameGroup = [...(list.state === "ok" ? list.versions : [])].filter(([other]) => getGroup(other) === group);
+  const versionsWithKind = sameGroup.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([other]) => other);
+  const others = sameGroup.map(([other]) => other).filter((other) => other !== apiVersion);
+  if (versionsWithKind.length > 0)
+    return `the server knows no kind ${kind} in ${apiVersion}, only in ${formatFirstVersions(versionsWithKind)}`;
+  const served = others.length > 0 ? ` (of this group it serves ${formatFirstVersions(others)})` : "";
   return `the server knows no kind ${kind} in ${apiVersion}${served}`;
 }
 
-function first(versions: readonly string[]): string {
+function formatFirstVersions(versions: readonly string[]): string {
   return versions.slice(0, 5).join(", ");
 }
 
 /** Undefined where only a part of the group was listed, or did not answer. */
 function listServedVersions(versions: ReadonlyMap<string, Kinds>, apiVersion: string, kind: string): readonly string[] | undefined {
   if (versions.size < 2) return undefined;
-  const group = [...versions].filter(([other]) => groupOf(other) === groupOf(apiVersion));
+  const group = [...versions].filter(([other]) => getGroup(other) === getGroup(apiVersion));
   if (group.some(([, kinds]) => kinds === "stale")) return undefined;
   return group.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([version]) => version);
 }
 
-function groupOf(apiVersion: string): string {
+function getGroup(apiVersion: string): string {
   return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }

@@ -8,7 +8,7 @@ import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/va
 import type { DryRunOutcome } from "../../shared/ownership/snapshot.ts";
 import { groupVersionPath } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
-import { type ApiAnswer, type Failed, notWaitedFor } from "./model.ts";
+import { type ApiAnswer, abortedFailure, type Failed } from "./model.ts";
 import type { OpenApi } from "./openapi.ts";
 import type { DryRun, DryRunAnswer } from "./ports.ts";
 import { accessReviews } from "./refuseWrites.ts";
@@ -16,49 +16,49 @@ import { getObjectPath, type RestLocation } from "./restLocation.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 
 export interface DryRuns {
-  run(place: RestLocation, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
+  run(location: RestLocation, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
 }
 
 /** Cache access reviews: permissions seldom change, and saves come in bursts. */
-const keepRightsMs = 60_000;
-const maxRights = 100;
+const accessTtlMs = 60_000;
+const maxCachedReviews = 100;
 
-export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "takesDryRun">): DryRuns {
-  const rights: SingleFlightCache<"allowed" | ApiAnswer> = createSingleFlightCache(
-    (told) => (told === "allowed" ? keepRightsMs : 0),
-    maxRights,
+export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "supportsDryRun">): DryRuns {
+  const accessCache: SingleFlightCache<"allowed" | ApiAnswer> = createSingleFlightCache(
+    (result) => (result === "allowed" ? accessTtlMs : 0),
+    maxCachedReviews,
   );
 
-  async function ask(review: string, signal: AbortSignal): Promise<"allowed" | ApiAnswer> {
-    const got = await connection.send({ method: "POST", path: accessReviews, body: review, contentType: "application/json" }, signal);
-    return got.state === "ok" && valueAt(got.body, "status", "allowed") === true ? "allowed" : got;
+  async function reviewAccess(review: string, signal: AbortSignal): Promise<"allowed" | ApiAnswer> {
+    const response = await connection.send({ method: "POST", path: accessReviews, body: review, contentType: "application/json" }, signal);
+    return response.state === "ok" && valueAt(response.body, "status", "allowed") === true ? "allowed" : response;
   }
 
   /** Why the request may not be sent; undefined where it may. */
-  async function refusal(place: RestLocation, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer | undefined> {
-    const declared = await openApi.takesDryRun(place.key.apiVersion, getPathTemplate(place), signal);
-    if (declared === false) return { state: "off", message: describeUnsupportedDryRun(place) };
-    if (declared !== true) return declared.state === "notFound" ? { state: "off", message: describeUnsupportedDryRun(place) } : declared;
+  async function findRefusal(location: RestLocation, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer | undefined> {
+    const declared = await openApi.supportsDryRun(location.key.apiVersion, getPathTemplate(location), signal);
+    if (declared === false) return { state: "off", message: describeUnsupportedDryRun(location) };
+    if (declared !== true) return declared.state === "notFound" ? { state: "off", message: describeUnsupportedDryRun(location) } : declared;
     for (const verb of request.creates ? ["patch", "create"] : ["patch"]) {
-      const review = printJson(buildAccessReview(place, verb));
-      const told = await rights.get(review, signal, (stop) => ask(review, stop));
-      if (told === "allowed") continue;
-      if (told === undefined) return notWaitedFor;
-      if (told.state === "notFound") return { state: "unreachable", message: told.message };
-      if (told.state !== "ok") return told;
-      return { state: "denied", message: `A dry run needs the right to ${verb} ${nameOf(place)}: nothing was sent` };
+      const review = printJson(buildAccessReview(location, verb));
+      const result = await accessCache.get(review, signal, (stop) => reviewAccess(review, stop));
+      if (result === "allowed") continue;
+      if (result === undefined) return abortedFailure;
+      if (result.state === "notFound") return { state: "unreachable", message: result.message };
+      if (result.state !== "ok") return result;
+      return { state: "denied", message: `A dry run needs the right to ${verb} ${describeObject(location)}: nothing was sent` };
     }
     return undefined;
   }
 
   return {
-    async run(place, request, signal) {
-      const refused = await refusal(place, request, signal);
+    async run(location, request, signal) {
+      const refused = await findRefusal(location, request, signal);
       if (refused !== undefined) return refused;
       const { manager, force, object } = request;
       const query = new URLSearchParams({ dryRun: "All", fieldManager: manager, force: String(force), fieldValidation: "Strict" });
-      const path = `${getObjectPath(place)}?${query}`;
-      const got = await connection.send(
+      const path = `${getObjectPath(location)}?${query}`;
+      const response = await connection.send(
         {
           method: "PATCH",
           path,
@@ -68,16 +68,17 @@ export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "ta
         },
         signal,
       );
-      return toDryRunAnswer(got);
+      return toDryRunAnswer(response);
     },
   };
 }
 
-function toDryRunAnswer(got: ApiAnswer): DryRunAnswer {
-  if (got.state === "ok") return { state: "answered", outcome: { kind: "accepted", object: got.body } };
-  if (got.state === "notFound") return { state: "answered", outcome: { kind: "refused", code: 404, message: got.message, causes: [] } };
-  const outcome = readRejection(got);
-  return outcome === undefined ? { state: got.state, message: got.message } : { state: "answered", outcome };
+function toDryRunAnswer(response: ApiAnswer): DryRunAnswer {
+  if (response.state === "ok") return { state: "answered", outcome: { kind: "accepted", object: response.body } };
+  if (response.state === "notFound")
+    return { state: "answered", outcome: { kind: "refused", code: 404, message: response.message, causes: [] } };
+  const outcome = readRejection(response);
+  return outcome === undefined ? { state: response.state, message: response.message } : { state: "answered", outcome };
 }
 
 /** Recognizes a rejection of the object itself, as opposed to overload or an authentication failure. */
@@ -118,6 +119,6 @@ function buildAccessReview({ key, resource, source }: RestLocation, verb: string
   ]);
 }
 
-function nameOf({ key, resource, source }: RestLocation): string {
+function describeObject({ key, resource, source }: RestLocation): string {
   return `${resource} "${key.name}"${source.namespace === undefined ? "" : ` in namespace ${source.namespace}`}`;
 }

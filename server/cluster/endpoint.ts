@@ -3,7 +3,7 @@
  * change; plugins rerun when their credentials expire or are rejected.
  * Counterpart in Go: client-go clientcmd.ClientConfig.
  */
-import { dropIdle } from "./agent.ts";
+import { dropIdleSockets } from "./agent.ts";
 import { type Credentials, createCredentials, readCredentialData } from "./credentials.ts";
 import { buildPluginClusterInfo, createPluginCredentials, type IssuedCredentials, type PluginCredentials } from "./execPlugin.ts";
 import { createFileContents } from "./fileContents.ts";
@@ -15,9 +15,9 @@ import { type Route, resolveRoute } from "./route.ts";
 /** Where a target's requests go, and with which credentials. */
 export interface Endpoint extends Route {
   /** The endpoint's name in messages. */
-  readonly place: string;
+  readonly serverName: string;
   /** What to do when the server does not accept the credentials. */
-  readonly signIn: string;
+  readonly signInAdvice: string;
   /** Names what is being waited for while credentials are pending. */
   readonly waitsFor: string;
   /** May run a plugin. Never rejects. Returns the same object while the credentials are unchanged. */
@@ -25,7 +25,7 @@ export interface Endpoint extends Route {
   /** Tries to replace rejected credentials. Returns whether different ones are now available. */
   renew(refused: Credentials): Promise<boolean>;
   /** Clears cached failures. */
-  forget(): void;
+  clearFailures(): void;
   close(): void;
 }
 
@@ -41,15 +41,15 @@ export function resolveEndpoint(target: UsableTarget, env: NodeJS.ProcessEnv, li
   let plugin: PluginCredentials | undefined;
   /** The current credentials and the plugin output that they include. */
   let last: { readonly data: string; readonly credentials: Credentials; issued: IssuedCredentials | undefined } | undefined;
-  const place = `${server.host} (cluster "${cluster.name}")`;
+  const serverName = `${server.host} (cluster "${cluster.name}")`;
 
   /** Gets credentials from the user's exec plugin; undefined if none applies. */
   async function issue(): Promise<IssuedCredentials | Failed | undefined> {
     if (user?.exec === undefined || target.program === undefined) return undefined;
     if (plugin === undefined) {
-      const told = user.exec.provideClusterInfo ? await buildPluginClusterInfo(cluster, files) : undefined;
-      const words = `No credentials for ${place}: the exec plugin ${user.exec.command} of user "${user.name}"`;
-      plugin ??= createPluginCredentials({ spec: user.exec, program: target.program, cluster: told, env }, words, limits);
+      const clusterInfo = user.exec.provideClusterInfo ? await buildPluginClusterInfo(cluster, files) : undefined;
+      const messagePrefix = `No credentials for ${serverName}: the exec plugin ${user.exec.command} of user "${user.name}"`;
+      plugin ??= createPluginCredentials({ spec: user.exec, program: target.program, cluster: clusterInfo, env }, messagePrefix, limits);
     }
     return plugin.get();
   }
@@ -64,32 +64,32 @@ export function resolveEndpoint(target: UsableTarget, env: NodeJS.ProcessEnv, li
         const old = last?.credentials.agent;
         last = { data, credentials: createCredentials(read, route), issued };
         // In-flight requests finish on the old connections; idle ones are closed.
-        if (old !== undefined) dropIdle(old);
+        if (old !== undefined) dropIdleSockets(old);
       }
       last.issued = issued;
       return last.credentials;
     } catch (error) {
-      return { state: "signedOut", message: `No credentials for ${place}: ${describeFileProblem(error)}` };
+      return { state: "signedOut", message: `No credentials for ${serverName}: ${describeFileProblem(error)}` };
     }
   }
 
   return {
     value: {
       ...route,
-      place,
-      signIn: user === undefined ? "the kubeconfig names no user" : describeSignIn(user.name, user.exec?.command, user.tokenFile),
+      serverName,
+      signInAdvice: user === undefined ? "the kubeconfig names no user" : describeSignIn(user.name, user.exec?.command, user.tokenFile),
       waitsFor:
         user?.exec === undefined
           ? "reading its credentials takes long"
           : `the exec plugin ${user.exec.command} of user "${user.name}" still runs`,
       credentials,
       async renew(refused) {
-        files.forget();
-        if (last?.credentials === refused && last.issued !== undefined) plugin?.refuse(last.issued);
+        files.clear();
+        if (last?.credentials === refused && last.issued !== undefined) plugin?.invalidate(last.issued);
         const next = await credentials();
         return "state" in next || next !== refused;
       },
-      forget: () => plugin?.forget(),
+      clearFailures: () => plugin?.clearFailure(),
       close() {
         plugin?.stop();
         last?.credentials.agent.destroy();

@@ -38,53 +38,53 @@ export interface IssuedCredentials {
 export interface PluginCredentials {
   get(): Promise<IssuedCredentials | Failed>;
   /** Invalidates rejected credentials so that the next `get` runs the plugin, unless they were just issued after another rejection. */
-  refuse(issued: IssuedCredentials): void;
+  invalidate(issued: IssuedCredentials): void;
   /** Clears the cached failure. */
-  forget(): void;
+  clearFailure(): void;
   stop(): void;
 }
 
 /** The minimum interval between runs of a plugin whose credentials keep being rejected. */
-const refusedMs = 5_000;
+const minRerunMs = 5_000;
 
-/** `named`: a message prefix that identifies the program and user. */
-export function createPluginCredentials(plugin: Plugin, named: string, limits: Limits): PluginCredentials {
-  const backoff = createBackoff(limits.pluginRestMs, limits.maxPluginRestMs);
+/** `messagePrefix` identifies the program and user. */
+export function createPluginCredentials(plugin: Plugin, messagePrefix: string, limits: Limits): PluginCredentials {
+  const backoff = createBackoff(limits.pluginBackoffMs, limits.maxPluginBackoffMs);
   const stopping = new AbortController();
-  let kept: IssuedCredentials | undefined;
+  let cached: IssuedCredentials | undefined;
   let failure: Failed | undefined;
   let running: Promise<IssuedCredentials | Failed> | undefined;
   let refusedAt = Number.NEGATIVE_INFINITY;
 
   async function run(): Promise<IssuedCredentials | Failed> {
-    const began = performance.now();
-    const ended = await runPlugin(plugin, limits.pluginMs, stopping.signal);
+    const startedAt = performance.now();
+    const result = await runPlugin(plugin, limits.pluginMs, stopping.signal);
     running = undefined;
-    if ("value" in ended) {
+    if ("value" in result) {
       backoff.reset();
-      kept = ended.value;
-      return kept;
+      cached = result.value;
+      return cached;
     }
-    failure = { state: "signedOut", message: `${named} ${ended.problem}` };
+    failure = { state: "signedOut", message: `${messagePrefix} ${result.problem}` };
     // A plugin that timed out may have opened a sign-in page, so back off for the maximum time.
-    const wasLong = performance.now() - began >= limits.pluginMs;
-    return { ...failure, retryAfterMs: backoff.recordFailure(wasLong ? limits.maxPluginRestMs : 0) };
+    const timedOut = performance.now() - startedAt >= limits.pluginMs;
+    return { ...failure, retryAfterMs: backoff.recordFailure(timedOut ? limits.maxPluginBackoffMs : 0) };
   }
 
   return {
     async get() {
-      if (kept !== undefined && (kept.expires === undefined || kept.expires > Date.now())) return kept;
+      if (cached !== undefined && (cached.expires === undefined || cached.expires > Date.now())) return cached;
       const left = backoff.remainingMs();
       if (failure !== undefined && left > 0) return { ...failure, retryAfterMs: left };
       running ??= run();
       return running;
     },
-    refuse(issued) {
-      if (issued !== kept || performance.now() - refusedAt < refusedMs) return;
+    invalidate(issued) {
+      if (issued !== cached || performance.now() - refusedAt < minRerunMs) return;
       refusedAt = performance.now();
-      kept = undefined;
+      cached = undefined;
     },
-    forget: () => backoff.reset(),
+    clearFailure: () => backoff.reset(),
     stop: () => stopping.abort(),
   };
 }
@@ -94,20 +94,20 @@ const maxBytes = 1024 * 1024;
 
 /** Runs the plugin. Error messages include none of its output except the end of stderr, with likely secrets redacted. */
 async function runPlugin(
-  { spec, program: looked, cluster, env }: Plugin,
+  { spec, program: resolved, cluster, env }: Plugin,
   limitMs: number,
   signal: AbortSignal,
 ): Promise<OrProblem<IssuedCredentials>> {
-  const program = "value" in looked ? findProgram(looked.value, env) : looked;
+  const program = "value" in resolved ? findProgram(resolved.value, env) : resolved;
   if ("problem" in program)
     return { problem: program.problem + (spec.installHint === "" ? "" : `. Its install hint: ${summarizeOutput(spec.installHint, 300)}`) };
   const refusal = checkPluginPolicy(program.value, env);
   if (refusal !== undefined) return { problem: refusal };
   const info = { apiVersion: spec.apiVersion, kind: "ExecCredential", spec: new Map<string, Value>([["interactive", false]]) };
   if (cluster !== undefined) info.spec.set("cluster", cluster);
-  const told = { KUBERNETES_EXEC_INFO: printJson(new Map<string, Value>(Object.entries(info))) };
-  const ended = await run(program.value, spec.args, { ...env, ...Object.fromEntries(spec.env), ...told }, limitMs, signal);
-  return "problem" in ended ? ended : parseExecCredential(ended.value, spec.apiVersion);
+  const execInfo = { KUBERNETES_EXEC_INFO: printJson(new Map<string, Value>(Object.entries(info))) };
+  const result = await run(program.value, spec.args, { ...env, ...Object.fromEntries(spec.env), ...execInfo }, limitMs, signal);
+  return "problem" in result ? result : parseExecCredential(result.value, spec.apiVersion);
 }
 
 async function run(
@@ -170,7 +170,7 @@ function summarizeOutput(text: string, maxCharacters: number): string {
 export async function buildPluginClusterInfo(cluster: ClusterEntry, files: FileContents): Promise<ValueMap> {
   const { authorityData, authorityFile } = cluster;
   const file = authorityData === "" && authorityFile !== "" ? Buffer.from(await files.text(authorityFile)).toString("base64") : "";
-  const told: readonly (readonly [string, Value | undefined])[] = [
+  const entries: readonly (readonly [string, Value | undefined])[] = [
     ["server", cluster.server],
     ["tls-server-name", cluster.tlsServerName || undefined],
     ["insecure-skip-tls-verify", cluster.insecure || undefined],
@@ -179,5 +179,5 @@ export async function buildPluginClusterInfo(cluster: ClusterEntry, files: FileC
     ["disable-compression", !cluster.compress || undefined],
     ["config", cluster.pluginConfig ?? null],
   ];
-  return new Map(told.filter((entry): entry is readonly [string, Value] => entry[1] !== undefined));
+  return new Map(entries.filter((entry): entry is readonly [string, Value] => entry[1] !== undefined));
 }

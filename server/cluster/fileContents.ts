@@ -13,27 +13,27 @@ export interface FileContents {
   /** Rejects as Node does where the file cannot be read. */
   text(file: string): Promise<string>;
   /** Clears the cache, which can be stale even if a file's metadata is unchanged. */
-  forget(): void;
+  clear(): void;
 }
 
 /** A kubeconfig of a thousand clusters has 4 MB. */
 const maxBytes = 8 * 1024 * 1024;
 
 export function createFileContents(): FileContents {
-  const known = new Map<string, { readonly stamp: string; readonly text: string }>();
+  const cache = new Map<string, { readonly stamp: string; readonly text: string }>();
   return {
     async text(file) {
       const stamp = fingerprintFile(await stat(file, { bigint: true }));
-      const last = known.get(file);
+      const last = cache.get(file);
       if (last?.stamp === stamp) return last.text;
       const content = await readRegularFile(file, maxBytes).catch((error: Error) => {
         throw Object.assign(error, { path: file });
       });
       const text = content.toString("utf8");
-      known.set(file, { stamp, text });
+      cache.set(file, { stamp, text });
       return text;
     },
-    forget: () => known.clear(),
+    clear: () => cache.clear(),
   };
 }
 

@@ -55,9 +55,9 @@ export async function releasedManifest(
     return { problem: "the object is marked with a release whose name Helm does not allow" };
   for (const status of statuses) {
     const labels = encodeURIComponent(`owner=helm,name=${name},status=${status}`);
-    const got = await connection.get(`/api/v1/namespaces/${namespace}/secrets?labelSelector=${labels}`, signal);
-    if (got.state !== "ok") return { problem: whyNot(got, release) };
-    const newest = newestOf(got.body);
+    const response = await connection.get(`/api/v1/namespaces/${namespace}/secrets?labelSelector=${labels}`, signal);
+    if (response.state !== "ok") return { problem: describeListFailure(response, release) };
+    const newest = findNewestRevision(response.body);
     if (newest === undefined) continue;
     return (
       (await decodeRelease(newest, max, release)) ?? { problem: `the Secret of release ${name} holds nothing that Helm wrote, or too much` }
@@ -66,16 +66,16 @@ export async function releasedManifest(
   return { problem: `namespace ${namespace} has no Secret of a release ${name}: Helm may keep it elsewhere (HELM_DRIVER)` };
 }
 
-function whyNot(got: NotOk, { name, namespace }: HelmRelease): string {
-  if (got.state !== "denied") return describeHttpFailure(got.message);
+function describeListFailure(response: NotOk, { name, namespace }: HelmRelease): string {
+  if (response.state !== "denied") return describeHttpFailure(response.message);
   return `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`;
 }
 
 /** Returns the release Secret with the highest revision. */
-function newestOf(list: Value): Value | undefined {
+function findNewestRevision(list: Value): Value | undefined {
   const items = valueAt(list, "items");
-  const revisionOf = (secret: Value): number => Number(stringAt(secret, "metadata", "labels", "version") ?? 0);
-  return isList(items) ? items.toSorted((a, b) => revisionOf(b) - revisionOf(a))[0] : undefined;
+  const getRevision = (secret: Value): number => Number(stringAt(secret, "metadata", "labels", "version") ?? 0);
+  return isList(items) ? items.toSorted((a, b) => getRevision(b) - getRevision(a))[0] : undefined;
 }
 
 /**

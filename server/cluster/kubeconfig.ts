@@ -70,41 +70,41 @@ interface CachedKubeconfig {
 }
 
 /** A generous cap on cached kubeconfigs. */
-const maxKnown = 16;
+const maxCachedKubeconfigs = 16;
 
 /** How long a plugin's PATH lookup is cached. */
-const keepReachMs = 1_000;
+const consentTermsTtlMs = 1_000;
 
-export function createKubeconfigs(surroundings: KubeconfigEnvironment): Kubeconfigs {
-  const known = createLruCache<string, CachedKubeconfig>(maxKnown);
-  const reaches = new WeakMap<ContextEntry, { readonly reaching: ConsentTerms; readonly until: number }>();
+export function createKubeconfigs(environment: KubeconfigEnvironment): Kubeconfigs {
+  const cache = createLruCache<string, CachedKubeconfig>(maxCachedKubeconfigs);
+  const termsCache = new WeakMap<ContextEntry, { readonly reaching: ConsentTerms; readonly until: number }>();
 
   /** The context entry is a sufficient cache key, since any change reloads the whole kubeconfig. */
-  function reach({ entry, cluster, user }: ResolvedTarget): ConsentTerms {
-    const last = reaches.get(entry);
+  function getConsentTerms({ entry, cluster, user }: ResolvedTarget): ConsentTerms {
+    const last = termsCache.get(entry);
     if (last !== undefined && last.until > performance.now()) return last.reaching;
-    const reaching = collectConsentTerms({ context: entry, cluster, user }, surroundings.env);
-    reaches.set(entry, { reaching, until: performance.now() + keepReachMs });
-    return reaching;
+    const terms = collectConsentTerms({ context: entry, cluster, user }, environment.env);
+    termsCache.set(entry, { reaching: terms, until: performance.now() + consentTermsTtlMs });
+    return terms;
   }
 
-  function readAgain(files: readonly string[]): OrProblem<Kubeconfig> {
+  function readIfChanged(files: readonly string[]): OrProblem<Kubeconfig> {
     const id = files.join("\n");
     const stamp = files.map(fingerprintPath).join("\n");
-    const last = known.get(id);
+    const last = cache.get(id);
     if (last?.stamp === stamp) return last.read;
     const fresh = readKubeconfig(files);
-    known.set(id, { stamp, read: fresh });
+    cache.set(id, { stamp, read: fresh });
     return fresh;
   }
 
   function find(target: ClusterTarget): OrProblem<{ readonly config: Kubeconfig; readonly resolved: ResolvedTarget }> {
-    const files = listKubeconfigFiles(target.kubeconfig, surroundings.env);
+    const files = listKubeconfigFiles(target.kubeconfig, environment.env);
     // Merely accessing a network path would send the user's Windows credentials to that host.
-    if (target.chosenBy?.of === "kubeconfig" && files.some(isOnOtherMachine)) return { problem: elsewhere };
-    const read = readAgain(files);
-    const none = target.kubeconfig === undefined && "value" in read && isEmpty(read.value);
-    const config = (none ? buildInClusterConfig(surroundings, target.context) : undefined) ?? read;
+    if (target.chosenBy?.of === "kubeconfig" && files.some(isOnOtherMachine)) return { problem: remoteKubeconfigProblem };
+    const read = readIfChanged(files);
+    const hasNoKubeconfig = target.kubeconfig === undefined && "value" in read && isEmpty(read.value);
+    const config = (hasNoKubeconfig ? buildInClusterConfig(environment, target.context) : undefined) ?? read;
     if ("problem" in config) return config;
     const resolved = resolveTarget(config.value, target, files);
     return "problem" in resolved ? resolved : { value: { config: config.value, resolved: resolved.value } };
@@ -114,7 +114,7 @@ export function createKubeconfigs(surroundings: KubeconfigEnvironment): Kubeconf
     resolve(target) {
       const found = find(target);
       if ("problem" in found) return found;
-      const { identity, program } = reach(found.value.resolved);
+      const { identity, program } = getConsentTerms(found.value.resolved);
       return { value: { ...found.value.resolved, identity, program } };
     },
     describe(target) {
@@ -122,18 +122,18 @@ export function createKubeconfigs(surroundings: KubeconfigEnvironment): Kubeconf
       if ("problem" in found) return found;
       const { config, resolved } = found.value;
       const { context, namespace, namespaceFrom, cluster } = resolved;
-      const { identity, reach: reached } = reach(resolved);
-      const place = { context, cluster: cluster.name, server: cluster.server, namespace, namespaceFrom };
-      return { ...place, contexts: config.contexts.size, identity, reach: reached };
+      const { identity, reach: details } = getConsentTerms(resolved);
+      const description = { context, cluster: cluster.name, server: cluster.server, namespace, namespaceFrom };
+      return { ...description, contexts: config.contexts.size, identity, reach: details };
     },
     contexts(kubeconfig) {
-      const read = readAgain(listKubeconfigFiles(kubeconfig, surroundings.env));
+      const read = readIfChanged(listKubeconfigFiles(kubeconfig, environment.env));
       return "value" in read ? [...read.value.contexts.keys()].sort() : [];
     },
   };
 }
 
-const elsewhere = "The kubeconfig that this workspace names lies on another machine: it is not read";
+const remoteKubeconfigProblem = "The kubeconfig that this workspace names lies on another machine: it is not read";
 
 /** Whether this is a Windows UNC path (`\\HOST\SHARE`). */
 function isOnOtherMachine(file: string): boolean {
@@ -191,12 +191,12 @@ export function resolveTarget(
   target: ClusterTarget,
   files: readonly string[] = config.files,
 ): OrProblem<ResolvedTarget> {
-  if (config.files.length === 0) return { problem: missing(files) };
+  if (config.files.length === 0) return { problem: describeMissingFiles(files) };
   const where = `kubeconfig ${config.files.join(", ")}`;
   const name = target.context || config.currentContext;
   if (name === undefined) return { problem: `The ${where} sets no current-context: choose one with kubectl config use-context` };
   const context = config.contexts.get(name);
-  if (context === undefined) return { problem: `The ${where} has no context "${name}"${known(config.contexts)}` };
+  if (context === undefined) return { problem: `The ${where} has no context "${name}"${formatContextNames(config.contexts)}` };
   const cluster = config.clusters.get(context.cluster);
   if (cluster === undefined)
     return {
@@ -218,12 +218,12 @@ function resolveDefaultNamespace(
   return namespace === "" ? { namespace: "default", namespaceFrom: "default" } : { namespace, namespaceFrom };
 }
 
-function missing(files: readonly string[]): string {
+function describeMissingFiles(files: readonly string[]): string {
   if (files.length === 0) return "No kubeconfig: the variable KUBECONFIG names no file";
   return `No kubeconfig: ${files.join(", ")} ${files.length === 1 ? "does" : "do"} not exist`;
 }
 
-function known(contexts: ReadonlyMap<string, unknown>): string {
+function formatContextNames(contexts: ReadonlyMap<string, unknown>): string {
   const names = [...contexts.keys()];
   return names.length === 0 ? "" : `: it has ${names.slice(0, 5).join(", ")}${names.length > 5 ? ` and ${names.length - 5} more` : ""}`;
 }

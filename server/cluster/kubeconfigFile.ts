@@ -144,7 +144,7 @@ export function parseClusterEntry(name: string, body: ValueMap, file: string, pr
   return {
     name,
     file,
-    identity: identityOf(body, folder),
+    identity: fingerprintEntry(body, folder),
     server: field.text("server"),
     tlsServerName: field.text("tls-server-name"),
     insecure: field.flag("insecure-skip-tls-verify"),
@@ -167,7 +167,7 @@ export function parseUserEntry(name: string, body: ValueMap, file: string, probl
   return {
     name,
     file,
-    identity: identityOf(body, folder),
+    identity: fingerprintEntry(body, folder),
     certificateFile: field.file("client-certificate"),
     certificateData: field.data("client-certificate-data"),
     keyFile: field.file("client-key"),
@@ -193,7 +193,7 @@ function parseContextEntry(name: string, body: ValueMap, file: string, problems:
   return { name, file, cluster: field.text("cluster"), user: field.text("user"), namespace: field.text("namespace") };
 }
 
-function identityOf(body: ValueMap, folder: string): string {
+function fingerprintEntry(body: ValueMap, folder: string): string {
   return `${folder}\n${printJson(body)}`;
 }
 
@@ -236,19 +236,19 @@ function createFieldReaders(
   readonly file: (key: string) => string;
   readonly data: (key: string) => string;
 } {
-  function typed<T extends Value>(key: string, is: (value: Value | undefined) => value is T, what: string): T | undefined {
+  function readTyped<T extends Value>(key: string, is: (value: Value | undefined) => value is T, what: string): T | undefined {
     const value = valueAt(body, key);
     if (is(value)) return value;
     if (value !== undefined && value !== null) problems.push(`${key} of ${where} is not ${what}`);
     return undefined;
   }
-  const text = (key: string): string => typed(key, isText, "a string") ?? "";
-  const list = (key: string): readonly Value[] => typed(key, isList, "a list") ?? [];
+  const text = (key: string): string => readTyped(key, isText, "a string") ?? "";
+  const list = (key: string): readonly Value[] => readTyped(key, isList, "a list") ?? [];
   return {
     text,
     list,
-    flag: (key) => typed(key, isFlag, "true or false") ?? false,
-    map: (key) => typed(key, isMap, "a map"),
+    flag: (key) => readTyped(key, isFlag, "true or false") ?? false,
+    map: (key) => readTyped(key, isMap, "a map"),
     texts: (key) =>
       list(key).map((item) => {
         if (typeof item !== "string" && item !== null) problems.push(`${key} of ${where} holds something else than strings`);

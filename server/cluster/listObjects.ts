@@ -14,16 +14,16 @@ export async function listObjects(
   const objects: Value[] = [];
   let [scope, token] = ["", ""];
   for (let page = 0; page < maxPages; page++) {
-    const got = await connection.get(
+    const response = await connection.get(
       `/apis/${apiVersion}/${scope}${plural}?limit=${pageSize}${token && `&continue=${encodeURIComponent(token)}`}`,
       signal,
     );
-    if (got.state === "denied" && page === 0) {
+    if (response.state === "denied" && page === 0) {
       scope = `namespaces/${usualNamespace}/`;
       continue;
     }
-    if (got.state !== "ok") return [];
-    for (const item of listAt(got.body, "items").filter(isMap)) {
+    if (response.state !== "ok") return [];
+    for (const item of listAt(response.body, "items").filter(isMap)) {
       const metadata = item.get("metadata");
       const identity = new Map([...(isMap(metadata) ? metadata : [])].filter(([name]) => name !== "managedFields"));
       objects.push(
@@ -35,7 +35,7 @@ export async function listObjects(
         ]),
       );
     }
-    token = stringAt(got.body, "metadata", "continue") ?? "";
+    token = stringAt(response.body, "metadata", "continue") ?? "";
     if (token === "") return objects;
   }
   return [];

@@ -7,19 +7,19 @@ import { createSemaphore } from "../common/semaphore.ts";
 import type { Connection } from "./connection.ts";
 import type { ApiAnswer, NotOk } from "./model.ts";
 import type { ClusterAnswer } from "./ports.ts";
-import { abandoned, getObjectPath, groupByCollection, type RestLocation, toClusterAnswer, toLiveAnswer } from "./restLocation.ts";
+import { abortedAnswer, getObjectPath, groupByCollection, type RestLocation, toClusterAnswer, toLiveAnswer } from "./restLocation.ts";
 
 export interface LiveObjects {
-  get(place: RestLocation, signal: AbortSignal): Promise<ClusterAnswer>;
+  get(location: RestLocation, signal: AbortSignal): Promise<ClusterAnswer>;
   /** Moves the object to the front of the queue. */
-  prioritize(place: RestLocation): void;
+  prioritize(location: RestLocation): void;
   /** The resourceVersion of the collection's last LIST, if any. */
   listedVersion(collection: string): string | undefined;
 }
 
 /** A pending request for one object. */
 interface PendingRead {
-  readonly place: RestLocation;
+  readonly location: RestLocation;
   readonly signal: AbortSignal;
   readonly answer: (answer: ClusterAnswer) => void;
   /** True once its GET has started. */
@@ -33,13 +33,13 @@ interface Batch {
   failures: number;
   answered: boolean;
   /** The failure to return for the remaining objects once the batch gives up. */
-  given: ApiAnswer | undefined;
+  finalFailure: ApiAnswer | undefined;
 }
 
 /** Give up on a batch after this many failures without a success, to spare a struggling server. */
 const maxFailures = 3;
 /** The minimum number of objects for which LIST replaces individual GETs. */
-export const listFrom = 8;
+export const minObjectsForList = 8;
 /** How long to avoid LIST after it was forbidden. */
 const deniedMs = 300_000;
 const maxRequests = 4;
@@ -48,76 +48,76 @@ const maxRequests = 4;
 type Job = () => Promise<void>;
 
 export function createLiveObjects(connection: Connection): LiveObjects {
-  const turns = createSemaphore(maxRequests);
+  const requestSlots = createSemaphore(maxRequests);
   let jobs: Job[] = [];
   const waiting = new Map<string, PendingRead>();
   const versions = new Map<string, string>();
   const denied = new Map<string, number>();
-  let gathered: PendingRead[] = [];
+  let queued: PendingRead[] = [];
 
   /** New jobs go first, since they are for what the user is viewing now. */
   function add(added: readonly Job[]): void {
     jobs = [...added, ...jobs];
     // Each slot runs whichever job is first in the queue at that time.
-    for (let turn = 0; turn < added.length; turn++) void turns.run(async () => jobs.shift()?.());
+    for (let turn = 0; turn < added.length; turn++) void requestSlots.run(async () => jobs.shift()?.());
   }
 
-  function finish(ask: PendingRead, answer: ClusterAnswer): void {
-    if (ask.done) return;
-    ask.done = true;
-    const path = getObjectPath(ask.place);
-    if (waiting.get(path) === ask) waiting.delete(path);
-    ask.answer(answer);
+  function finish(read: PendingRead, answer: ClusterAnswer): void {
+    if (read.done) return;
+    read.done = true;
+    const path = getObjectPath(read.location);
+    if (waiting.get(path) === read) waiting.delete(path);
+    read.answer(answer);
   }
 
-  function getJob(ask: PendingRead, batch: Batch): Job {
+  function createGetJob(read: PendingRead, batch: Batch): Job {
     return async () => {
-      if (ask.done || ask.started) return;
-      ask.started = true;
-      if (ask.signal.aborted) return finish(ask, abandoned);
-      const got = batch.given ?? (await connection.get(getObjectPath(ask.place), ask.signal, "object"));
-      if (!ask.signal.aborted) recordResponse(batch, got);
-      finish(ask, toClusterAnswer(got, ask.place));
+      if (read.done || read.started) return;
+      read.started = true;
+      if (read.signal.aborted) return finish(read, abortedAnswer);
+      const response = batch.finalFailure ?? (await connection.get(getObjectPath(read.location), read.signal, "object"));
+      if (!read.signal.aborted) recordResponse(batch, response);
+      finish(read, toClusterAnswer(response, read.location));
     };
   }
 
-  function getJobs(asks: readonly PendingRead[]): readonly Job[] {
-    const batch: Batch = { failures: 0, answered: false, given: undefined };
-    return asks.map((ask) => getJob(ask, batch));
+  function createGetJobs(reads: readonly PendingRead[]): readonly Job[] {
+    const batch: Batch = { failures: 0, answered: false, finalFailure: undefined };
+    return reads.map((read) => createGetJob(read, batch));
   }
 
-  function listJob(collection: string, asks: readonly PendingRead[]): Job {
+  function createListJob(collection: string, reads: readonly PendingRead[]): Job {
     return async () => {
-      const byName = new Map(asks.filter(({ done, signal }) => !done && !signal.aborted).map((ask) => [ask.place.key.name, ask]));
+      const byName = new Map(reads.filter(({ done, signal }) => !done && !signal.aborted).map((read) => [read.location.key.name, read]));
       if (byName.size > 0) await list(collection, byName);
       // Fall back to GET for the remaining objects: RBAC may allow get but not list.
-      add(getJobs(asks.filter(({ done }) => !done)));
+      add(createGetJobs(reads.filter(({ done }) => !done)));
     };
   }
 
   async function list(collection: string, byName: ReadonlyMap<string, PendingRead>): Promise<void> {
     const found = (name: string, item: Value): void => {
-      const ask = byName.get(name);
-      if (ask === undefined) return;
-      const { apiVersion, kind } = ask.place.key;
-      finish(ask, toLiveAnswer(restoreTypeMeta(item, apiVersion, kind), ask.place));
+      const read = byName.get(name);
+      if (read === undefined) return;
+      const { apiVersion, kind } = read.location.key;
+      finish(read, toLiveAnswer(restoreTypeMeta(item, apiVersion, kind), read.location));
     };
-    const signal = abortWhenAllAbort([...byName.values()].map((ask) => ask.signal));
+    const signal = abortWhenAllAbort([...byName.values()].map((read) => read.signal));
     const listed = await listObjects(connection, collection, new Set(byName.keys()), found, signal);
     if (listed.version !== undefined) versions.set(collection, listed.version);
     else if (listed.failure?.state === "denied") denied.set(collection, performance.now() + deniedMs);
-    if (listed.complete) for (const ask of byName.values()) finish(ask, { state: "absent", source: ask.place.source });
+    if (listed.complete) for (const read of byName.values()) finish(read, { state: "absent", source: read.location.source });
   }
 
   function flush(): void {
-    const collections = groupByCollection(gathered);
-    gathered = [];
+    const collections = groupByCollection(queued);
+    queued = [];
     add(
-      collections.flatMap((asks) => {
-        const [first] = asks;
-        return first !== undefined && asks.length >= listFrom && mayList(first.place)
-          ? [listJob(first.place.collection, asks)]
-          : getJobs(asks);
+      collections.flatMap((reads) => {
+        const [first] = reads;
+        return first !== undefined && reads.length >= minObjectsForList && mayList(first.location)
+          ? [createListJob(first.location.collection, reads)]
+          : createGetJobs(reads);
       }),
     );
   }
@@ -127,37 +127,37 @@ export function createLiveObjects(connection: Connection): LiveObjects {
   }
 
   return {
-    get: (place, signal) =>
+    get: (location, signal) =>
       new Promise((resolve) => {
-        const ask: PendingRead = { place, signal, answer: resolve, started: false, done: false };
-        waiting.set(getObjectPath(place), ask);
-        if (gathered.push(ask) === 1) setImmediate(flush);
+        const read: PendingRead = { location, signal, answer: resolve, started: false, done: false };
+        waiting.set(getObjectPath(location), read);
+        if (queued.push(read) === 1) setImmediate(flush);
       }),
-    prioritize(place) {
-      const ask = waiting.get(getObjectPath(place));
-      if (ask !== undefined && !gathered.includes(ask)) add(getJobs([ask]));
+    prioritize(location) {
+      const read = waiting.get(getObjectPath(location));
+      if (read !== undefined && !queued.includes(read)) add(createGetJobs([read]));
     },
     listedVersion: (collection) => versions.get(collection),
   };
 }
 
 /** Records a response. One object can fail on its own, so the batch gives up only if no request was answered. */
-function recordResponse(batch: Batch, got: ApiAnswer): void {
-  if (got.state !== "unreachable" && got.state !== "slow") [batch.answered, batch.given] = [true, undefined];
-  else if (++batch.failures >= maxFailures && !batch.answered) batch.given = got;
+function recordResponse(batch: Batch, response: ApiAnswer): void {
+  if (response.state !== "unreachable" && response.state !== "slow") [batch.answered, batch.finalFailure] = [true, undefined];
+  else if (++batch.failures >= maxFailures && !batch.answered) batch.finalFailure = response;
 }
 
 /** Returns a signal that aborts once all of the given signals have. */
 function abortWhenAllAbort(signals: readonly AbortSignal[]): AbortSignal {
   const all = new AbortController();
   let left = signals.length;
-  const one = (): void => {
+  const onAbort = (): void => {
     left--;
     if (left === 0) all.abort();
   };
   for (const signal of signals) {
-    if (signal.aborted) one();
-    else signal.addEventListener("abort", one, { once: true });
+    if (signal.aborted) onAbort();
+    else signal.addEventListener("abort", onAbort, { once: true });
   }
   return all.signal;
 }
@@ -173,7 +173,7 @@ interface ListResult {
 
 const maxPerPage = 100;
 /** A LIST reads an object for about a quarter of what a GET costs. */
-const worth = 4;
+const listedObjectsPerGet = 4;
 /** Extra pages allowed, so that a server that returns short pages can't cause endless paging. */
 const sparePages = 2;
 
@@ -189,34 +189,37 @@ async function listObjects(
   onFound: (name: string, object: Value) => void,
   signal: AbortSignal,
 ): Promise<ListResult> {
-  const asked = missing.size;
-  let limit = Math.min(maxPerPage, 2 * asked);
+  const wantedCount = missing.size;
+  let limit = Math.min(maxPerPage, 2 * wantedCount);
   let version: string | undefined;
   let next = "";
   let seen = 0;
   let restarted = false;
-  const maxPages = sparePages + (2 * worth * asked) / maxPerPage;
+  const maxPages = sparePages + (2 * listedObjectsPerGet * wantedCount) / maxPerPage;
   for (let pages = 1; ; pages++) {
-    const got = await connection.get(`${collection}?limit=${limit}${next === "" ? "" : `&continue=${encodeURIComponent(next)}`}`, signal);
-    if (got.state !== "ok") {
+    const response = await connection.get(
+      `${collection}?limit=${limit}${next === "" ? "" : `&continue=${encodeURIComponent(next)}`}`,
+      signal,
+    );
+    if (response.state !== "ok") {
       // HTTP 410 means that the continue token expired, so restart once.
-      const again = next !== "" && "status" in got && got.status === 410 && !restarted;
-      if (!again) return { complete: false, version, failure: got };
+      const canRestart = next !== "" && "status" in response && response.status === 410 && !restarted;
+      if (!canRestart) return { complete: false, version, failure: response };
       [restarted, next, seen, version] = [true, "", 0, undefined];
       continue;
     }
-    const items = valueAt(got.body, "items");
+    const items = valueAt(response.body, "items");
     if (!isList(items)) return { complete: false, version, failure: { state: "unreachable", message: "The server sent no list" } };
-    version ??= stringAt(got.body, "metadata", "resourceVersion");
+    version ??= stringAt(response.body, "metadata", "resourceVersion");
     for (const item of items) {
       const name = stringAt(item, "metadata", "name");
       if (name !== undefined && missing.delete(name)) onFound(name, item);
     }
     seen += items.length;
-    next = stringAt(got.body, "metadata", "continue") ?? "";
+    next = stringAt(response.body, "metadata", "continue") ?? "";
     if (next === "") return { complete: true, version, failure: undefined };
-    const left = valueAt(got.body, "metadata", "remainingItemCount");
-    const tooMany = typeof left === "number" ? left > worth * missing.size : seen > worth * asked;
+    const left = valueAt(response.body, "metadata", "remainingItemCount");
+    const tooMany = typeof left === "number" ? left > listedObjectsPerGet * missing.size : seen > listedObjectsPerGet * wantedCount;
     if (missing.size === 0 || tooMany || pages > maxPages) return { complete: false, version, failure: undefined };
     limit = maxPerPage;
   }

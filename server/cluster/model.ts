@@ -42,7 +42,7 @@ export interface Failed {
 }
 
 /** The result of an aborted request. */
-export const notWaitedFor: Failed = { state: "unreachable", message: "No longer asked for" };
+export const abortedFailure: Failed = { state: "unreachable", message: "No longer asked for" };
 
 /** A value, or a user-facing error message (a sentence or a fragment). */
 export type OrProblem<T> = { readonly value: T } | { readonly problem: string };
@@ -56,18 +56,18 @@ export interface Limits {
   /** How long a request may wait in total for `Retry-After`. */
   readonly retryMs: number;
   /** The idle timeout of a watch. The server sends a bookmark about every minute. */
-  readonly silentMs: number;
+  readonly watchIdleMs: number;
   /** The limit for one object or watch event. Objects are at most 3 MB; the largest CRDs have 50,000 values. */
   readonly object: Size;
   /** The limit for other responses. The largest OpenAPI documents and list pages are a few MB. */
   readonly body: Size;
   /** The initial and maximum backoff after a connection failure. */
-  readonly restMs: number;
-  readonly maxRestMs: number;
+  readonly backoffMs: number;
+  readonly maxBackoffMs: number;
   /** An exec plugin's timeout, and its initial and maximum backoff after a failure. */
   readonly pluginMs: number;
-  readonly pluginRestMs: number;
-  readonly maxPluginRestMs: number;
+  readonly pluginBackoffMs: number;
+  readonly maxPluginBackoffMs: number;
 }
 
 /** Size limits for parsing a response. */
@@ -80,14 +80,14 @@ export interface Size {
 export const defaultLimits: Limits = {
   answerMs: 30_000,
   retryMs: 3_000,
-  silentMs: 150_000,
+  watchIdleMs: 150_000,
   object: { bytes: 8 * 1024 * 1024, values: 150_000 },
   body: { bytes: 32 * 1024 * 1024, values: 1_000_000 },
-  restMs: 1_000,
-  maxRestMs: 60_000,
+  backoffMs: 1_000,
+  maxBackoffMs: 60_000,
   pluginMs: 120_000,
-  pluginRestMs: 5_000,
-  maxPluginRestMs: 300_000,
+  pluginBackoffMs: 5_000,
+  maxPluginBackoffMs: 300_000,
 };
 
 /** The editor shows a delay and retries later. A command has only one attempt, so it waits for sign-ins and throttling. */

@@ -10,9 +10,9 @@ import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { kindKey, type OpenApiSchema } from "../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { equalTypes } from "../../shared/schema/sameType.ts";
-import { groupVersionPath, isDirect } from "./apiPaths.ts";
+import { groupVersionPath, isFreeOfTraversal } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
-import { type ApiAnswer, defaultLimits, type NotOk, notWaitedFor } from "./model.ts";
+import { type ApiAnswer, abortedFailure, defaultLimits, type NotOk } from "./model.ts";
 import { convertDefinitionsOf, joinDefinitions, splitDefinitions } from "./openApiDocument.ts";
 import type { Log } from "./ports.ts";
 import type { SchemaFiles } from "./schemaFiles.ts";
@@ -20,9 +20,9 @@ import { createSingleFlightCache } from "./singleFlightCache.ts";
 
 export interface OpenApi {
   /** Returns a kind's schema; undefined if none is published. If the server is unavailable, returns the last result or "unknown". */
-  typeOf(apiVersion: string, kind: string, signal: AbortSignal): Promise<KnownType>;
+  getType(apiVersion: string, kind: string, signal: AbortSignal): Promise<KnownType>;
   /** Whether the server says that a PATCH of `path`, such as `/api/v1/nodes/{name}`, can be a dry run; or why that is not known. */
-  takesDryRun(apiVersion: string, path: string, signal: AbortSignal): Promise<boolean | NotOk>;
+  supportsDryRun(apiVersion: string, path: string, signal: AbortSignal): Promise<boolean | NotOk>;
   /** Invalidates the cached index. */
   refresh(): void;
 }
@@ -39,21 +39,21 @@ export interface OpenApiOptions {
 
 const indexPath = "/openapi/v3";
 /** Short enough to notice a changed CRD within a minute. */
-const keepIndexMs = 25_000;
+const indexTtlMs = 25_000;
 /** The TTL of a document whose URL has no content hash. */
-const keepUnnamedMs = 55_000;
-const keepDocumentMs = 600_000;
-const keepFailureMs = 5_000;
+const unhashedTtlMs = 55_000;
+const documentTtlMs = 600_000;
+const failureTtlMs = 5_000;
 /** The maximum age of an index from which a kind may be reported missing. */
-const missingMs = 1_000;
+const maxAgeForMissingMs = 1_000;
 /** The number of whole documents to cache. Types already extracted survive eviction. */
 const maxDocuments = 8;
 const maxValues = defaultLimits.body.values;
 
 export function createOpenApi(connection: Connection, { files, identity, onChange, log }: OpenApiOptions): OpenApi {
-  const indexes = createSingleFlightCache<Index>(({ got }) => (got.state === "ok" ? keepIndexMs : keepFailureMs), 1);
+  const indexes = createSingleFlightCache<Index>(({ got }) => (got.state === "ok" ? indexTtlMs : failureTtlMs), 1);
   const documents = createSingleFlightCache<Document>(
-    ({ definitions, address }) => (definitions === undefined ? keepFailureMs : getCacheTtl(address)),
+    ({ definitions, address }) => (definitions === undefined ? failureTtlMs : getCacheTtl(address)),
     maxDocuments,
   );
   const dryRuns = createSingleFlightCache<DryRunPaths>(({ got, address }) => (got.state === "ok" ? getCacheTtl(address) : 0), maxDocuments);
@@ -72,59 +72,60 @@ export function createOpenApi(connection: Connection, { files, identity, onChang
 
   async function readDocument(address: string, signal: AbortSignal): Promise<Document> {
     const key = `${identity}\n${address}`;
-    const named = isNamed(address);
-    const cached = splitDefinitions((named ? await files?.read(key) : undefined) ?? "", maxValues);
+    const isHashed = hasContentHash(address);
+    const cached = splitDefinitions((isHashed ? await files?.read(key) : undefined) ?? "", maxValues);
     if (cached.problem === undefined) return { address, definitions: cached.value };
     const got = await connection.send({ path: address, parse: splitDefinitions }, signal);
     if (got.state !== "ok") return { address, definitions: undefined };
-    if (named) void files?.write(key, joinDefinitions(got.body));
+    if (isHashed) void files?.write(key, joinDefinitions(got.body));
     return { address, definitions: got.body };
   }
 
   /** Looks up a kind's schema through the given index. */
-  async function typeIn(index: ApiAnswer, apiVersion: string, kind: string, signal: AbortSignal): Promise<KnownType> {
+  async function lookUpType(index: ApiAnswer, apiVersion: string, kind: string, signal: AbortSignal): Promise<KnownType> {
     const key = kindKey(apiVersion, kind);
-    const known = types.get(key);
-    const last = known === undefined ? "unknown" : known.type;
+    const previous = types.get(key);
+    const last = previous === undefined ? "unknown" : previous.type;
     // Treat a missing or forbidden index as publishing no schema.
-    if (index.state === "notFound" || index.state === "denied") return known?.type;
+    if (index.state === "notFound" || index.state === "denied") return previous?.type;
     if (index.state !== "ok") return last;
     const address = readDocumentAddress(index, apiVersion);
-    if (known !== undefined && known.address === address && (address === undefined || isNamed(address))) return known.type;
-    const document = address === undefined ? undefined : await documents.get(address, signal, (flight) => readDocument(address, flight));
+    if (previous !== undefined && previous.address === address && (address === undefined || hasContentHash(address))) return previous.type;
+    const document =
+      address === undefined ? undefined : await documents.get(address, signal, (flightSignal) => readDocument(address, flightSignal));
     const schema = document?.definitions === undefined ? undefined : convertDefinitionsOf(kind, document.definitions, maxValues);
     if (address !== undefined && schema === undefined) return last;
     const fresh = schema && discardUnusableSchema(schema, key, log);
-    const type = fresh && ([known?.type, findBundledKind(apiVersion, kind)?.type].find((one) => one && equalTypes(one, fresh)) ?? fresh);
+    const type = fresh && ([previous?.type, findBundledKind(apiVersion, kind)?.type].find((one) => one && equalTypes(one, fresh)) ?? fresh);
     types.set(key, { address, type });
     return type;
   }
 
   return {
-    async typeOf(apiVersion, kind, signal) {
+    async getType(apiVersion, kind, signal) {
       const index = await indexes.get(indexPath, signal, readIndex);
-      const told = await typeIn(index?.got ?? notWaitedFor, apiVersion, kind, signal);
+      const result = await lookUpType(index?.got ?? abortedFailure, apiVersion, kind, signal);
       // The kind's CRD may be newer than the cached index.
-      if (told !== undefined || index?.got.state !== "ok" || performance.now() - index.readAt < missingMs) return told;
-      indexes.forget(index);
+      if (result !== undefined || index?.got.state !== "ok" || performance.now() - index.readAt < maxAgeForMissingMs) return result;
+      indexes.evict(index);
       const newer = await indexes.get(indexPath, signal, readIndex);
-      return typeIn(newer?.got ?? notWaitedFor, apiVersion, kind, signal);
+      return lookUpType(newer?.got ?? abortedFailure, apiVersion, kind, signal);
     },
-    async takesDryRun(apiVersion, path, signal) {
+    async supportsDryRun(apiVersion, path, signal) {
       const index = await indexes.get(indexPath, signal, readIndex);
-      const told = index?.got ?? notWaitedFor;
-      if (told.state !== "ok") return told;
-      const address = readDocumentAddress(told, apiVersion);
+      const result = index?.got ?? abortedFailure;
+      if (result.state !== "ok") return result;
+      const address = readDocumentAddress(result, apiVersion);
       if (address === undefined) return false;
       // Fetch from the server, since the disk cache holds only schemas, not paths.
-      const found = await dryRuns.get(address, signal, async (flight) => {
-        const got = await connection.get(address, flight);
+      const found = await dryRuns.get(address, signal, async (flightSignal) => {
+        const got = await connection.get(address, flightSignal);
         return { address, got: got.state === "ok" ? { state: "ok", paths: listDryRunPaths(got.body) } : got };
       });
-      if (found === undefined) return notWaitedFor;
+      if (found === undefined) return abortedFailure;
       return found.got.state === "ok" ? found.got.paths.has(path) : found.got;
     },
-    refresh: indexes.forgetAll,
+    refresh: indexes.evictAll,
   };
 }
 
@@ -160,15 +161,15 @@ interface Document {
 function readDocumentAddress(index: Extract<ApiAnswer, { readonly state: "ok" }>, apiVersion: string): string | undefined {
   const address = stringAt(index.body, "paths", groupVersionPath(apiVersion).slice(1), "serverRelativeURL");
   const start = address?.indexOf(`${indexPath}/`) ?? -1;
-  return address !== undefined && start >= 0 && !address.startsWith("//") && isDirect(address) ? address.slice(start) : undefined;
+  return address !== undefined && start >= 0 && !address.startsWith("//") && isFreeOfTraversal(address) ? address.slice(start) : undefined;
 }
 
-function isNamed(address: string): boolean {
+function hasContentHash(address: string): boolean {
   return /[?&]hash=./.test(address);
 }
 
 function getCacheTtl(address: string): number {
-  return isNamed(address) ? keepDocumentMs : keepUnnamedMs;
+  return hasContentHash(address) ? documentTtlMs : unhashedTtlMs;
 }
 
 /** Discards a schema that the server can't use either, since the server then deduces the kind's types. */

@@ -14,7 +14,7 @@ import { findHomeFolder } from "./homeFolder.ts";
 export function checkPluginPolicy(program: string, env: NodeJS.ProcessEnv): string | undefined {
   const file = env.KUBERC || path.join(findHomeFolder(env), ".kube", "kuberc");
   if (env.KUBERC === "off" || env.KUBECTL_KUBERC === "false") return undefined;
-  const preference = read(file);
+  const preference = readPreferences(file);
   if (preference === "broken") return `was not run: ${file}, which may forbid it, cannot be read`;
   const policy = stringAt(preference, "credentialPluginPolicy") ?? "";
   if (policy === "" || policy === "AllowAll") return undefined;
@@ -28,7 +28,7 @@ export function checkPluginPolicy(program: string, env: NodeJS.ProcessEnv): stri
 }
 
 /** The preferences; undefined where there are none. */
-function read(file: string): Value | undefined | "broken" {
+function readPreferences(file: string): Value | undefined | "broken" {
   let text: string;
   try {
     text = readTextSync(file);

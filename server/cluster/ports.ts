@@ -55,7 +55,7 @@ export interface ClusterTarget {
 /** A choice of cluster that came with the files of a workspace. */
 export interface WorkspaceChoice {
   /** The origin of the choice: a workspace folder's settings or a `.field-ownership.yaml`. */
-  readonly place: string;
+  readonly origin: string;
   /** What the workspace chose. `context` is a context in the user's own kubeconfig. */
   readonly of: "kubeconfig" | "context";
 }
@@ -166,8 +166,7 @@ export type ReleaseObjects =
  */
 export type Log = (level: "error" | "warn" | "info" | "debug", text: string) => void;
 
-/** The cluster as the session sees it. Reads only. */
-/** A custom resource that our own code names. */
+/** A custom resource that this code lists by name, such as Argo CD's Applications. */
 export interface ListedResource {
   readonly apiVersion: string;
   readonly kind: string;
@@ -192,7 +191,7 @@ export interface Cluster {
   /** Scope, subresources and schema of a kind; undefined where the cluster does not know it or cannot be asked. */
   kind(target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<ClusterKind | undefined>;
   /** Resolves a resource name such as `widgets` or `widgets.shop.example.org` as kubectl does; undefined if there is no match. */
-  kindCalled(target: ClusterTarget, name: string, signal: AbortSignal): Promise<KindName | undefined>;
+  findKindByName(target: ClusterTarget, name: string, signal: AbortSignal): Promise<KindName | undefined>;
   /** Empty where the cluster cannot be asked. */
   capabilities(target: ClusterTarget, signal: AbortSignal): Promise<Capabilities>;
   /** Sends a dry-run apply. Call only at the user's request. */

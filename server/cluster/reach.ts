@@ -32,10 +32,10 @@ export function collectConsentTerms({ context, cluster, user }: Entries, env: No
   const program = exec && (path.isAbsolute(exec.command) ? { value: exec.command } : findProgram(exec.command, env));
   const command = program !== undefined && "value" in program ? program.value : exec?.command;
   const kubeconfigs = [...new Set([context, cluster, user].flatMap((entry) => entry?.file ?? []))];
-  const decided = [kubeconfigs, clusterParts(cluster), user && userParts(user), proxy?.href, command];
+  const digestInput = [kubeconfigs, selectClusterFields(cluster), user && selectUserFields(user), proxy?.href, command];
   return {
     program,
-    identity: createHash("sha256").update(JSON.stringify(decided)).digest("hex"),
+    identity: createHash("sha256").update(JSON.stringify(digestInput)).digest("hex"),
     reach: {
       proxy: proxy && `${proxy.protocol}//${proxy.host}`,
       checksCertificate: !cluster.insecure,
@@ -47,21 +47,21 @@ export function collectConsentTerms({ context, cluster, user }: Entries, env: No
 }
 
 /** Digests the whole entry, so that fields added later are covered too. */
-function clusterParts({ identity: _identity, pluginConfig, ...rest }: ClusterEntry): object {
+function selectClusterFields({ identity: _identity, pluginConfig, ...rest }: ClusterEntry): object {
   return { ...rest, pluginConfig: pluginConfig === undefined ? "" : printJson(pluginConfig) };
 }
 
 /** The entry without its credentials. */
-function userParts(user: UserEntry): object {
+function selectUserFields(user: UserEntry): object {
   const { identity: _identity, token: _token, password: _password, certificateData: _certificate, keyData: _key, ...rest } = user;
   const { authProvider, exec } = user;
-  const config = [...(authProvider?.config ?? [])].filter(([key]) => !renewed.includes(key));
-  return { ...rest, authProvider: authProvider && [authProvider.name, config], exec: exec && execParts(exec) };
+  const config = [...(authProvider?.config ?? [])].filter(([key]) => !renewedKeys.includes(key));
+  return { ...rest, authProvider: authProvider && [authProvider.name, config], exec: exec && selectExecFields(exec) };
 }
 
 /** What kubectl writes back into the configuration of an auth-provider. */
-const renewed: readonly string[] = ["id-token", "refresh-token", "access-token", "expiry", "expires-in", "expires-on"];
+const renewedKeys: readonly string[] = ["id-token", "refresh-token", "access-token", "expiry", "expires-in", "expires-on"];
 
-function execParts({ installHint: _hint, ...rest }: ExecSpec): object {
+function selectExecFields({ installHint: _hint, ...rest }: ExecSpec): object {
   return rest;
 }

@@ -1,5 +1,5 @@
 /** The one place that decides what may be sent to a cluster. */
-import { isDirect } from "./apiPaths.ts";
+import { isFreeOfTraversal } from "./apiPaths.ts";
 import type { ApiRequest } from "./model.ts";
 
 /** The endpoint for permission checks. A POST to it stores nothing. */
@@ -14,5 +14,5 @@ export function refuseWrites({ method = "GET", path }: ApiRequest): void {
     (method === "PATCH" && dryRun.length === 1 && dryRun[0] === "All") ||
     (method === "POST" && pathname === accessReviews);
   if (!harmless) throw new Error(`${method} ${pathname} could change the cluster: it is never sent`);
-  if (!isDirect(path)) throw new Error(`${method} ${path} leads elsewhere: it is never sent`);
+  if (!isFreeOfTraversal(path)) throw new Error(`${method} ${path} leads elsewhere: it is never sent`);
 }

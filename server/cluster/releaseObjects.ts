@@ -73,7 +73,7 @@ export function createReleaseObjectFinder(
   }
 
   return {
-    clear: listings.forgetAll,
+    clear: listings.evictAll,
     async find({ name, namespace }, namespaces, signal) {
       const kinds = (await discovery.listableKinds(signal))?.filter(({ kind }) => !skippedKinds.has(kind));
       if (kinds === undefined) return { problem: "the cluster does not list its kinds" };

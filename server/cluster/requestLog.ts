@@ -10,30 +10,30 @@ import type { Log } from "./ports.ts";
 /** Warnings are deduplicated so that polling doesn't repeat them. */
 const maxWarned = 100;
 
-/** `place` names the server and the cluster entry of the kubeconfig. */
-export function withRequestLog(connection: Connection, place: string, log: Log): Connection {
+/** `serverName` names the server and the cluster entry of the kubeconfig. */
+export function withRequestLog(connection: Connection, serverName: string, log: Log): Connection {
   const warned = createLruCache<string, true>(maxWarned);
 
-  async function logged(method: string, path: string, signal: AbortSignal, answer: Promise<ApiAnswer>): Promise<ApiAnswer> {
+  async function logRequest(method: string, path: string, signal: AbortSignal, answer: Promise<ApiAnswer>): Promise<ApiAnswer> {
     const start = performance.now();
-    const got = await answer;
+    const response = await answer;
     // An aborted request says nothing about the cluster, so don't log it.
-    if (signal.aborted) return got;
-    const outcome = describeOutcome(got, method, place);
-    const isNews = got.state !== "ok" && got.state !== "notFound" && warned.get(outcome) === undefined;
-    if (isNews) warned.set(outcome, true);
+    if (signal.aborted) return response;
+    const outcome = describeOutcome(response, method, serverName);
+    const isNewFailure = response.state !== "ok" && response.state !== "notFound" && warned.get(outcome) === undefined;
+    if (isNewFailure) warned.set(outcome, true);
     // Omit the query string, since the path identifies the resource.
-    log(isNews ? "warn" : "debug", `${method} ${path.split("?", 1)[0]}: ${outcome} (${Math.round(performance.now() - start)} ms)`);
-    return got;
+    log(isNewFailure ? "warn" : "debug", `${method} ${path.split("?", 1)[0]}: ${outcome} (${Math.round(performance.now() - start)} ms)`);
+    return response;
   }
 
-  const send = (ask: ApiRequest, signal: AbortSignal): Promise<ApiAnswer> =>
-    logged(ask.method ?? "GET", ask.path, signal, connection.send(ask, signal));
+  const send = (request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer> =>
+    logRequest(request.method ?? "GET", request.path, signal, connection.send(request, signal));
   return {
     ...connection,
     send,
-    get: (path, signal, answers) => logged("GET", path, signal, connection.get(path, signal, answers)),
-    stream: (path, onLine, signal) => logged("WATCH", path, signal, connection.stream(path, onLine, signal)),
+    get: (path, signal, answers) => logRequest("GET", path, signal, connection.get(path, signal, answers)),
+    stream: (path, onLine, signal) => logRequest("WATCH", path, signal, connection.stream(path, onLine, signal)),
     retry() {
       warned.clear();
       connection.retry();
@@ -41,10 +41,10 @@ export function withRequestLog(connection: Connection, place: string, log: Log):
   };
 }
 
-function describeOutcome(got: ApiAnswer, method: string, place: string): string {
-  if (got.state === "ok") return `answered by ${place}`;
-  if (got.state === "notFound") return `not found at ${place}`;
-  const mayQuote = got.status !== undefined && (method === "PATCH" || got.state === "unreachable");
-  if (mayQuote) return `${place} answered HTTP ${got.status}`;
-  return got.message.includes(place) ? got.message : `${place}: ${got.message}`;
+function describeOutcome(response: ApiAnswer, method: string, serverName: string): string {
+  if (response.state === "ok") return `answered by ${serverName}`;
+  if (response.state === "notFound") return `not found at ${serverName}`;
+  const mayQuote = response.status !== undefined && (method === "PATCH" || response.state === "unreachable");
+  if (mayQuote) return `${serverName} answered HTTP ${response.status}`;
+  return response.message.includes(serverName) ? response.message : `${serverName}: ${response.message}`;
 }

@@ -34,7 +34,7 @@ export async function resolveRestLocation(
   const { apiVersion, kind } = key;
   const bundled = findBundledKind(apiVersion, kind);
   const found = bundled === undefined ? await discovery.find(apiVersion, kind, signal) : { state: "found" as const, resource: bundled };
-  if (found === undefined) return { answer: abandoned };
+  if (found === undefined) return { answer: abortedAnswer };
   const namespaced = found.state !== "found" || found.resource.namespaced;
   const source = {
     from: "cluster" as const,
@@ -46,38 +46,44 @@ export async function resolveRestLocation(
     const { message } = found;
     return { answer: { state: found.state === "notFound" ? "noSuchKind" : found.state, source, message } };
   }
-  const odd = [source.namespace, key.name].find((name) => name !== undefined && !isSegment(name));
-  if (odd !== undefined) return { answer: { state: "off", message: `${JSON.stringify(odd.slice(0, 60))} can't be a name in a cluster` } };
+  const invalidName = [source.namespace, key.name].find((name) => name !== undefined && !isSegment(name));
+  if (invalidName !== undefined)
+    return { answer: { state: "off", message: `${JSON.stringify(invalidName.slice(0, 60))} can't be a name in a cluster` } };
   const within = source.namespace === undefined ? "" : `/namespaces/${encodeURIComponent(source.namespace)}`;
   const { resource } = found.resource;
   return { key, resource, source, collection: `${groupVersionPath(apiVersion)}${within}/${resource}` };
 }
 
 /** Interprets the response to a GET of the object. */
-export function toClusterAnswer(got: ApiAnswer, place: RestLocation): ClusterAnswer {
-  const { key, source } = place;
-  if (got.state === "ok") return toLiveAnswer(got.body, { key, source });
+export function toClusterAnswer(response: ApiAnswer, location: RestLocation): ClusterAnswer {
+  const { key, source } = location;
+  if (response.state === "ok") return toLiveAnswer(response.body, { key, source });
   // A server error may quote the Secret's content, so drop the details.
-  const message = key.kind === "Secret" && got.state === "unreachable" ? describeHttpFailure(got.message) : got.message;
-  if (got.state === "denied") return { state: "denied", source, message: describeDenial(message, place) };
-  if (got.state !== "notFound") return { state: got.state, source, message };
+  const message = key.kind === "Secret" && response.state === "unreachable" ? describeHttpFailure(response.message) : response.message;
+  if (response.state === "denied") return { state: "denied", source, message: describeDenial(message, location) };
+  if (response.state !== "notFound") return { state: response.state, source, message };
   // A 404 that names the namespace also means that the object is absent.
-  return got.name === undefined ? { state: "noSuchKind", source, message } : { state: "absent", source };
+  return response.name === undefined ? { state: "noSuchKind", source, message } : { state: "absent", source };
 }
 
 /** A cap on managedFields entries. The API server keeps ten Update entries plus one per applier. */
-const maxRecords = 1_000;
+const maxManagedFieldsEntries = 1_000;
 
 /** Accepts a returned object only if it is the one requested. */
 export function toLiveAnswer(object: Value, { key, source }: Pick<RestLocation, "key" | "source">): ClusterAnswer {
-  const asked =
+  const isRequested =
     stringAt(object, "apiVersion") === key.apiVersion &&
     stringAt(object, "kind") === key.kind &&
     stringAt(object, "metadata", "name") === key.name;
-  if (!asked) return { state: "unreachable", source, message: `The server answered with another object than ${key.kind} "${key.name}"` };
-  const records = valueAt(object, "metadata", "managedFields");
-  if (isList(records) && records.length > maxRecords) {
-    return { state: "unreachable", source, message: `The server names more than ${maxRecords} managers of ${key.kind} "${key.name}"` };
+  if (!isRequested)
+    return { state: "unreachable", source, message: `The server answered with another object than ${key.kind} "${key.name}"` };
+  const entries = valueAt(object, "metadata", "managedFields");
+  if (isList(entries) && entries.length > maxManagedFieldsEntries) {
+    return {
+      state: "unreachable",
+      source,
+      message: `The server names more than ${maxManagedFieldsEntries} managers of ${key.kind} "${key.name}"`,
+    };
   }
   return { state: "live", object, source, readAt: Date.now() };
 }
@@ -85,8 +91,8 @@ export function toLiveAnswer(object: Value, { key, source }: Pick<RestLocation, 
 /** The API server's message names the missing permission, but a proxy's may not. */
 function describeDenial(message: string, { key, resource, source }: RestLocation): string {
   if (/ cannot \w+ resource /.test(message)) return message;
-  const place = source.namespace === undefined ? "" : ` in namespace ${source.namespace}`;
-  return `get ${resource} "${key.name}"${place} is not allowed: ${message}`;
+  const scope = source.namespace === undefined ? "" : ` in namespace ${source.namespace}`;
+  return `get ${resource} "${key.name}"${scope} is not allowed: ${message}`;
 }
 
 /** "HOST answered HTTP 500", without what the server wrote. */
@@ -95,13 +101,13 @@ export function describeHttpFailure(message: string): string {
 }
 
 /** The result of an aborted read. */
-export const abandoned: ClusterAnswer = { state: "off", message: "No longer asked for" };
+export const abortedAnswer: ClusterAnswer = { state: "off", message: "No longer asked for" };
 
 /** Groups items by kind and namespace, preserving order. */
-export function groupByCollection<T extends { readonly place: RestLocation }>(items: readonly T[]): readonly (readonly T[])[] {
+export function groupByCollection<T extends { readonly location: RestLocation }>(items: readonly T[]): readonly (readonly T[])[] {
   const groups = new Map<string, T[]>();
   for (const item of items) {
-    const { collection, key } = item.place;
+    const { collection, key } = item.location;
     const id = `${collection} ${key.kind}`;
     const group = groups.get(id);
     if (group === undefined) groups.set(id, [item]);

@@ -32,7 +32,7 @@ const dayMs = 86_400_000;
 const suffix = ".schema1.json";
 
 export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs = 30 * dayMs, log }: SchemaFilesOptions): SchemaFiles {
-  const fileOf = (key: string): string => path.join(folder, `${digest(key)}${suffix}`);
+  const getCachePath = (key: string): string => path.join(folder, `${digest(key)}${suffix}`);
   let cleaning: Promise<void> | undefined;
   let warned = false;
 
@@ -50,7 +50,7 @@ export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs 
 
   return {
     async read(key) {
-      const file = fileOf(key);
+      const file = getCachePath(key);
       try {
         const [sum, text = ""] = splitOnce(await readFile(file, "utf8"));
         if (sum !== digest(text)) return undefined;
@@ -62,7 +62,7 @@ export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs 
     },
     async write(key, document) {
       try {
-        await write(fileOf(key), document);
+        await write(getCachePath(key), document);
         cleaning ??= evictFiles(folder, maxBytes, keepMs).finally(() => {
           cleaning = undefined;
         });

@@ -12,26 +12,26 @@ export interface WatchStream {
   /** Path and query of what is watched. */
   readonly path: string;
   /** Whether to restart from the current state after a disconnect instead of resuming. */
-  readonly beginsAnew: boolean;
+  readonly restartsOnDisconnect: boolean;
   /** Returns the resourceVersion to start from, initially and after expiry. "now" starts from the current state; undefined gives up. */
-  begin(): Promise<string | undefined>;
+  getStartVersion(): Promise<string | undefined>;
   /** Whether an event line should be parsed. Bookmarks always are. */
-  wants(line: string): boolean;
+  shouldParse(line: string): boolean;
   onObject(name: string, object: Value, deleted: boolean): void;
   /** Called on any sign of life from the server: all delivered state is current. */
   onAlive(): void;
-  /** Called when the watch is interrupted. `forGood`: it won't be retried. */
-  onLost(forGood: boolean): void;
+  /** Called when the watch is interrupted. `isPermanent`: it won't be retried. */
+  onLost(isPermanent: boolean): void;
 }
 
 /** A watch that ends sooner than this counts as failed, even if it closed normally. */
-const shortMs = 1_000;
+const minHealthyMs = 1_000;
 /** A watch that lasts this long resets the failure count. A flooding server is cut off sooner, so its backoff keeps growing. */
-const lastedMs = 10_000;
+const resetFailuresMs = 10_000;
 /** The event budget per ten seconds; a parsed event counts tenfold. Even a busy collection stays below it. */
 const maxEvents = 5_000;
 const readCost = 10;
-const paceMs = 10_000;
+const budgetWindowMs = 10_000;
 /** Retry a few refusals, since a starting server briefly denies what it allowed before. */
 const maxRefusals = 5;
 
@@ -42,24 +42,24 @@ export async function keepWatching(connection: Connection, stream: WatchStream, 
   let failures = 0;
   let refusals = 0;
   while (!signal.aborted) {
-    version ??= await stream.begin();
+    version ??= await stream.getStartVersion();
     if (version === undefined) return stream.onLost(true);
     const attempt = new AbortController();
     const stop = AbortSignal.any([signal, attempt.signal]);
     let expired = false;
     const start = performance.now();
     let events = 0;
-    let since = start;
+    let windowStart = start;
     const path = `${stream.path}&allowWatchBookmarks=true${version === "now" ? "" : `&resourceVersion=${encodeURIComponent(version)}`}`;
-    const got = await connection.stream(
+    const response = await connection.stream(
       path,
       (line) => {
         if (stop.aborted) return;
         const now = performance.now();
-        if (now - since > paceMs) [events, since] = [0, now];
-        const isRead = !/"type":"(?:ADDED|MODIFIED|DELETED)"/.test(line.slice(0, 40)) || stream.wants(line);
-        events += isRead ? readCost : 1;
-        const seen = events > maxEvents ? "failed" : onWatchEvent(stream, isRead ? line : undefined);
+        if (now - windowStart > budgetWindowMs) [events, windowStart] = [0, now];
+        const isParsed = !/"type":"(?:ADDED|MODIFIED|DELETED)"/.test(line.slice(0, 40)) || stream.shouldParse(line);
+        events += isParsed ? readCost : 1;
+        const seen = events > maxEvents ? "failed" : onWatchEvent(stream, isParsed ? line : undefined);
         if (seen === "failed") {
           expired = true;
           attempt.abort();
@@ -72,23 +72,28 @@ export async function keepWatching(connection: Connection, stream: WatchStream, 
       stop,
     );
     if (signal.aborted) return;
-    if (expired || ("status" in got && got.status === 410)) version = undefined;
-    else if (isRefusal(got) && ++refusals > (worked ? maxRefusals : 0)) return stream.onLost(true);
+    if (expired || ("status" in response && response.status === 410)) version = undefined;
+    else if (isRefusal(response) && ++refusals > (worked ? maxRefusals : 0)) return stream.onLost(true);
     // The server ends every watch after some minutes; that is no failure.
-    const asUsual = got.state === "ok" && !expired && performance.now() - start > shortMs;
-    if (performance.now() - start > lastedMs) failures = 0;
-    if (asUsual) continue;
+    const endedNormally = response.state === "ok" && !expired && performance.now() - start > minHealthyMs;
+    if (performance.now() - start > resetFailuresMs) failures = 0;
+    if (endedNormally) continue;
     stream.onLost(false);
-    if (stream.beginsAnew) version = undefined;
+    if (stream.restartsOnDisconnect) version = undefined;
     // Wait out the connection's backoff, during which a retry would fail immediately.
-    const restMs = "retryAfterMs" in got ? (got.retryAfterMs ?? 0) : 0;
-    await pause(restMs > 0 ? restMs + computeBackoffMs(0) : computeBackoffMs(failures++), signal);
+    const backoffMs = "retryAfterMs" in response ? (response.retryAfterMs ?? 0) : 0;
+    await pause(backoffMs > 0 ? backoffMs + computeBackoffMs(0) : computeBackoffMs(failures++), signal);
   }
 }
 
 /** Whether a retry would be pointless or would trigger a sign-in prompt. */
-function isRefusal(got: ApiAnswer): boolean {
-  return got.state === "denied" || got.state === "notFound" || got.state === "signedOut" || ("status" in got && got.status === 405);
+function isRefusal(response: ApiAnswer): boolean {
+  return (
+    response.state === "denied" ||
+    response.state === "notFound" ||
+    response.state === "signedOut" ||
+    ("status" in response && response.status === 405)
+  );
 }
 
 /** Dispatches one watch event. Returns its resourceVersion, or "failed" if the watch can't continue. */

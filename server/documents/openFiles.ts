@@ -46,16 +46,16 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: Targets): Op
 
   function readConfig(path: string | undefined, given?: FileRules): FileConfig {
     diskState.read();
-    const rules = given ?? (path === undefined ? undefined : disk.rulesOf(path));
+    const rules = given ?? (path === undefined ? undefined : disk.getRules(path));
     return {
-      role: path === undefined ? { kind: "manifest" } : disk.roleOf(path),
+      role: path === undefined ? { kind: "manifest" } : disk.getRole(path),
       target: targets.resolve(path, rules),
       applier: targets.applier(path, rules),
-      ruleWarnings: [...(rules?.warnings ?? []), ...disk.refusals()],
+      ruleWarnings: [...(rules?.warnings ?? []), ...disk.listGlobProblems()],
       levels: targets.levels(path, rules),
       ignores: targets.ignores(rules),
       names: { aliases: rules?.aliases ?? {}, us: rules?.us ?? [] },
-      deployers: path === undefined ? [] : disk.appliedFoldersOf(path).flatMap(({ by: deployer }) => deployer ?? []),
+      deployers: path === undefined ? [] : disk.listAppliedFolders(path).flatMap(({ deployer }) => deployer ?? []),
     };
   }
 

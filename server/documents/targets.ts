@@ -60,15 +60,15 @@ export function createTargets(graph: Graph, { configured, flags, clock }: Target
   /** Returns the origin of the kubeconfig or context if the user did not choose it. */
   function describeChooser(path: string | undefined, own: Settings, context: string | undefined, rules: FileRules | undefined) {
     const of = own["cluster.chosenByWorkspace"];
-    const place =
+    const origin =
       findFolder(path)?.path ??
       configured()
         .folders.map((folder) => folder.path)
         .join(", ");
-    if (of === "kubeconfig") return { chosenBy: { place, of } };
+    if (of === "kubeconfig") return { chosenBy: { origin, of } };
     if (context === undefined) return {};
-    if (context !== own["cluster.context"]) return { chosenBy: { place: rules?.file ?? place, of: "context" as const } };
-    return of === undefined ? {} : { chosenBy: { place, of } };
+    if (context !== own["cluster.context"]) return { chosenBy: { origin: rules?.file ?? origin, of: "context" as const } };
+    return of === undefined ? {} : { chosenBy: { origin, of } };
   }
 
   const byPrecedence = <T>(flagOrSetting: T | undefined, rule: T | undefined): T | undefined =>
@@ -124,7 +124,7 @@ function isLevel(text: string): text is Level {
 
 /** An ID that is equal for targets with the same cluster, user, namespace and origin. */
 export function targetId({ kubeconfig, context, namespace, chosenBy, insteadOf }: ClusterTarget): string {
-  const describeChooser = insteadOf === undefined ? (chosenBy?.place ?? "") : "chosen in the editor";
+  const describeChooser = insteadOf === undefined ? (chosenBy?.origin ?? "") : "chosen in the editor";
   return [kubeconfig ?? "", context ?? "", namespace ?? "", describeChooser].join("\n");
 }
 

@@ -10,46 +10,48 @@ export interface AppliedFolder {
   readonly folder: string;
   /** Both absent where kubectl applies the folder. */
   readonly declaration?: Declaration;
-  readonly by?: GitOpsObject;
+  readonly deployer?: GitOpsObject;
 }
 
 /** The folders that deployers apply come first; then the outermost kustomizations that reach the file and that no deployer applies. */
 export function findAppliedFolders(
   file: string,
-  { foldersReaching, isListed, isIn }: Pick<Kustomizations, "foldersReaching" | "isListed" | "isIn">,
+  { listIncludingFolders, isListed, existsIn }: Pick<Kustomizations, "listIncludingFolders" | "isListed" | "existsIn">,
   index: Pick<RepositoryIndex, "findNaming">,
 ): readonly AppliedFolder[] {
-  const readAs = (places: readonly string[], ...modes: readonly DeclaredSource["reads"][]): readonly AppliedFolder[] =>
-    places.flatMap((place) =>
-      index.findNaming(place).flatMap((declaration) => {
-        const source = declaration.sources.find((one) => modes.includes(one.reads) && (one.folder === place || one.inputs.includes(place)));
+  const findReadingAs = (targets: readonly string[], ...modes: readonly DeclaredSource["reads"][]): readonly AppliedFolder[] =>
+    targets.flatMap((target) =>
+      index.findNaming(target).flatMap((declaration) => {
+        const source = declaration.sources.find(
+          (one) => modes.includes(one.reads) && (one.folder === target || one.inputs.includes(target)),
+        );
         return source === undefined
           ? []
-          : { folder: source.folder ?? place, declaration, ...(declaration.deployer && { by: declaration.deployer }) };
+          : { folder: source.folder ?? target, declaration, ...(declaration.deployer && { deployer: declaration.deployer }) };
       }),
     );
-  const nestedAround = (place: string): readonly AppliedFolder[] => {
-    const above = listFolderAndAncestors(path.dirname(place));
+  const findNestedAbove = (target: string): readonly AppliedFolder[] => {
+    const above = listFolderAndAncestors(path.dirname(target));
     if (above.every((folder) => index.findNaming(folder).length === 0)) return [];
-    const end = above.findIndex(isIn);
-    return readAs(end < 0 ? above : above.slice(0, end), "nested");
+    const end = above.findIndex(existsIn);
+    return findReadingAs(end < 0 ? above : above.slice(0, end), "nested");
   };
-  const building = (folder: string): readonly AppliedFolder[] => [
-    ...readAs([folder], "directory", "tree", "nested", "opaque"),
-    ...nestedAround(folder),
+  const findBuilding = (folder: string): readonly AppliedFolder[] => [
+    ...findReadingAs([folder], "directory", "tree", "nested", "opaque"),
+    ...findNestedAbove(folder),
   ];
   const around = listFolderAndAncestors(path.dirname(file));
   const listing = [
-    ...readAs(
-      around.slice(0, 1).filter((folder) => !isIn(folder)),
+    ...findReadingAs(
+      around.slice(0, 1).filter((folder) => !existsIn(folder)),
       "directory",
       "opaque",
     ),
-    ...readAs(around, "tree"),
+    ...findReadingAs(around, "tree"),
   ];
-  const reaching = foldersReaching(file).map((folder) => ({ folder, deployed: building(folder) }));
+  const reaching = listIncludingFolders(file).map((folder) => ({ folder, deployed: findBuilding(folder) }));
   const deployed = [
-    ...(/\.ya?ml$/.test(file) ? nestedAround(file) : []),
+    ...(/\.ya?ml$/.test(file) ? findNestedAbove(file) : []),
     ...reaching.flatMap((one) => one.deployed),
     ...(/\.(?:ya?ml|json)$/.test(file) ? listing : []),
   ];
@@ -59,13 +61,13 @@ export function findAppliedFolders(
 
 /** The declarations that install the chart that a file belongs to, or that take the file as values. */
 export function findChartDeclarations(file: string, index: Pick<RepositoryIndex, "findNaming" | "findDeclaredIn">): readonly Declaration[] {
-  const naming = (place: string): readonly Declaration[] =>
+  const findNaming = (target: string): readonly Declaration[] =>
     index
-      .findNaming(place)
-      .filter(({ sources }) => sources.some((one) => one.reads === "chart" && (one.folder === place || one.inputs.includes(place))));
-  const asValues = naming(file);
+      .findNaming(target)
+      .filter(({ sources }) => sources.some((one) => one.reads === "chart" && (one.folder === target || one.inputs.includes(target))));
+  const asValues = findNaming(file);
   // A file such as values-prod.yaml lies in the chart, but belongs only to the releases that name it.
   const isOptional = /^values.+\.ya?ml$/.test(path.basename(file)) || (asValues.length > 0 && path.basename(file) !== "values.yaml");
   if (isOptional || index.findDeclaredIn(file).length > 0) return asValues;
-  return [...new Set([...asValues, ...listFolderAndAncestors(path.dirname(file)).flatMap(naming)])];
+  return [...new Set([...asValues, ...listFolderAndAncestors(path.dirname(file)).flatMap(findNaming)])];
 }

@@ -35,7 +35,7 @@ export function parseCrds(
   text: string,
   file: string | undefined,
 ): { readonly definitions: readonly Crd[]; readonly problem: string | undefined } {
-  const read = selectDocuments(text, definitionMark).map(readDocumentsAsKubectl);
+  const read = selectDocuments(text, crdPattern).map(readDocumentsAsKubectl);
   const definitions = read.flatMap(({ documents }) => documents.filter(isDefinition).map((crd) => ({ crd, file })));
   return { definitions, problem: read.find(({ error }) => error !== undefined)?.error };
 }
@@ -49,11 +49,11 @@ export function findKindInCrds(definitions: readonly Crd[], apiVersion: string, 
   const best = own.reduce((min, { rank }) => Math.min(min, rank), lowestRank);
   const [first, ...others] = own.filter(({ rank }) => rank === best).slice(0, maxDefinitions);
   if (first === undefined) return undefined;
-  const together = others.reduce(
+  const mergedSchema = others.reduce(
     (all, { version }) => uniteSchemas(all, valueAt(version, "schema", schemaKey), 0),
     valueAt(first.version, "schema", schemaKey),
   );
-  const schema = best === lowestRank ? openTo(together, 0) : together;
+  const schema = best === lowestRank ? relaxSchema(mergedSchema, 0) : mergedSchema;
   const version = schema === undefined ? first.version : new Map(first.version).set("schema", new Map([[schemaKey, schema]]));
   const [described] = readCrdKinds(new Map(first.crd).set("spec", new Map(first.crd.get("spec") as ValueMap).set("versions", [version])));
   return described;
@@ -98,16 +98,16 @@ function uniteSchemas(schema: Value | undefined, other: Value | undefined, depth
 }
 
 /** Relaxes a schema to allow unknown fields and require none. */
-function openTo(schema: Value | undefined, depth: number): Value | undefined {
+function relaxSchema(schema: Value | undefined, depth: number): Value | undefined {
   if (!isMap(schema) || depth > maxDepth) return schema;
   const opened = new Map([...schema].filter(([key]) => key !== "required"));
   for (const key of ["items", "additionalProperties"]) {
-    const below = openTo(schema.get(key), depth + 1);
+    const below = relaxSchema(schema.get(key), depth + 1);
     if (below !== undefined) opened.set(key, below);
   }
   const properties = schema.get("properties");
   if (!isMap(properties)) return opened;
-  opened.set("properties", new Map([...properties].map(([name, field]) => [name, openTo(field, depth + 1) ?? field])));
+  opened.set("properties", new Map([...properties].map(([name, field]) => [name, relaxSchema(field, depth + 1) ?? field])));
   return opened.set(preserveUnknown, true);
 }
 
@@ -122,13 +122,13 @@ interface FileScan {
 
 /** CRD bundles shipped by operators reach about 5 MB. */
 const maxBytes = 8 * 1024 * 1024;
-const maxInAll = 512 * 1024 * 1024;
+const maxTotalBytes = 512 * 1024 * 1024;
 const maxFiles = 10_000;
-const mark = "CustomResourceDefinition";
-const definitionMark = new RegExp(mark);
+const crdKind = "CustomResourceDefinition";
+const crdPattern = new RegExp(crdKind);
 
 export function createCustomKinds(onUnread: OnUnread): CustomKinds {
-  const files = createParsedFiles({ parse: search, maxBytes, maxInAll, onUnread });
+  const files = createParsedFiles({ parse: scanFile, maxBytes, maxTotalBytes, onUnread });
   let roots: readonly string[] = [];
 
   return {
@@ -146,7 +146,7 @@ export function createCustomKinds(onUnread: OnUnread): CustomKinds {
         for (const { file, name } of holders.filter((holder) => rankCrdFile(holder.name) === rank).slice(0, maxDefinitions)) {
           // If the file was deleted meanwhile, the next scan will notice.
           const text = await readRegularFile(file, maxBytes).then(decodeText, () => "");
-          const chunks = selectDocuments(text, definitionMark).filter((chunk) => findMentionedNames(chunk).has(kind));
+          const chunks = selectDocuments(text, crdPattern).filter((chunk) => findMentionedNames(chunk).has(kind));
           definitions.push(...chunks.flatMap((chunk) => parseCrds(chunk, name).definitions));
         }
         const found = findKindInCrds(definitions, apiVersion, kind);
@@ -158,8 +158,8 @@ export function createCustomKinds(onUnread: OnUnread): CustomKinds {
   };
 }
 
-function search(text: string): FileScan | undefined {
-  const mentions: ReadonlySet<string> = text.includes(mark) ? findMentionedNames(text) : new Set();
+function scanFile(text: string): FileScan | undefined {
+  const mentions: ReadonlySet<string> = text.includes(crdKind) ? findMentionedNames(text) : new Set();
   const namespaces = findNamespaceNames(text);
   return mentions.size + namespaces.size === 0 ? undefined : { mentions, namespaces };
 }
@@ -169,13 +169,13 @@ function findMentionedNames(text: string): ReadonlySet<string> {
 }
 
 function findNamespaceNames(text: string): ReadonlySet<string> {
-  if (!namespaceMark.test(text)) return new Set();
-  const objects = selectDocuments(text, namespaceMark).flatMap((chunk) => readDocumentsAsKubectl(chunk).documents);
+  if (!namespacePattern.test(text)) return new Set();
+  const objects = selectDocuments(text, namespacePattern).flatMap((chunk) => readDocumentsAsKubectl(chunk).documents);
   const own = objects.filter((object) => stringAt(object, "kind") === "Namespace" && stringAt(object, "apiVersion") === "v1");
   return new Set(own.map((object) => stringAt(object, "metadata", "name") ?? ""));
 }
 
-const namespaceMark = /\bkind["']?\s*:\s*["']?Namespace\b/;
+const namespacePattern = /\bkind["']?\s*:\s*["']?Namespace\b/;
 
 /** Selects the documents that match `mention`, so that the others need no parsing. */
 function selectDocuments(text: string, mention: RegExp): readonly string[] {
@@ -184,5 +184,5 @@ function selectDocuments(text: string, mention: RegExp): readonly string[] {
 }
 
 function isDefinition(object: Value): boolean {
-  return stringAt(object, "kind") === mark && stringAt(object, "apiVersion") === "apiextensions.k8s.io/v1";
+  return stringAt(object, "kind") === crdKind && stringAt(object, "apiVersion") === "apiextensions.k8s.io/v1";
 }

@@ -62,7 +62,7 @@ export interface Declaration extends Declared {
   readonly variant: string;
   /** The declaring document is a Kubernetes object, which is applied itself. */
   readonly isManifest: boolean;
-  /** It was read from the cluster; `file` is only where findings about it stand. */
+  /** Set if the declaration was read from the cluster; `file` is then only where its findings are shown. */
   readonly isLive?: true;
   readonly deployer?: GitOpsObject;
 }
@@ -74,15 +74,15 @@ export interface Repository {
   readonly folder: string;
   /** The addresses that it is cloned from; none where that is unknown. */
   readonly remotes: readonly string[];
-  /** The absolute path for one that starts at the top; undefined where it lies outside the workspace. */
+  /** Resolves a path relative to the repository root; undefined if it lies outside the workspace. */
   resolve(relative: string): Promise<string | undefined>;
   exists(file: string): Promise<boolean>;
-  /** Its YAML and JSON files, relative to the top. */
+  /** Lists the repository's YAML and JSON files, relative to its root. */
   listFiles(): Promise<readonly string[]>;
   /** Undefined for a file that is unreadable or leads out of the repository. */
   readText(file: string): Promise<string | undefined>;
   /** The deployers' own objects of a kind as they are written, those nearest to the file first. */
   findObjects(kind: string, name?: string): readonly Value[];
-  /** Each value that its files give to a `DeployerSetting`. */
+  /** Returns each value that the repository's files give to a `DeployerSetting`. */
   findSetting(name: string): readonly string[];
 }

@@ -52,40 +52,40 @@ export interface Files {
   configure(options: Partial<FilesOptions>): void;
   /** Loads saved objects and these files' context, so that later lookups need no I/O. Returns true if a saved object changed. */
   refresh(around?: readonly string[]): Promise<boolean>;
-  saved(query: SavedQuery): SavedObject | undefined;
-  readonly savedMentioning: SavedObjects["mentioning"];
+  findSaved(query: SavedQuery): SavedObject | undefined;
+  readonly findSavedMentioning: SavedObjects["findMentioning"];
   /** Scans the workspace (slow if it is large), or only `changed`, for CRDs. Returns true if any changed. */
   refreshCustomKinds(changed?: readonly string[]): Promise<boolean>;
-  customKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
+  findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Looks up a kind in the explicitly passed CRDs. */
-  givenKind(apiVersion: string, kind: string): CustomKind | undefined;
+  findGivenKind(apiVersion: string, kind: string): CustomKind | undefined;
   /** Scans for Flux and Argo CD objects (slow in a large workspace). Returns true if they may have changed. */
   refreshGitOps(changed?: readonly string[]): Promise<boolean>;
   /** Whether a deployer substitutes the variables of a file; true too before the first search. */
   hasVariables(file: string): boolean;
   /** Whether the workspace scan found a Namespace with this name. */
   hasNamespace(name: string): boolean;
-  roleOf(file: string): FileRole;
+  getRole(file: string): FileRole;
   /** The folders that are read, and whether the workspace is trusted. */
-  reach(): { readonly repositoryRoots: readonly string[]; readonly trusted: boolean };
+  getScope(): { readonly repositoryRoots: readonly string[]; readonly trusted: boolean };
   readonly index: Omit<RepositoryIndex, "refresh" | "setBuilt">;
   readonly setBuiltDeclarations: RepositoryIndex["setBuilt"];
   /** A new object whenever the index or the configuration may have changed, as a key for caches. */
   revision(): object;
   /** Whether a kustomization or a deployer changes the file's objects, or takes the file as an input. */
   isChanged(file: string): boolean;
-  /** The place at which indexing stopped at a limit, if it did. */
+  /** The path at which indexing stopped at a limit, if it did. */
   listTruncated(): readonly string[];
   /** Lists the applied folders that may include a file. */
-  appliedFoldersOf(file: string): readonly AppliedFolder[];
+  listAppliedFolders(file: string): readonly AppliedFolder[];
   /** Whether the file on disk has exactly this text. False if the disk is slow to respond. */
   isSaved(file: string, text: string): Promise<boolean>;
   /** One message for each configured saved-object glob that is not searched, with the reason. */
-  refusals(): readonly string[];
+  listGlobProblems(): readonly string[];
   /** Returns the `.field-ownership.yaml` settings for a file. */
-  rulesOf(file: string): FileRules | undefined;
+  getRules(file: string): FileRules | undefined;
   /** The releases in `.field-ownership.yaml` that a file of a chart, or a values file, is a part of. */
-  configuredReleasesOf(file: string): readonly ConfiguredRelease[];
+  listConfiguredReleases(file: string): readonly ConfiguredRelease[];
 }
 
 /** A generous cap on saved-object globs. */
@@ -113,27 +113,27 @@ export function createFiles(initial: FilesOptions): Files {
   const isSavedLive = (file: string): boolean => matchesAny(file, options.liveGlobs.slice(0, maxGlobs), options.roots, within());
   const index = createRepositoryIndex({ readers: () => options.deployers ?? [], kustomizations, isSavedLive, onUnread: onUnindexed });
   const projectConfigs = createProjectConfigs(onUnread);
-  const charts = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxInAll: 64 * 1024 * 1024, onUnread });
+  const charts = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });
   /** The folders whose context has been loaded. */
   let readFolders: ReadonlySet<string> = new Set();
   const repositoryRoots = (): readonly string[] => options.repositoryRoots ?? options.roots;
   const within = (): readonly string[] | undefined => (options.trusted === false ? options.roots : undefined);
   /** The allowed folders, including their symlink-resolved paths. */
-  const reallyWithin = async (): Promise<readonly string[] | undefined> => {
+  const resolveAllowedRoots = async (): Promise<readonly string[] | undefined> => {
     const real = within()?.map((root) => withDiskTimeout(() => realpath(root)).catch(() => root));
     return real && [...options.roots, ...(await Promise.all(real))];
   };
-  const rulesOf = (file: string): FileRules | undefined => projectConfigs.of(path.resolve(file), repositoryRoots());
-  const appliedFoldersIn = (file: string): readonly AppliedFolder[] => findAppliedFolders(file, kustomizations, index);
-  const declarationsOf = (file: string): readonly Declaration[] => appliedFoldersIn(file).flatMap(({ declaration }) => declaration ?? []);
+  const getRules = (file: string): FileRules | undefined => projectConfigs.getRules(path.resolve(file), repositoryRoots());
+  const findApplied = (file: string): readonly AppliedFolder[] => findAppliedFolders(file, kustomizations, index);
+  const listDeclarations = (file: string): readonly Declaration[] => findApplied(file).flatMap(({ declaration }) => declaration ?? []);
   /** The file that changes this one before it is applied, or takes it as input. An object that is itself changed may change anything. */
-  const changedBy = (file: string, seen = new Set<Declaration>()): string | undefined => {
-    const usage = kustomizations.usageOf(file);
-    if (usage?.changes === true) return usage.by;
-    for (const declaration of declarationsOf(file)) {
+  const findModifyingFile = (file: string, seen = new Set<Declaration>()): string | undefined => {
+    const usage = kustomizations.findUsage(file);
+    if (usage?.changes === true) return usage.kustomization;
+    for (const declaration of listDeclarations(file)) {
       if (seen.has(declaration)) continue;
       seen.add(declaration);
-      if (declaration.changes !== "nothing" || changedBy(declaration.file, seen) !== undefined) return declaration.file;
+      if (declaration.changes !== "nothing" || findModifyingFile(declaration.file, seen) !== undefined) return declaration.file;
     }
     return undefined;
   };
@@ -145,34 +145,34 @@ export function createFiles(initial: FilesOptions): Files {
     },
     async refresh(around = []) {
       const files = new Set(around.map((file) => path.resolve(file)));
-      const inside = await reallyWithin();
+      const inside = await resolveAllowedRoots();
       const changed = await saved.refresh(options.liveGlobs.slice(0, maxGlobs), options.roots, inside);
-      const foldersOf = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
+      const collectFolders = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
       const hasDeployers = index.listWritten().length > 0;
-      await kustomizations.refresh(foldersOf(), repositoryRoots(), inside, hasDeployers);
+      await kustomizations.refresh(collectFolders(), repositoryRoots(), inside, hasDeployers);
       // The objects that apply a file have their own configuration, and so have those that apply them.
       for (const file of index.listIndirectFiles()) files.add(file);
       for (const file of hasDeployers ? files : [])
-        for (const declaration of [...declarationsOf(file), ...findChartDeclarations(file, index)]) files.add(declaration.file);
-      const folders = foldersOf();
+        for (const declaration of [...listDeclarations(file), ...findChartDeclarations(file, index)]) files.add(declaration.file);
+      const folders = collectFolders();
       await charts.refresh([...folders].flatMap(listPossibleChartFiles), inside);
       await projectConfigs.refresh(folders, repositoryRoots(), inside);
       [readFolders, revision] = [folders, {}];
       return changed;
     },
-    savedMentioning: saved.mentioning,
-    saved: (query) => saved.find(query),
+    findSavedMentioning: saved.findMentioning,
+    findSaved: (query) => saved.find(query),
     refreshCustomKinds: async (changed) =>
-      options.definitions === undefined && customKinds.refresh(options.roots, await reallyWithin(), changed),
-    customKind: (apiVersion, kind) => customKinds.find(apiVersion, kind),
-    givenKind(apiVersion, kind) {
+      options.definitions === undefined && customKinds.refresh(options.roots, await resolveAllowedRoots(), changed),
+    findCustomKind: (apiVersion, kind) => customKinds.find(apiVersion, kind),
+    findGivenKind(apiVersion, kind) {
       if (options.definitions === undefined) return undefined;
       const id = `${apiVersion} ${kind}`;
       if (!givenKinds.has(id)) givenKinds.set(id, findKindInCrds(options.definitions, apiVersion, kind));
       return givenKinds.get(id);
     },
     async refreshGitOps(changed) {
-      const hasChanged = await index.refresh(repositoryRoots(), await reallyWithin(), changed);
+      const hasChanged = await index.refresh(repositoryRoots(), await resolveAllowedRoots(), changed);
       revision = {};
       return hasChanged;
     },
@@ -188,58 +188,58 @@ export function createFiles(initial: FilesOptions): Files {
       revision = {};
     },
     revision: () => revision,
-    isChanged: (file) => changedBy(file) !== undefined,
+    isChanged: (file) => findModifyingFile(file) !== undefined,
     listTruncated: () => truncated,
-    reach: () => ({ repositoryRoots: repositoryRoots(), trusted: options.trusted !== false }),
-    appliedFoldersOf: (file) => appliedFoldersIn(path.resolve(file)),
-    roleOf(file) {
+    getScope: () => ({ repositoryRoots: repositoryRoots(), trusted: options.trusted !== false }),
+    listAppliedFolders: (file) => findApplied(path.resolve(file)),
+    getRole(file) {
       const absolute = path.resolve(file);
       if (isSavedLive(absolute)) return { kind: "savedLive" };
       if (path.basename(absolute) === projectConfigName) return { kind: "rules" };
       if (kustomizationNames.includes(path.basename(absolute))) return { kind: "kustomization" };
       if (/^(?:\d+-errors?|(?:\d+-)?assert(?:-.*)?)\.ya?ml$/.test(path.basename(absolute))) return { kind: "expectation" };
       if (!readFolders.has(path.dirname(absolute))) return { kind: "unread" };
-      const helm = roleInChart(absolute, (folder) => charts.get(chartIn(folder)) === true);
+      const helm = findRoleInChart(absolute, (folder) => charts.get(getChartFile(folder)) === true);
       if (helm !== undefined) return { kind: helm };
-      const overlay = changedBy(absolute);
+      const overlay = findModifyingFile(absolute);
       if (overlay !== undefined) return { kind: "overlayInput", of: getDisplayName(overlay, options.roots) };
-      const problem = rulesOf(absolute)?.error;
+      const problem = getRules(absolute)?.error;
       if (problem !== undefined) return { kind: "misconfigured", problem };
-      const usage = kustomizations.usageOf(absolute);
-      return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.by }) };
+      const usage = kustomizations.findUsage(absolute);
+      return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.kustomization }) };
     },
     async isSaved(file, text) {
       const content = readRegularFile(path.resolve(file), 4 * text.length + 3).then(decodeText);
-      const late = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.menuWaitMs ?? 250));
-      return (await Promise.race([content.catch(() => undefined), late])) === text;
+      const timeout = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.menuWaitMs ?? 250));
+      return (await Promise.race([content.catch(() => undefined), timeout])) === text;
     },
-    refusals: () =>
+    listGlobProblems: () =>
       options.liveGlobs.slice(0, maxGlobs).flatMap((glob) => {
         const reason = findGlobProblem(glob, options.roots, within());
         return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
       }),
-    rulesOf,
-    configuredReleasesOf: (file) => projectConfigs.releasesOf(path.resolve(file), repositoryRoots()),
+    getRules,
+    listConfiguredReleases: (file) => projectConfigs.listReleasesOf(path.resolve(file), repositoryRoots()),
   };
 }
 
-function roleInChart(file: string, isChart: (folder: string) => boolean): "values" | "chart" | "template" | undefined {
+function findRoleInChart(file: string, isChart: (folder: string) => boolean): "values" | "chart" | "template" | undefined {
   const folder = path.dirname(file);
   const name = path.basename(file);
   if (name === "Chart.yaml") return "chart";
   if (/^values\b.*\.ya?ml$/.test(name) && isChart(folder)) return "values";
-  return templatesAbove(folder).some((templates) => isChart(path.dirname(templates))) ? "template" : undefined;
+  return listTemplateFoldersAbove(folder).some((templates) => isChart(path.dirname(templates))) ? "template" : undefined;
 }
 
 /** Lists the possible locations of the Chart.yaml for a file in this folder. */
 function listPossibleChartFiles(folder: string): readonly string[] {
-  return [folder, ...templatesAbove(folder).map((templates) => path.dirname(templates))].map(chartIn);
+  return [folder, ...listTemplateFoldersAbove(folder).map((templates) => path.dirname(templates))].map(getChartFile);
 }
 
-function templatesAbove(folder: string): readonly string[] {
+function listTemplateFoldersAbove(folder: string): readonly string[] {
   return listFolderAndAncestors(folder).filter((one) => path.basename(one) === "templates");
 }
 
-function chartIn(folder: string): string {
+function getChartFile(folder: string): string {
   return path.join(folder, "Chart.yaml");
 }

@@ -4,10 +4,10 @@ import path from "node:path";
 import { checkGlob, getGlobBase, parseGlob } from "../../shared/manifest/glob.ts";
 import { getErrorCode, listFolder, type OnUnread, tooManyCode, withDiskTimeout } from "./regularFile.ts";
 
-const skipped: ReadonlySet<string> = new Set([".git", "node_modules"]);
+const skippedFolders: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const maxEntries = 200_000;
 
-/** Absolute paths, sorted. `within`: see `refusalOf`. */
+/** Returns absolute paths, sorted. `within`: see `findGlobProblem`. */
 export async function findMatchingFiles(
   globs: readonly string[],
   roots: readonly string[],
@@ -15,7 +15,7 @@ export async function findMatchingFiles(
   onUnread: OnUnread,
 ): Promise<readonly string[]> {
   const found = new Set<string>();
-  for (const glob of globs.flatMap((one) => absoluteGlobs(one, roots, within))) {
+  for (const glob of globs.flatMap((one) => resolveAllowedGlobs(one, roots, within))) {
     if (getGlobBase(glob) === glob) found.add(path.normalize(glob));
     else for (const file of await walk(glob, within, onUnread)) found.add(file);
   }
@@ -30,13 +30,13 @@ export function matchesAny(
   within: readonly string[] | undefined,
 ): boolean {
   const slashed = toSlashes(path.resolve(file));
-  return globs.some((glob) => absoluteGlobs(glob, roots, within).some((absolute) => parseGlob(absolute).test(slashed)));
+  return globs.some((glob) => resolveAllowedGlobs(glob, roots, within).some((resolveGlob) => parseGlob(resolveGlob).test(slashed)));
 }
 
 /** Whether `findMatchingFiles` would find a file, if it is there. */
 export function isFound(file: string, globs: readonly string[], roots: readonly string[], within: readonly string[] | undefined): boolean {
   const folders = toSlashes(path.dirname(getDisplayName(file, roots))).split("/");
-  return !folders.some((name) => skipped.has(name)) && matchesAny(file, globs, roots, within);
+  return !folders.some((name) => skippedFolders.has(name)) && matchesAny(file, globs, roots, within);
 }
 
 /**
@@ -48,14 +48,14 @@ export function findGlobProblem(glob: string, roots: readonly string[], within: 
   if (problem !== undefined) return problem;
   if (toSlashes(glob).startsWith("//")) return "is a network path, which is never read";
   const isOutside = (one: string): boolean => within?.some((folder) => isWithin(getGlobBase(one), folder)) === false;
-  return absolute(glob, roots).some(isOutside) ? "lies outside the workspace, which is not trusted" : undefined;
+  return resolveGlob(glob, roots).some(isOutside) ? "lies outside the workspace, which is not trusted" : undefined;
 }
 
-function absoluteGlobs(glob: string, roots: readonly string[], within: readonly string[] | undefined): readonly string[] {
-  return findGlobProblem(glob, roots, within) === undefined ? absolute(glob, roots) : [];
+function resolveAllowedGlobs(glob: string, roots: readonly string[], within: readonly string[] | undefined): readonly string[] {
+  return findGlobProblem(glob, roots, within) === undefined ? resolveGlob(glob, roots) : [];
 }
 
-function absolute(glob: string, roots: readonly string[]): readonly string[] {
+function resolveGlob(glob: string, roots: readonly string[]): readonly string[] {
   const slashed = toSlashes(glob);
   const all = path.isAbsolute(glob) ? [slashed] : roots.map((root) => `${toSlashes(path.resolve(root))}/${slashed}`);
   // A workspace that itself lies on a network path keeps its two slashes.
@@ -82,7 +82,7 @@ async function walk(glob: string, within: readonly string[] | undefined, onUnrea
       entries++;
       const full = `${folder.replace(/\/$/, "")}/${entry.name}`;
       if (entry.isDirectory()) {
-        if (!skipped.has(entry.name)) folders.push(full);
+        if (!skippedFolders.has(entry.name)) folders.push(full);
       } else if (pattern.test(full)) files.push(path.normalize(full));
     }
   }

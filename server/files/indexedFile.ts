@@ -27,7 +27,7 @@ export interface WrittenObject {
   readonly range: Range;
 }
 
-/** Stands for a file that matters only by being there: it decides how its folder is read. */
+/** Represents a file that matters only by existing: it decides how its folder is read. */
 const marker: IndexedFile = { objects: [], names: [], needsBuild: false, settings: [] };
 const configKind = /^kind:[ \t]*["']?(ConfigMap|Secret)\b/m;
 
@@ -67,7 +67,10 @@ export function getIndexKey(object: Value): string {
     .join("/");
 }
 
-/** Found without parsing, since ConfigMaps are many and large. A name too many is harmless: the file is parsed before it is used. */
+/**
+ * Finds the names without parsing, since ConfigMaps are many and large. A false match is harmless: the file is parsed
+ * before it is used.
+ */
 function configNamesIn(document: string): readonly string[] {
   const kind = configKind.exec(document)?.[1];
   const start = document.search(/^metadata:/m);

@@ -13,7 +13,10 @@ import { type OnUnread, tooManyCode } from "./regularFile.ts";
 export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
 export interface Kustomizations {
-  /** Reads those in these folders and above. Where one is found, or with `everywhere`, also all below the roots. */
+  /**
+   * Reads the kustomizations in these folders and above. If one is found, or with `everywhere`, also reads all
+   * below the roots.
+   */
   refresh(
     folders: Iterable<string>,
     repositoryRoots: readonly string[],
@@ -23,19 +26,19 @@ export interface Kustomizations {
   /** Whether the file is named as a patch or another input, and never as a resource. */
   isFragment(file: string): boolean;
   /** Returns the kustomization that modifies or consumes the file, or else the one that lists it unmodified. */
-  usageOf(file: string): Usage | undefined;
+  findUsage(file: string): Usage | undefined;
   /** Lists the folders of all kustomizations that include a file, nearest first. A kustomization includes itself. */
-  foldersReaching(file: string): readonly string[];
+  listIncludingFolders(file: string): readonly string[];
   /** Whether another kustomization lists a folder. */
   isListed(folder: string): boolean;
   /** Whether a kustomization has been found in the folder. */
-  isIn(folder: string): boolean;
+  existsIn(folder: string): boolean;
 }
 
 /** What a kustomization does with a file or folder. */
 interface Usage {
   /** The kustomization's path. */
-  readonly by: string;
+  readonly kustomization: string;
   readonly changes: boolean;
   readonly isResource: boolean;
 }
@@ -50,11 +53,11 @@ interface PathReference {
 
 const maxFoldersUp = 12;
 const maxFiles = 50_000;
-const [maxBytes, maxInAll] = [1024 * 1024, 64 * 1024 * 1024];
+const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
 
 /** `isDiskFixed`: the repository is searched only once. */
 export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): Kustomizations {
-  const kustomizations = createParsedFiles({ parse: listReferences, maxBytes, maxInAll, onUnread });
+  const kustomizations = createParsedFiles({ parse: listReferences, maxBytes, maxTotalBytes, onUnread });
   let usages: ReadonlyMap<string, readonly Usage[]> = new Map();
   let ownFolders: ReadonlySet<string> = new Set();
   let others: readonly string[] = [];
@@ -75,7 +78,7 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
       usages = indexUsages(kustomizations.all());
       ownFolders = new Set(Array.from(kustomizations.all(), ([file]) => path.dirname(file)));
     },
-    usageOf(file) {
+    findUsage(file) {
       // Follow the file, then the folders of the kustomizations that list it, since overlays reference folders.
       const names = new Set([file]);
       let last: Usage | undefined;
@@ -83,38 +86,49 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
         for (const usage of usages.get(name) ?? []) {
           if (usage.changes) return usage;
           last = usage;
-          names.add(path.dirname(usage.by));
+          names.add(path.dirname(usage.kustomization));
         }
       }
       return last;
     },
-    foldersReaching(file) {
-      const isOne = kustomizationNames.includes(path.basename(file));
-      const folders = new Set(isOne ? [path.dirname(file)] : (usages.get(file) ?? []).map(({ by }) => path.dirname(by)));
-      for (const folder of folders) for (const { by } of usages.get(folder) ?? []) folders.add(path.dirname(by));
+    listIncludingFolders(file) {
+      const isKustomization = kustomizationNames.includes(path.basename(file));
+      const folders = new Set(
+        isKustomization ? [path.dirname(file)] : (usages.get(file) ?? []).map(({ kustomization }) => path.dirname(kustomization)),
+      );
+      for (const folder of folders) for (const { kustomization } of usages.get(folder) ?? []) folders.add(path.dirname(kustomization));
       return [...folders];
     },
     isFragment: (file) => usages.get(file)?.every(({ isResource }) => !isResource) === true,
     isListed: (folder) => usages.has(folder),
-    isIn: (folder) => ownFolders.has(folder),
+    existsIn: (folder) => ownFolders.has(folder),
   };
 }
 
 /** Indexes usages by the path of the referenced file or folder. */
 function indexUsages(all: Iterable<readonly [file: string, ParsedFile<readonly PathReference[]>]>): Map<string, Usage[]> {
   const usages = new Map<string, Usage[]>();
-  for (const [by, { parsed = [] }] of all) {
+  for (const [kustomization, { parsed = [] }] of all) {
     for (const { path: name, ...usage } of parsed) {
-      const known = usages.get(name);
-      if (known === undefined) usages.set(name, [{ by, ...usage }]);
-      else known.push({ by, ...usage });
+      const group = usages.get(name);
+      if (group === undefined) usages.set(name, [{ kustomization, ...usage }]);
+      else group.push({ kustomization, ...usage });
     }
   }
   return usages;
 }
 
 /** Kustomization fields that don't modify resources. */
-const harmless: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata", "resources", "bases", "sortOptions", "crds", "openapi"]);
+const nonModifyingFields: ReadonlySet<string> = new Set([
+  "apiVersion",
+  "kind",
+  "metadata",
+  "resources",
+  "bases",
+  "sortOptions",
+  "crds",
+  "openapi",
+]);
 const inputLists: readonly string[] = [
   "components",
   "configurations",
@@ -130,16 +144,16 @@ const inputLists: readonly string[] = [
 function listReferences(text: string, file: string): readonly PathReference[] {
   const [kustomization] = readDocumentsAsKubectl(text).documents;
   if (!isMap(kustomization)) return [];
-  const isChanging = [...kustomization].some(([name, value]) => !harmless.has(name) && !isEmpty(value));
-  const named = (lists: readonly string[], changes: boolean): readonly PathReference[] =>
+  const isChanging = [...kustomization].some(([name, value]) => !nonModifyingFields.has(name) && !isEmpty(value));
+  const toReferences = (lists: readonly string[], changes: boolean): readonly PathReference[] =>
     lists
       .flatMap((list) => listPathEntries(valueAt(kustomization, list)))
       .map((name) => ({ path: path.resolve(path.dirname(file), name), changes, isResource: lists !== inputLists }));
   const generators = ["configMapGenerator", "secretGenerator"].flatMap((name) => listAt(kustomization, name));
   const sources = ["files", "envs"].flatMap((name) => generators.flatMap((entry) => listPathEntries(valueAt(entry, name))));
   return [
-    ...named(["resources", "bases"], isChanging),
-    ...named(inputLists, true),
+    ...toReferences(["resources", "bases"], isChanging),
+    ...toReferences(inputLists, true),
     ...listChartInputs(kustomization).map((name) => ({ path: path.resolve(path.dirname(file), name), changes: true, isResource: false })),
     // "key=path" or the path alone.
     ...sources.map((source) => ({

@@ -42,7 +42,7 @@ export interface ParsedFilesOptions<T> {
   /** Larger files are treated as missing. */
   readonly maxBytes: number;
   /** The total byte budget. Files beyond it are treated as missing. */
-  readonly maxInAll: number;
+  readonly maxTotalBytes: number;
   readonly onUnread: OnUnread;
   /** Provides the value for an unreadable file, which is otherwise treated as missing. */
   readonly unreadable?: (code: string) => T;
@@ -54,11 +54,11 @@ const maxReadsAtOnce = 3;
 /** Error codes that mean the file does not exist. */
 const noFileCodes: ReadonlySet<string> = new Set(["ENOENT", "ENOTFILE", "ENOTDIR", "ELOOP", "ENAMETOOLONG"]);
 
-export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unreadable }: ParsedFilesOptions<T>): ParsedFiles<T> {
-  let known: ReadonlyMap<string, ParsedFile<T>> = new Map();
+export function createParsedFiles<T>({ parse, maxBytes, maxTotalBytes, onUnread, unreadable }: ParsedFilesOptions<T>): ParsedFiles<T> {
+  let cache: ReadonlyMap<string, ParsedFile<T>> = new Map();
 
   async function read(file: string, within: readonly string[] | undefined, max: number): Promise<ParsedFile<T> | undefined> {
-    const before = known.get(file);
+    const before = cache.get(file);
     try {
       if (within !== undefined && !(await resolvesInside(file, within))) return undefined;
       const stats = await statRegularFile(file);
@@ -85,17 +85,17 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
     within: readonly string[] | undefined,
     next: Map<string, ParsedFile<T>>,
   ): Promise<boolean> {
-    let left = maxInAll - [...next.values()].reduce((sum, { size }) => sum + size, 0);
-    const readWithinBudget = async (file: string) => ({ file, first: await read(file, within, Math.min(maxBytes, left)) });
+    let remainingBytes = maxTotalBytes - [...next.values()].reduce((sum, { size }) => sum + size, 0);
+    const readWithinBudget = async (file: string) => ({ file, first: await read(file, within, Math.min(maxBytes, remainingBytes)) });
     for await (const { file, first } of mapConcurrently(files, maxReadsAtOnce, readWithinBudget)) {
-      // The files that were read beside it may have used up the budget.
-      const found = first !== undefined && first.size > left ? await read(file, within, left) : first;
+      // Files that were read concurrently may have used up the budget.
+      const found = first !== undefined && first.size > remainingBytes ? await read(file, within, remainingBytes) : first;
       if (found === undefined) continue;
       next.set(file, found);
-      left -= found.size;
+      remainingBytes -= found.size;
     }
-    const before = known;
-    known = next;
+    const before = cache;
+    cache = next;
     const names = new Set([...before.keys(), ...next.keys()]);
     return [...names].some((file) => before.get(file)?.parsed !== next.get(file)?.parsed);
   }
@@ -111,14 +111,14 @@ export function createParsedFiles<T>({ parse, maxBytes, maxInAll, onUnread, unre
       }
       const own = changed.filter((file) => isFound(file, globs, roots, within));
       if (own.length === 0) return false;
-      const others = new Map(known);
+      const others = new Map(cache);
       for (const file of own) others.delete(file);
-      const isOther = await readInto(own.slice(0, Math.max(0, max - others.size)), within, others);
-      known = new Map([...known].sort(([a], [b]) => (a < b ? -1 : 1)));
-      return isOther;
+      const hasChanged = await readInto(own.slice(0, Math.max(0, max - others.size)), within, others);
+      cache = new Map([...cache].sort(([a], [b]) => (a < b ? -1 : 1)));
+      return hasChanged;
     },
-    get: (file) => known.get(file)?.parsed,
-    isEmpty: () => known.size === 0,
-    all: () => known,
+    get: (file) => cache.get(file)?.parsed,
+    isEmpty: () => cache.size === 0,
+    all: () => cache,
   };
 }

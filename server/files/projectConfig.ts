@@ -30,14 +30,14 @@ export interface ProjectConfigs {
   /** Loads the configs in these folders and their ancestors. */
   refresh(folders: Iterable<string>, repositoryRoots: readonly string[], within: readonly string[] | undefined): Promise<unknown>;
   /** `repositoryRoots`: the folders above which nothing is looked for; files outside of them have no rules. */
-  of(file: string, repositoryRoots: readonly string[]): FileRules | undefined;
+  getRules(file: string, repositoryRoots: readonly string[]): FileRules | undefined;
   /** The releases that a file of a chart, or a values file, is a part of, in the order of their entries. */
-  releasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
+  listReleasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
 }
 
 export interface ConfiguredRelease extends ReleaseEntry {
   readonly rules: FileRules;
-  /** Of the `.field-ownership.yaml`. */
+  /** The text of the `.field-ownership.yaml`. */
   readonly text: string;
 }
 
@@ -46,22 +46,22 @@ interface ProjectConfig extends PathRules {
   readonly text: string;
 }
 
-const [maxBytes, maxInAll] = [1024 * 1024, 64 * 1024 * 1024];
+const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
 
 export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
-  const read = createParsedFiles({ parse: parseProjectConfig, maxBytes, maxInAll, onUnread, unreadable: createUnreadableConfig });
+  const read = createParsedFiles({ parse: parseProjectConfig, maxBytes, maxTotalBytes, onUnread, unreadable: createUnreadableConfig });
   const releases = new WeakMap<ProjectConfig, readonly ConfiguredRelease[]>();
 
   function findNearest(file: string, repositoryRoots: readonly string[]): readonly [file: string, ProjectConfig] | readonly [] {
     if (read.isEmpty()) return [];
-    for (const name of listCandidatePaths(path.dirname(file), setOf(repositoryRoots))) {
+    for (const name of listCandidatePaths(path.dirname(file), getRootSet(repositoryRoots))) {
       const config = read.get(name);
       if (config !== undefined) return [name, config];
     }
     return [];
   }
 
-  function releasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
+  function listReleasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
     const [configFile, config] = findNearest(file, repositoryRoots);
     if (configFile === undefined || config === undefined) return [];
     const all = releases.get(config) ?? listReleases(config, configFile, repositoryRoots);
@@ -71,18 +71,18 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
 
   return {
     refresh(folders, repositoryRoots, within) {
-      const files = new Set([...folders].flatMap((folder) => listCandidatePaths(folder, setOf(repositoryRoots))));
+      const files = new Set([...folders].flatMap((folder) => listCandidatePaths(folder, getRootSet(repositoryRoots))));
       return read.refresh(files, within);
     },
-    of(file, repositoryRoots) {
+    getRules(file, repositoryRoots) {
       const [configFile, config] = findNearest(file, repositoryRoots);
       if (configFile === undefined || config === undefined) return undefined;
       // A values file belongs to the cluster and namespace of its release.
-      const release = releasesOf(file, repositoryRoots).findLast(({ values }) => values.includes(file));
+      const release = listReleasesOf(file, repositoryRoots).findLast(({ values }) => values.includes(file));
       const problems = listConfigProblems(config, getDisplayName(configFile, repositoryRoots));
       return release?.rules ?? { file: configFile, ...problems, ...mergeRules(config, matchEntries(config, configFile, file)) };
     },
-    releasesOf,
+    listReleasesOf,
   };
 }
 
@@ -117,11 +117,11 @@ function listCandidatePaths(folder: string, repositoryRoots: ReadonlySet<string>
 }
 
 /** Cached per array: the CLI can have thousands of repository roots, and every file looks them up. */
-const topSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+const rootSets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
-function setOf(repositoryRoots: readonly string[]): ReadonlySet<string> {
-  const set = topSets.get(repositoryRoots) ?? new Set(repositoryRoots.map((top) => normalizeCase(path.resolve(top))));
-  topSets.set(repositoryRoots, set);
+function getRootSet(repositoryRoots: readonly string[]): ReadonlySet<string> {
+  const set = rootSets.get(repositoryRoots) ?? new Set(repositoryRoots.map((top) => normalizeCase(path.resolve(top))));
+  rootSets.set(repositoryRoots, set);
   return set;
 }
 

@@ -93,7 +93,7 @@ export async function withDiskTimeout<T>(work: () => Promise<T>): Promise<T> {
   if (stuck >= maxStuck) throw createErrorWithCode("ETIMEDOUT");
   const working = work();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const late = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     const giveUp = (): void => {
       stuck++;
       const free = (): void => void stuck--;
@@ -103,7 +103,7 @@ export async function withDiskTimeout<T>(work: () => Promise<T>): Promise<T> {
     // On a busy machine the result may already be queued, so wait one more event loop turn.
     timer = setTimeout(() => setImmediate(giveUp), maxWaitMs);
   });
-  return Promise.race([working, late]).finally(() => clearTimeout(timer));
+  return Promise.race([working, timeout]).finally(() => clearTimeout(timer));
 }
 
 export function createErrorWithCode(code: string): Error {

@@ -1,6 +1,6 @@
 /**
- * The index of what deployers apply in a workspace. Their objects stand anywhere, so all YAML files are searched once; lookups then need
- * no disk. Patches and templates declare nothing: what they make is added with `setBuilt`.
+ * The index of what deployers apply in a workspace. Their objects can be anywhere, so all YAML files are searched
+ * once; lookups then need no disk. Patches and templates declare nothing: what they produce is added with `setBuilt`.
  */
 import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
@@ -19,17 +19,17 @@ export interface RepositoryIndex {
   isSearched(): boolean;
   /** Grows whenever the disk may have changed. */
   countSearches(): number;
-  /** All that is written in the workspace, patches included. */
+  /** All declarations that are written in the workspace, patches included. */
   listWritten(): readonly Declaration[];
   findDeclaredIn(file: string): readonly Declaration[];
   /** The declarations that name this path as their folder or as an input. */
-  findNaming(place: string): readonly Declaration[];
+  findNaming(target: string): readonly Declaration[];
   /** The declarations that take values or a version from an object in this file. */
   findReferringTo(file: string): readonly Declaration[];
   /** The declarations that are made from this file by a build, or are located in it. */
   findBuiltFrom(file: string): readonly Declaration[];
-  /** The file itself, or the one that best stands for a folder. */
-  findFirstFile(place: string): string | undefined;
+  /** Returns the file itself, or the file that best represents a folder. */
+  findFirstFile(target: string): string | undefined;
   /** The files that may hold an object, patches included. */
   findFilesWith(kind: string, name: string): readonly string[];
   /** Whether a kustomization takes the file as a patch or another input, and none as a resource. */
@@ -38,36 +38,36 @@ export interface RepositoryIndex {
   listIndirectFiles(): readonly string[];
   /** Declarations that builds or the cluster showed, and the written ones whose folders they correct. */
   setBuilt(built: readonly Declaration[], replaced: ReadonlySet<Declaration>): void;
-  repositoryOf(file: string): Promise<Repository>;
+  getRepository(file: string): Promise<Repository>;
   /** What an object declares, whether it is written in the file or built from it. */
   declare(object: Omit<WrittenObject, "start">, file: string): Promise<readonly Declaration[]>;
 }
 
 export interface IndexOptions {
   readonly readers: () => readonly DeclarationReader[];
-  readonly kustomizations: Pick<Kustomizations, "isFragment" | "usageOf">;
+  readonly kustomizations: Pick<Kustomizations, "isFragment" | "findUsage">;
   /** Saved live objects apply nothing. */
   readonly isSavedLive: (file: string) => boolean;
   readonly onUnread: OnUnread;
 }
 
-const [maxBytes, maxInAll] = [1024 * 1024, 256 * 1024 * 1024];
+const [maxBytes, maxTotalBytes] = [1024 * 1024, 256 * 1024 * 1024];
 const [maxFiles, maxDeclarations] = [50_000, 20_000];
 /** Objects of one name are compared pairwise to tell clusters apart. */
 const maxSameName = 200;
 const noDeclarations: readonly Declaration[] = [];
 
 export function createRepositoryIndex({ readers, kustomizations, isSavedLive, onUnread }: IndexOptions): RepositoryIndex {
-  const files = createParsedFiles({ parse: (text, file) => indexFile(text, file, readers()), maxBytes, maxInAll, onUnread });
+  const files = createParsedFiles({ parse: (text, file) => indexFile(text, file, readers()), maxBytes, maxTotalBytes, onUnread });
   let findRepository = createRepositoryFinder([], undefined, async () => []);
   let written: readonly Declaration[] | undefined;
-  let [byFile, byPlace, builtByPlace] = [byPlaces([]), byPlaces([]), byPlaces([])];
-  let [byReference, builtByFile] = [byPlaces([]), byPlaces([])];
+  let [byFile, byPath, builtByPath] = [indexByPath([]), indexByPath([]), indexByPath([])];
+  let [byReference, builtByFile] = [indexByPath([]), indexByPath([])];
   let replaced: ReadonlySet<Declaration> = new Set();
   let filesByName: ReadonlyMap<string, readonly string[]> = new Map();
   let settings: ReadonlyMap<string, readonly { readonly file: string; readonly value: string }[]> = new Map();
   let sameNames = new Map<string, Set<Value>>();
-  /** A generator looked at which files there are, so any change on disk may matter. */
+  /** Set once a generator has listed the files, since any change on disk may then matter. */
   let hasListedFiles = false;
   let indexedFiles = "";
   let searches = 0;
@@ -78,9 +78,9 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
       (at) => path.basename(at) === "templates" && files.get(path.join(at, "..", "Chart.yaml")) !== undefined,
     );
   const needsBuild = ({ file, isIncomplete }: Declaration): boolean =>
-    isIncomplete === true && kustomizations.usageOf(file)?.changes === true;
+    isIncomplete === true && kustomizations.findUsage(file)?.changes === true;
 
-  async function repositoryOf(file: string): Promise<Repository> {
+  async function getRepository(file: string): Promise<Repository> {
     const findObjects = (kind: string, name?: string): readonly Value[] =>
       (filesByName.get(name === undefined ? kind : `${kind} ${name}`) ?? [])
         .slice(0, maxSameName)
@@ -95,7 +95,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
   }
 
   const declare: RepositoryIndex["declare"] = async ({ value, key, range }, file) => {
-    const repository = await repositoryOf(file);
+    const repository = await getRepository(file);
     const declared = await Promise.all(readers().map((reader) => reader.declare(value, file, repository)));
     const unique = createUniqueNames();
     return declared.flat().map(({ deployer, ...one }) => ({
@@ -140,7 +140,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
       const configured = [...files.all()].flatMap(([file, { parsed }]) => (parsed?.settings ?? []).map((one) => ({ ...one, file })));
       settings = indexBy(configured, ({ name }) => [name]);
       written = await declareAll(names);
-      [byFile, byPlace] = [indexBy(written, ({ file }) => [file]), byPlaces(written)];
+      [byFile, byPath] = [indexBy(written, ({ file }) => [file]), indexByPath(written)];
       byReference = indexBy(written, ({ references = [] }) => references);
       searches++;
       return true;
@@ -149,18 +149,18 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
     isSearched: () => written !== undefined,
     listWritten: () => written ?? [],
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (byFile.get(file) ?? [])),
-    findNaming(place) {
-      const naming = byPlace.get(place);
-      const built = builtByPlace.get(place) ?? noDeclarations;
+    findNaming(target) {
+      const naming = byPath.get(target);
+      const built = builtByPath.get(target) ?? noDeclarations;
       const applying = naming?.filter((one) => !replaced.has(one) && !kustomizations.isFragment(one.file) && !needsBuild(one));
       return applying === undefined ? built : [...applying, ...built];
     },
     findReferringTo: (file) =>
       (files.get(file)?.names ?? []).flatMap((name) => byReference.get(name) ?? []).filter((one) => !kustomizations.isFragment(one.file)),
     findBuiltFrom: (file) => builtByFile.get(file) ?? [],
-    findFirstFile: (place) =>
-      [...kustomizationNames, "Chart.yaml"].map((name) => path.join(place, name)).find((file) => files.get(file) !== undefined) ??
-      [...files.all()].find(([file]) => file.startsWith(place) && isWithin(file, place))?.[0],
+    findFirstFile: (target) =>
+      [...kustomizationNames, "Chart.yaml"].map((name) => path.join(target, name)).find((file) => files.get(file) !== undefined) ??
+      [...files.all()].find(([file]) => file.startsWith(target) && isWithin(file, target))?.[0],
     findFilesWith: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
     isFragment: kustomizations.isFragment,
     listIndirectFiles: () =>
@@ -172,9 +172,9 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
         return parsed.needsBuild || isPatch || makesObjects || declared.some((one) => one.isIncomplete) ? file : [];
       }),
     setBuilt(built, corrected) {
-      [builtByPlace, builtByFile, replaced] = [byPlaces(built), indexBy(built, ({ file }) => [file]), corrected];
+      [builtByPath, builtByFile, replaced] = [indexByPath(built), indexBy(built, ({ file }) => [file]), corrected];
     },
-    repositoryOf,
+    getRepository,
     declare,
   };
 }
@@ -184,7 +184,7 @@ export function listDeclaredPaths({ sources }: Declaration): readonly string[] {
   return sources.flatMap(({ folder, inputs }) => [folder ?? [], inputs].flat());
 }
 
-function byPlaces(declarations: readonly Declaration[]): ReadonlyMap<string, readonly Declaration[]> {
+function indexByPath(declarations: readonly Declaration[]): ReadonlyMap<string, readonly Declaration[]> {
   return indexBy(declarations, listDeclaredPaths);
 }
 

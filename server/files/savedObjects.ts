@@ -34,7 +34,7 @@ export interface SavedObjects {
   refresh(globs: readonly string[], roots: readonly string[], within: readonly string[] | undefined): Promise<boolean>;
   find(query: SavedQuery): SavedObject | undefined;
   /** The objects of all documents that contain this text; only those are parsed. */
-  mentioning(text: string): readonly Value[];
+  findMentioning(text: string): readonly Value[];
 }
 
 interface Chunk {
@@ -44,10 +44,10 @@ interface Chunk {
 }
 
 /** The texts stay in memory. A dump of a large cluster is about 50 MB. */
-const [maxBytes, maxInAll] = [100 * 1024 * 1024, 200 * 1024 * 1024];
+const [maxBytes, maxTotalBytes] = [100 * 1024 * 1024, 200 * 1024 * 1024];
 
 export function createSavedObjects(onUnread: OnUnread): SavedObjects {
-  const files = createParsedFiles({ parse: splitIntoChunks, maxBytes, maxInAll, onUnread });
+  const files = createParsedFiles({ parse: splitIntoChunks, maxBytes, maxTotalBytes, onUnread });
   let roots: readonly string[] = [];
   /** An index by name, since thousands of objects are looked up in thousands of files. */
   let mentions: ReadonlyMap<string, readonly Mention[]> = new Map();
@@ -58,7 +58,7 @@ export function createSavedObjects(onUnread: OnUnread): SavedObjects {
       if (changed) mentions = indexMentions(files.all());
       return changed;
     },
-    mentioning: (text) =>
+    findMentioning: (text) =>
       [...files.all()].flatMap(([, { parsed }]) => (parsed ?? []).flatMap((chunk) => (chunk.text.includes(text) ? chunk.objects() : []))),
     find: (query) => pickCandidate(listCandidates(mentions.get(query.name) ?? [], roots, query), query),
   };
@@ -76,9 +76,9 @@ function indexMentions(files: Iterable<readonly [string, ParsedFile<readonly Chu
     for (const chunk of found.parsed ?? []) {
       const mention = { file, found, chunk };
       for (const name of chunk.names) {
-        const known = mentions.get(name);
-        if (known === undefined) mentions.set(name, [mention]);
-        else known.push(mention);
+        const group = mentions.get(name);
+        if (group === undefined) mentions.set(name, [mention]);
+        else group.push(mention);
       }
     }
   }
@@ -94,8 +94,8 @@ function createChunk(text: string): Chunk {
   const names = new Set([...text.matchAll(/\bname["']?\s*:\s*["']?([^"'\s,}]+)/g)].map((match) => match[1] ?? ""));
   let parsed: WeakRef<readonly Value[]> | undefined;
   const objects = (): readonly Value[] => {
-    const known = parsed?.deref();
-    if (known !== undefined) return known;
+    const cached = parsed?.deref();
+    if (cached !== undefined) return cached;
     const fresh = readDocumentsAsKubectl(text).documents;
     parsed = new WeakRef(fresh);
     return fresh;
@@ -112,7 +112,7 @@ function* listCandidates(mentions: readonly Mention[], roots: readonly string[],
     for (const [index, object] of chunk.objects().entries()) {
       const apiVersion = stringAt(object, "apiVersion") ?? "";
       if (stringAt(object, "metadata", "name") !== query.name || stringAt(object, "kind") !== query.kind) continue;
-      if (groupOf(apiVersion) !== groupOf(query.apiVersion)) continue;
+      if (getGroup(apiVersion) !== getGroup(query.apiVersion)) continue;
       const value = (): Value => chunk.objects()[index] ?? null;
       const namespace = stringAt(object, "metadata", "namespace");
       const { writtenAt: readAt, stamp } = found;
@@ -133,6 +133,6 @@ function pickCandidate(found: Iterable<Candidate>, query: SavedQuery): SavedObje
   return near.find((candidate) => candidate.apiVersion === query.apiVersion) ?? near[0];
 }
 
-function groupOf(apiVersion: string): string {
+function getGroup(apiVersion: string): string {
   return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }

@@ -11,7 +11,7 @@ import type { Clusters } from "./clusters.ts";
 import { describeRelease } from "./releases.ts";
 
 interface TargetSources {
-  readonly files: Pick<Files, "rulesOf" | "savedMentioning">;
+  readonly files: Pick<Files, "getRules" | "findSavedMentioning">;
   readonly targets: Pick<Targets, "resolve">;
   readonly clusters: Pick<Clusters, "loadAllowed">;
   /** `--kube-version` and `--api-versions`. As in Helm, the second adds to the others. */
@@ -35,7 +35,7 @@ const maxWaitMs = 10_000;
 export function createChartTargets({ files, targets, clusters, given }: TargetSources): ChartTargets & LastReleaseReader {
   function resolveTarget(unit: ApplyUnit): { readonly target: ClusterTarget; loadCluster: Clusters["loadAllowed"] } {
     const entry = getEntryPath(unit);
-    const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.rulesOf(entry);
+    const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.getRules(entry);
     // A broken `.field-ownership.yaml` may have named another cluster.
     return { target: targets.resolve(entry, rules), loadCluster: () => (rules?.error === undefined ? clusters.loadAllowed() : undefined) };
   }
@@ -51,7 +51,7 @@ export function createChartTargets({ files, targets, clusters, given }: TargetSo
     async findNamespace(unit, release) {
       const { target, loadCluster } = resolveTarget(unit);
       if (target.namespace !== undefined) return target.namespace;
-      const saved = target.insteadOf === undefined ? files.savedMentioning(releaseNameAnnotation).map(readReleaseAnnotations) : [];
+      const saved = target.insteadOf === undefined ? files.findSavedMentioning(releaseNameAnnotation).map(readReleaseAnnotations) : [];
       const [only, other] = new Set(saved.flatMap((one) => (one?.name === release ? one.namespace : [])));
       if (only !== undefined && other === undefined) return only;
       const description = (await loadCluster())?.describe(target);
@@ -72,8 +72,8 @@ export function createChartTargets({ files, targets, clusters, given }: TargetSo
 
 /** From a document `{kind: Capabilities, kubeVersion, apiVersions}`, or the output of `kubectl version -o yaml`. */
 function readSaved(files: TargetSources["files"]): Capabilities {
-  const document = files.savedMentioning("Capabilities").find((one) => stringAt(one, "kind") === "Capabilities") ?? null;
-  const [printed] = files.savedMentioning("serverVersion").flatMap((one) => stringAt(one, "serverVersion", "gitVersion") ?? []);
+  const document = files.findSavedMentioning("Capabilities").find((one) => stringAt(one, "kind") === "Capabilities") ?? null;
+  const [printed] = files.findSavedMentioning("serverVersion").flatMap((one) => stringAt(one, "serverVersion", "gitVersion") ?? []);
   const kubeVersion = stringAt(document, "kubeVersion") ?? printed;
   return {
     ...(kubeVersion !== undefined && { kubeVersion }),

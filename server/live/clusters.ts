@@ -96,10 +96,10 @@ function listPaths(folders: readonly FolderSettings[]): readonly string[] {
   return folders.map(({ path }) => path);
 }
 
-function describeWorkspaceChoice({ place, of }: NonNullable<ClusterTarget["chosenBy"]>): string {
+function describeWorkspaceChoice({ origin, of }: NonNullable<ClusterTarget["chosenBy"]>): string {
   return of === "kubeconfig"
-    ? `This workspace brings its own kubeconfig (${place}). Connect only if you trust its authors.`
-    : `This workspace chose the context (${place}), not you.`;
+    ? `This workspace brings its own kubeconfig (${origin}). Connect only if you trust its authors.`
+    : `This workspace chose the context (${origin}), not you.`;
 }
 
 /** What connecting to a server involves, one sentence each. */

@@ -49,7 +49,7 @@ export function createConsent({ connected: initial, onQuery, ...options }: Conse
   const describe: Consent["describe"] = (target, description) => {
     const { context, server, reach } = description;
     // Consent to a context that the user chose does not extend to the same context chosen by workspace files.
-    const identity = JSON.stringify([context, description.identity, target.chosenBy?.place ?? ""]);
+    const identity = JSON.stringify([context, description.identity, target.chosenBy?.origin ?? ""]);
     const isAutoAllowed = mode === "auto" && !(canConnect && isFromWorkspace(target, description));
     const allowed = mode !== "off" && (isAutoAllowed || connected.has(identity));
     return { context, server, executes: reach.runs?.program, identity, allowed };
@@ -101,9 +101,9 @@ export function createConsent({ connected: initial, onQuery, ...options }: Conse
         const { target } = checkConsent(cluster, requested);
         return target && cluster.kind(target, apiVersion, kind, signal);
       },
-      async kindCalled(requested, name, signal) {
+      async findKindByName(requested, name, signal) {
         const { target } = checkConsent(cluster, requested);
-        return target && cluster.kindCalled(target, name, signal);
+        return target && cluster.findKindByName(target, name, signal);
       },
       async capabilities(requested, signal) {
         const { target } = checkConsent(cluster, requested);

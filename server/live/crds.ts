@@ -58,7 +58,7 @@ export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () =
 
   async function find(id: string): Promise<void> {
     const [apiVersion = "", kind = ""] = id.split(" ");
-    const answer = await files.customKind(apiVersion, kind);
+    const answer = await files.findCustomKind(apiVersion, kind);
     if (lookups.has(id)) found.set(id, { kind: answer });
   }
 
@@ -74,9 +74,9 @@ export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () =
 
   return {
     scanWorkspace,
-    kind: (apiVersion, kind) => files.givenKind(apiVersion, kind) ?? lookUp(apiVersion, kind)?.kind,
+    kind: (apiVersion, kind) => files.findGivenKind(apiVersion, kind) ?? lookUp(apiVersion, kind)?.kind,
     hasKind(apiVersion, kind) {
-      if (files.givenKind(apiVersion, kind) !== undefined) return true;
+      if (files.findGivenKind(apiVersion, kind) !== undefined) return true;
       const result = lookUp(apiVersion, kind);
       return result && result.kind !== undefined;
     },

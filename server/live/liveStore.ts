@@ -71,7 +71,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
         disk.read();
         // A cluster chosen explicitly in the editor overrides saved objects.
         if (target.insteadOf !== undefined) return undefined;
-        return files.saved({ ...key, namespace: key.namespace ?? target.namespace });
+        return files.findSaved({ ...key, namespace: key.namespace ?? target.namespace });
       },
       (before, after) => before?.version === after?.version,
     );
@@ -111,7 +111,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
     stored: (target, key) => getEntry(target, key).stored.get(),
     findSaved(target, text, accepts) {
       disk.read();
-      return target.insteadOf === undefined ? files.savedMentioning(text).filter(accepts).map(readObjectKey) : [];
+      return target.insteadOf === undefined ? files.findSavedMentioning(text).filter(accepts).map(readObjectKey) : [];
     },
     readAt: (target, key) => findSavedObject(target, key)?.readAt ?? reads.readAt(getTargetedObjectId(target, key)),
     findAbsentNamespace(target, key) {

@@ -4,7 +4,7 @@ import type { InitializationOptions } from "../../shared/messages.ts";
 /** The client capabilities that affect what the server sends. */
 export interface ClientAbilities {
   /** The client supports pull diagnostics with refresh; otherwise diagnostics are pushed. */
-  readonly pulls: boolean;
+  readonly pullsDiagnostics: boolean;
   readonly versionedEdits: boolean;
   /** The client supports `workspace/configuration`. */
   readonly configuration: boolean;
@@ -17,9 +17,9 @@ export interface ClientAbilities {
   /** Documents that an earlier server hung on. */
   readonly leftAlone: readonly string[];
   /** The client implements our copy-to-clipboard command. */
-  readonly copies: boolean;
+  readonly supportsCopy: boolean;
   /** Returns a rule's documentation URL; undefined if the client can't show it. */
-  readonly pageOf: (code: string) => string | undefined;
+  readonly getRuleDocsUrl: (code: string) => string | undefined;
 }
 
 /** Recognizes our own extension by its connection list. Other clients implement none of our commands. */
@@ -36,15 +36,15 @@ export function readClientAbilities({
     textDocument?.publishDiagnostics?.codeDescriptionSupport === true || textDocument?.diagnostic?.codeDescriptionSupport === true;
   return {
     // Without refresh support, pulled diagnostics would not update when the live object arrives.
-    pulls: textDocument?.diagnostic !== undefined && workspace?.diagnostics?.refreshSupport === true,
+    pullsDiagnostics: textDocument?.diagnostic !== undefined && workspace?.diagnostics?.refreshSupport === true,
     versionedEdits: workspace?.workspaceEdit?.documentChanges === true,
     configuration: workspace?.configuration === true,
     watchesFiles: workspace?.didChangeWatchedFiles?.dynamicRegistration === true,
     trusted: trusted === true,
     leftAlone,
-    copies: isOurClient(initializationOptions),
+    supportsCopy: isOurClient(initializationOptions),
     refreshesLenses: workspace?.codeLens?.refreshSupport === true,
     refreshesInlayHints: !isOurClient(initializationOptions) && workspace?.inlayHint?.refreshSupport === true,
-    pageOf: (code) => (links && ruleDocs !== undefined ? `${ruleDocs}/${code}.md` : undefined),
+    getRuleDocsUrl: (code) => (links && ruleDocs !== undefined ? `${ruleDocs}/${code}.md` : undefined),
   };
 }

@@ -10,7 +10,7 @@ import type { UnownedRemoval } from "../model/unowned.ts";
 import { type FeatureContext, handleRequest } from "./feature.ts";
 import {
   fromProtocolRange,
-  isAsked,
+  isExplicitlyInvoked,
   readRequestedKinds,
   removeUnownedKind,
   toCodeAction,
@@ -25,8 +25,8 @@ export function handleCodeActions(context: FeatureContext): void {
   /** Our client opens the diff. Other editors get the edit that removes the ticked fields. */
   function toUnownedActions(document: TextDocument, removal: UnownedRemoval | undefined, kind: string, scope: UnownedScope): CodeAction[] {
     if (removal === undefined || !hasRemovable(removal)) return [];
-    const title = titleOf(removal);
-    if (client.copies) return [{ title: `${title}…`, kind, command: { title, command: removeUnownedCommand, arguments: [scope] } }];
+    const title = getTitle(removal);
+    if (client.supportsCopy) return [{ title: `${title}…`, kind, command: { title, command: removeUnownedCommand, arguments: [scope] } }];
     const count = removal.fields.filter(({ state }) => state === "ticked").length;
     return count === 0
       ? []
@@ -37,23 +37,25 @@ export function handleCodeActions(context: FeatureContext): void {
     const { uri } = document;
     const range = fromProtocolRange(document, params.range);
     const fixes = (await session.fixesAt(uri, range))
-      .filter(({ copies }) => copies === undefined || client.copies)
+      .filter(({ copies }) => copies === undefined || client.supportsCopy)
       .map((fix) => toCodeAction(document, fix, params.context.diagnostics, client.versionedEdits));
     const removal = await session.getUnownedFields(uri, { offset: range.start });
-    const here = removal?.fields.filter((field) => field.state !== "locked" && touches(field.range, range)) ?? [];
-    if (!removal?.isExport && here.length === 0) return fixes;
+    const inRange = removal?.fields.filter((field) => field.state !== "locked" && touches(field.range, range)) ?? [];
+    if (!removal?.isExport && inRange.length === 0) return fixes;
     const unowned = toUnownedActions(document, removal, CodeActionKind.QuickFix, { uri, position: params.range.start });
     return [...fixes, ...unowned];
   }
 
   async function findSourceActions(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
     const { uri } = document;
-    const [wanted, asked] = [readRequestedKinds(params.context.only), isAsked(params.context)];
-    const all = wanted.fixAll ? await session.getFixAll(uri, asked) : undefined;
+    const [wanted, isExplicit] = [readRequestedKinds(params.context.only), isExplicitlyInvoked(params.context)];
+    const all = wanted.fixAll ? await session.getFixAll(uri, isExplicit) : undefined;
     // Never on save: the file loses content that the user has to see first.
-    const removal = wanted.removeUnowned && asked ? await session.getUnownedFields(uri, {}) : undefined;
+    const removal = wanted.removeUnowned && isExplicit ? await session.getUnownedFields(uri, {}) : undefined;
     return [
-      ...(all === undefined ? [] : [toFixAll(document, all, { versioned: client.versionedEdits, previews: client.copies && asked })]),
+      ...(all === undefined
+        ? []
+        : [toFixAll(document, all, { versioned: client.versionedEdits, previews: client.supportsCopy && isExplicit })]),
       ...toUnownedActions(document, removal, removeUnownedKind, { uri }),
     ];
   }
@@ -80,7 +82,7 @@ export function handleCodeActions(context: FeatureContext): void {
   });
 }
 
-function titleOf({ isExport }: UnownedRemoval): string {
+function getTitle({ isExport }: UnownedRemoval): string {
   return isExport ? "Turn into a manifest" : "Remove fields I don't own";
 }
 
@@ -99,7 +101,7 @@ function toPreview(document: TextDocument, removal: UnownedRemoval): UnownedPrev
   return {
     uri: document.uri,
     version,
-    title: titleOf(removal),
+    title: getTitle(removal),
     edits: toProtocolEdits(document, removal),
     summary: toOneLine(`${[describeNewCluster(fields), ...problems.slice(0, 1)].join(". ")}.`),
     fields: fields.map(({ id, cause, state, object, name, reason }) => ({

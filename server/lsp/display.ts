@@ -24,7 +24,7 @@ export interface Display {
   /** Whether the editor's code lenses are outdated. */
   areLensesOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
   /** Clears the state of a closed file. */
-  forget(uri: string): Promise<void>;
+  clear(uri: string): Promise<void>;
 }
 
 export function createDisplay(connection: Connection, client: ClientAbilities, documents: ReadonlyMap<string, TextDocument>): Display {
@@ -33,24 +33,24 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
   const lensTexts = new Map<string, string>();
   let resultIds = 0;
 
-  async function diagnosticsOf(session: Session, uri: string): Promise<Diagnostic[]> {
+  async function computeDiagnostics(session: Session, uri: string): Promise<Diagnostic[]> {
     const [findings, problems] = [await session.getDiagnostics(uri), await session.getRulesProblems(uri)];
     const document = documents.get(uri);
     if (document === undefined) return [];
     return [
-      ...foldEach(findings).map((finding) => toDiagnostic(document, finding, client.pageOf(finding.code), documents)),
+      ...foldEach(findings).map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
       ...problems.map((problem) => toProblemDiagnostic(document, problem)),
     ];
   }
 
-  async function lensesOf(session: Session, uri: string): Promise<CodeLens[]> {
+  async function computeLenses(session: Session, uri: string): Promise<CodeLens[]> {
     const lenses = await session.getLenses(uri);
     const document = documents.get(uri);
     return document === undefined ? [] : lenses.map((lens) => toCodeLens(document, lens));
   }
 
   async function push(session: Session, uri: string): Promise<void> {
-    const diagnostics = await diagnosticsOf(session, uri);
+    const diagnostics = await computeDiagnostics(session, uri);
     const version = documents.get(uri)?.version;
     if (version !== undefined) await connection.sendDiagnostics({ uri, version, diagnostics });
   }
@@ -67,11 +67,11 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
 
   return {
     async show(session, uri) {
-      if (!client.pulls) await push(session, uri);
+      if (!client.pullsDiagnostics) await push(session, uri);
       await sendStatus(session, uri);
     },
     async report(session, uri, previousResultId) {
-      const items = await diagnosticsOf(session, uri);
+      const items = await computeDiagnostics(session, uri);
       const text = JSON.stringify(items);
       const last = results.get(uri);
       if (last !== undefined && last.resultId === previousResultId && last.text === text) {
@@ -83,26 +83,26 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
     },
     async isOutdated(session, uris) {
       for (const uri of uris) {
-        if (documents.has(uri) && JSON.stringify(await diagnosticsOf(session, uri)) !== results.get(uri)?.text) return true;
+        if (documents.has(uri) && JSON.stringify(await computeDiagnostics(session, uri)) !== results.get(uri)?.text) return true;
       }
       return false;
     },
     async lenses(session, uri) {
-      const lenses = await lensesOf(session, uri);
+      const lenses = await computeLenses(session, uri);
       lensTexts.set(uri, JSON.stringify(lenses));
       return lenses;
     },
     async areLensesOutdated(session, uris) {
       for (const uri of uris) {
-        if (documents.has(uri) && JSON.stringify(await lensesOf(session, uri)) !== (lensTexts.get(uri) ?? "[]")) return true;
+        if (documents.has(uri) && JSON.stringify(await computeLenses(session, uri)) !== (lensTexts.get(uri) ?? "[]")) return true;
       }
       return false;
     },
-    async forget(uri) {
+    async clear(uri) {
       lensTexts.delete(uri);
       statuses.delete(uri);
       results.delete(uri);
-      if (!client.pulls) await connection.sendDiagnostics({ uri, diagnostics: [] });
+      if (!client.pullsDiagnostics) await connection.sendDiagnostics({ uri, diagnostics: [] });
     },
   };
 }
@@ -112,9 +112,9 @@ function foldEach(findings: readonly LocatedFinding[]): readonly LocatedFinding[
   const objects = new Map<string, LocatedFinding[]>();
   for (const finding of findings) {
     const id = `${finding.document} ${finding.item}`;
-    const known = objects.get(id);
-    if (known === undefined) objects.set(id, [finding]);
-    else known.push(finding);
+    const group = objects.get(id);
+    if (group === undefined) objects.set(id, [finding]);
+    else group.push(finding);
   }
   return [...objects.values()].flatMap((own) => foldFindings(own));
 }

@@ -17,7 +17,11 @@ export interface AllSettings {
 }
 
 /** Requests the window and folder settings; undefined if the editor doesn't respond. */
-export async function askSettings(connection: Connection, folders: readonly WorkspaceFolder[], log: Log): Promise<AllSettings | undefined> {
+export async function requestSettings(
+  connection: Connection,
+  folders: readonly WorkspaceFolder[],
+  log: Log,
+): Promise<AllSettings | undefined> {
   const onDisk = folders.flatMap(({ uri }) => {
     const root = toFilePath(uri);
     return root === undefined ? [] : [{ uri, root }];
@@ -25,11 +29,11 @@ export async function askSettings(connection: Connection, folders: readonly Work
   const section = "fieldOwnership";
   try {
     const items = [{ section }, ...onDisk.map(({ uri }) => ({ scopeUri: uri, section }))];
-    const [own, ...each] = (await connection.workspace.getConfiguration(items)) as readonly unknown[];
+    const [own, ...perFolder] = (await connection.workspace.getConfiguration(items)) as readonly unknown[];
     if (own === undefined || own === null) return undefined;
     return {
       settings: readSettings(own),
-      folders: onDisk.map(({ root }, index) => ({ path: root, settings: readSettings(each[index] ?? own) })),
+      folders: onDisk.map(({ root }, index) => ({ path: root, settings: readSettings(perFolder[index] ?? own) })),
     };
   } catch (error) {
     log("warn", `The editor did not send its settings. ${formatStackWithoutMessage(error)}`);
@@ -78,8 +82,8 @@ function readNested(sent: unknown, name: string): unknown {
 function acceptSetting(value: unknown, setting: Setting<unknown>): unknown {
   if (Array.isArray(setting.default)) return Array.isArray(value) ? value.filter((item) => typeof item === "string") : setting.default;
   if (typeof setting.default === "object") return readTexts(value);
-  const fits = typeof value === typeof setting.default && (setting.values?.includes(value) ?? true);
-  return fits ? value : setting.default;
+  const isValid = typeof value === typeof setting.default && (setting.values?.includes(value) ?? true);
+  return isValid ? value : setting.default;
 }
 
 /** Reads a map of strings, dropping other values. */

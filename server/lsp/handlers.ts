@@ -63,7 +63,7 @@ import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
 import { createDisplay } from "./display.ts";
-import { askSettings, listWorkspaceRoots, readSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
+import { listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
 import type { FeatureContext } from "./feature.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
 import { logTo } from "./log.ts";
@@ -98,31 +98,32 @@ export function handle(
   }
 
   /** Notifications reach the session in the order in which they came. */
-  const tell = (work: (session: Session) => void | Promise<void>): void =>
+  const enqueue = (work: (session: Session) => void | Promise<void>): void =>
     void answer(undefined, undefined, async (session) => work(session));
   const show = (uris: readonly string[]): void => {
-    for (const uri of uris) tell((session) => display.show(session, uri));
+    for (const uri of uris) enqueue((session) => display.show(session, uri));
   };
 
   /** Documents for which the client shows live data: a live object, owners or a preview. */
   const followed = new Set<string>();
   /** The editor rejected a refresh request, so it won't fetch the new results. */
-  const refused = (error: unknown): void => log("warn", `The editor may show what is out of date. ${formatStackWithoutMessage(error)}`);
-  tell((session) => {
+  const logRefreshFailure = (error: unknown): void =>
+    log("warn", `The editor may show what is out of date. ${formatStackWithoutMessage(error)}`);
+  enqueue((session) => {
     session.onRefresh((uris) => {
-      if (client.pulls) {
-        tell(async () => {
-          if (await display.isOutdated(session, uris)) connection.languages.diagnostics.refresh().catch(refused);
+      if (client.pullsDiagnostics) {
+        enqueue(async () => {
+          if (await display.isOutdated(session, uris)) connection.languages.diagnostics.refresh().catch(logRefreshFailure);
         });
       }
       if (client.refreshesLenses) {
-        tell(async () => {
-          if (await display.areLensesOutdated(session, uris)) connection.sendRequest(CodeLensRefreshRequest.type).catch(refused);
+        enqueue(async () => {
+          if (await display.areLensesOutdated(session, uris)) connection.sendRequest(CodeLensRefreshRequest.type).catch(logRefreshFailure);
         });
       }
       const read = uris.filter((uri) => followed.has(uri));
       if (read.length > 0) {
-        void connection.sendNotification(liveObjectsNotification, { uris: read } satisfies LiveObjectsParams).catch(refused);
+        void connection.sendNotification(liveObjectsNotification, { uris: read } satisfies LiveObjectsParams).catch(logRefreshFailure);
       }
       show(uris);
     });
@@ -135,11 +136,11 @@ export function handle(
   const views = handleViews(features);
 
   // Document synchronization.
-  const leftAlone = new Set(client.leftAlone);
+  const skippedUris = new Set(client.leftAlone);
   connection.onDidOpenTextDocument(({ textDocument: { uri, languageId, version, text } }) => {
     const document = TextDocument.create(uri, languageId, version, text);
     documents.set(uri, document);
-    if (leftAlone.has(uri)) {
+    if (skippedUris.has(uri)) {
       const params: StatusParams = {
         uri,
         status: {
@@ -148,38 +149,40 @@ export function handle(
           tooltip: "Checking this file took more than 10 seconds. It is skipped until you edit it.",
         },
       };
-      return tell(() => connection.sendNotification(statusNotification, params));
+      return enqueue(() => connection.sendNotification(statusNotification, params));
     }
-    tell((session) => session.open({ uri, path: toFilePath(uri), text, version }));
+    enqueue((session) => session.open({ uri, path: toFilePath(uri), text, version }));
     show([uri]);
   });
   connection.onDidChangeTextDocument(({ textDocument: { uri, version }, contentChanges }) => {
     const document = documents.get(uri);
     if (document === undefined) return;
     const text = TextDocument.update(document, contentChanges, version).getText();
-    tell((session) =>
-      leftAlone.delete(uri) ? session.open({ uri, path: toFilePath(uri), text, version }) : session.change(uri, text, version),
+    enqueue((session) =>
+      skippedUris.delete(uri) ? session.open({ uri, path: toFilePath(uri), text, version }) : session.change(uri, text, version),
     );
     show([uri]);
   });
-  connection.onDidSaveTextDocument(({ textDocument: { uri } }) => tell((session) => session.save(uri)));
+  connection.onDidSaveTextDocument(({ textDocument: { uri } }) => enqueue((session) => session.save(uri)));
   connection.onDidCloseTextDocument(({ textDocument: { uri } }) => {
     documents.delete(uri);
     followed.delete(uri);
-    tell((session) => {
+    enqueue((session) => {
       session.close(uri);
-      return display.forget(uri);
+      return display.clear(uri);
     });
   });
 
   // Standard LSP requests.
   connection.onHover(({ textDocument: { uri }, position }, token) =>
     answer<Hover | null>(token, null, async (session) => {
-      const asked = documents.get(uri);
-      const found = asked && (await session.hoverAt(uri, asked.offsetAt(position)));
+      const requested = documents.get(uri);
+      const found = requested && (await session.hoverAt(uri, requested.offsetAt(position)));
       const document = documents.get(uri);
       if (found === undefined || document === undefined) return null;
-      const links = trusted ? formatHoverLinks(found, { uri, position: document.positionAt(found.linksAt) }, client.copies) : undefined;
+      const links = trusted
+        ? formatHoverLinks(found, { uri, position: document.positionAt(found.linksAt) }, client.supportsCopy)
+        : undefined;
       const value = [found.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
       if (value === "") return null;
       const contents = { kind: MarkupKind.Markdown, value };
@@ -195,10 +198,10 @@ export function handle(
 
   // Custom requests and notifications from our extension.
   connection.onRequest(aliveRequest, () => inspectorUrl() !== undefined);
-  const offsetOf = ({ uri, position }: VerifyParams): number => documents.get(uri)?.offsetAt(position) ?? 0;
+  const getOffset = ({ uri, position }: VerifyParams): number => documents.get(uri)?.offsetAt(position) ?? 0;
   connection.onRequest<VerifyPlanAnswer, void>(verifyPlanRequest, (params: VerifyParams, token: CancellationToken) =>
     answer<VerifyPlanAnswer>(token, { problem: noAnswer }, async (session) => {
-      const offset = offsetOf(params);
+      const offset = getOffset(params);
       const plan = await session.verifyPlanAt(params.uri, offset);
       const object = (await session.getObjects(params.uri)).findLast(({ range }) => range.start <= offset);
       return toVerifyPlanAnswer(plan, documents.get(params.uri)?.positionAt(object?.range.start ?? offset) ?? params.position);
@@ -206,17 +209,17 @@ export function handle(
   );
   connection.onRequest<VerifyAnswer, void>(verifyRequest, (params: VerifySendParams, token: CancellationToken) =>
     answer<VerifyAnswer>(token, { summary: noAnswer, details: [], severity: "warning" }, async (session) =>
-      toVerifyAnswer(await session.verifyAt(params.uri, offsetOf(params), params.agreed)),
+      toVerifyAnswer(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
     ),
   );
   connection.onRequest<LiveObjectAnswer, void>(liveObjectRequest, (params: LiveObjectParams, token: CancellationToken) =>
     answer<LiveObjectAnswer>(token, { problem: noAnswer }, (session) => {
       follow(params.uri);
-      return session.getLiveObject(params.uri, "id" in params ? params.id : offsetOf(params), params.manager);
+      return session.getLiveObject(params.uri, "id" in params ? params.id : getOffset(params), params.manager);
     }),
   );
   connection.onRequest<ComparedStates, void>(migrationRequest, (params: VerifyParams, token: CancellationToken) =>
-    answer<ComparedStates>(token, { problem: noAnswer }, (session) => session.migrationAt(params.uri, offsetOf(params))),
+    answer<ComparedStates>(token, { problem: noAnswer }, (session) => session.migrationAt(params.uri, getOffset(params))),
   );
   connection.onRequest<MigrateFilesAnswer, void>(migrateFilesRequest, (params: MigrateFilesParams, token: CancellationToken) =>
     answer<MigrateFilesAnswer>(token, { problem: noAnswer }, async (session) =>
@@ -231,16 +234,16 @@ export function handle(
       ),
   );
   connection.onRequest<string | null, void>(readReleaseRequest, (params: VerifyParams, token: CancellationToken) =>
-    answer<string | null>(token, noAnswer, async (session) => (await session.readReleaseAt(params.uri, offsetOf(params))) ?? null),
+    answer<string | null>(token, noAnswer, async (session) => (await session.readReleaseAt(params.uri, getOffset(params))) ?? null),
   );
   connection.onRequest<ComparedStates, void>(explainWriteRequest, (params: ExplainWriteParams, token: CancellationToken) =>
     answer<ComparedStates>(token, { problem: noAnswer }, async (session) =>
-      toComparedStates(await session.explainWriteAt(params.uri, offsetOf(params), params)),
+      toComparedStates(await session.explainWriteAt(params.uri, getOffset(params), params)),
     ),
   );
   connection.onRequest<Menu | null, void>(menuRequest, (params: VerifyParams, token: CancellationToken) =>
     answer<Menu | null>(token, null, async (session) => {
-      const menu = await session.menuAt(params.uri, offsetOf(params));
+      const menu = await session.menuAt(params.uri, getOffset(params));
       const document = documents.get(params.uri);
       return menu === undefined || document === undefined ? null : toMenu(document, menu);
     }),
@@ -252,7 +255,7 @@ export function handle(
   connection.onRequest<string | null, void>(applyFixRequest, ({ uri, position, title }: ApplyFixParams, token: CancellationToken) =>
     answer<string | null>(token, noAnswer, async (session) => {
       const gone = "The text or the live object has changed, so this fix is no longer offered";
-      const offset = offsetOf({ uri, position });
+      const offset = getOffset({ uri, position });
       const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find((offered) => offered.title === title);
       const document = documents.get(uri);
       if (fix === undefined || document === undefined) return gone;
@@ -261,30 +264,30 @@ export function handle(
       return applied ? null : (failureReason ?? gone);
     }),
   );
-  connection.onNotification(connectedNotification, ({ identities }: ConnectedParams) => tell((session) => session.connect(identities)));
+  connection.onNotification(connectedNotification, ({ identities }: ConnectedParams) => enqueue((session) => session.connect(identities)));
   connection.onNotification(chosenContextsNotification, ({ contexts }: ChosenContextsParams) =>
-    tell((session) => session.chooseContexts(contexts)),
+    enqueue((session) => session.chooseContexts(contexts)),
   );
-  connection.onNotification(refreshNotification, () => tell((session) => session.refresh()));
+  connection.onNotification(refreshNotification, () => enqueue((session) => session.refresh()));
   connection.onNotification(trustedNotification, () => {
     trusted = true;
-    tell((session) => session.trust());
+    enqueue((session) => session.trust());
   });
-  connection.onNotification(visibleNotification, ({ uris }: VisibleParams) => tell((session) => session.setVisible(uris)));
+  connection.onNotification(visibleNotification, ({ uris }: VisibleParams) => enqueue((session) => session.setVisible(uris)));
 
   // Workspace and configuration changes.
   connection.onDidChangeWatchedFiles(({ changes }) =>
-    tell((session) => {
+    enqueue((session) => {
       const files = changes.flatMap((change) => toFilePath(change.uri) ?? []);
       session.filesChanged(files);
       return views.filesChanged(files);
     }),
   );
   connection.onDidChangeConfiguration(({ settings }) =>
-    tell(async (session) => {
+    enqueue(async (session) => {
       const sent = (settings as { readonly fieldOwnership?: unknown } | null)?.fieldOwnership;
-      const asked = client.configuration ? await askSettings(connection, folders, log) : undefined;
-      if (asked !== undefined) session.configure(asked.settings, asked.folders);
+      const fetched = client.configuration ? await requestSettings(connection, folders, log) : undefined;
+      if (fetched !== undefined) session.configure(fetched.settings, fetched.folders);
       // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace chose.
       else if (sent !== undefined && !client.configuration) {
         const { settings: own, folders: each } = shareSettingsAcrossFolders(readSettings(sent), listWorkspaceRoots(folders));
@@ -294,10 +297,10 @@ export function handle(
   );
   connection.onNotification(DidChangeWorkspaceFoldersNotification.type, ({ event: { added, removed } }) => {
     folders = [...folders.filter(({ uri }) => !removed.some((gone) => gone.uri === uri)), ...added];
-    tell(async (session) => {
-      const asked = client.configuration ? await askSettings(connection, folders, log) : undefined;
+    enqueue(async (session) => {
+      const fetched = client.configuration ? await requestSettings(connection, folders, log) : undefined;
       session.setRoots(listWorkspaceRoots(folders));
-      if (asked !== undefined) session.configure(asked.settings, asked.folders);
+      if (fetched !== undefined) session.configure(fetched.settings, fetched.folders);
     });
   });
 }

@@ -17,9 +17,9 @@ import { escapeMarkdown } from "../features/markdown.ts";
 import type { LocatedHover } from "../model/session.ts";
 
 /** Fixes beyond these are in the editor's own menu. */
-const max = 3;
+const maxLinkedFixes = 3;
 
-export interface HoverPlace {
+export interface HoverPosition {
   readonly uri: string;
   readonly position: Position;
 }
@@ -27,16 +27,18 @@ export interface HoverPlace {
 /** Returns the line, or undefined if there are no actions. `linked`: the editor supports our commands. */
 export function formatHoverLinks(
   { actions, fixes }: Pick<LocatedHover, "actions" | "fixes">,
-  { uri, position }: HoverPlace,
+  { uri, position }: HoverPosition,
   linked: boolean,
 ): string | undefined {
-  const first = fixes.filter(({ link: label }, i) => fixes.findIndex((other) => other.link === label) === i).slice(0, max);
+  const first = fixes.filter(({ link: label }, i) => fixes.findIndex((other) => other.link === label) === i).slice(0, maxLinkedFixes);
   const texts = first.map(({ link: label, title }) => {
     const params: ApplyFixParams = { uri, position, title };
     return linked ? link(label, applyFixCommand, title, params) : escapeMarkdown(label);
   });
-  const place: VerifyParams = { uri, position };
-  const others = linked ? actions.map((action) => link(actionLinks[action].label, actionLinks[action].command, undefined, place)) : [];
+  const verifyParams: VerifyParams = { uri, position };
+  const others = linked
+    ? actions.map((action) => link(actionLinks[action].label, actionLinks[action].command, undefined, verifyParams))
+    : [];
   return texts.length + others.length === 0 ? undefined : [...texts, ...others].join(" · ");
 }
 

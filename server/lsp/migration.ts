@@ -49,14 +49,14 @@ export async function migrateFiles(
       log,
     );
     const units = await service.findUnits(inputs, { whole: true });
-    const nameOf = (file: string): string => path.relative(folder, file);
+    const getFileName = (file: string): string => path.relative(folder, file);
     const plans: MigrationPlan[] = [];
     let unread: NoLiveObject | undefined;
     for await (const unitPlan of service.analyze(units, { snapshots: true, signal: abort.signal })) {
-      plans.push(planMigration(unitPlan, { folder, isForced: false, getFileName: nameOf }));
+      plans.push(planMigration(unitPlan, { folder, isForced: false, getFileName }));
       for (const { file, snapshot } of listSentObjects([unitPlan])) {
         if (snapshot === undefined) continue;
-        if (states.length < maxStates) states.push(...toMigrationStates(nameOf(file), snapshot));
+        if (states.length < maxStates) states.push(...toMigrationStates(getFileName(file), snapshot));
         const { live, object } = snapshot;
         if (!("live" in live) && live.state !== "absent") unread ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
       }
@@ -91,8 +91,13 @@ async function readManifests(paths: readonly string[], folder: string, log: Log)
 
 /** Returns the before and after states if the migration changes more than managedFields. */
 function toMigrationStates(file: string, snapshot: Snapshot): readonly States[] {
-  const move = predictMigration(snapshot);
-  if (move === undefined || "problem" in move || move.removed.length + move.changed.length + move.conflicts.length === 0) return [];
+  const migration = predictMigration(snapshot);
+  if (
+    migration === undefined ||
+    "problem" in migration ||
+    migration.removed.length + migration.changed.length + migration.conflicts.length === 0
+  )
+    return [];
   const documents = buildMigrationDocuments(snapshot);
   return "problem" in documents ? [] : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];
 }

@@ -22,7 +22,7 @@ export interface PlanStore {
   listResults(uris: readonly string[]): Promise<readonly UnitResult[]>;
   /** Fresh plans of a target. `chooseOptions` gets plans without details, and says which details are needed. */
   plan(target: PreviewTarget, chooseOptions: (outline: readonly Plan[]) => PlanOptions): Promise<readonly Plan[]>;
-  /** The same for one object, without rendering a closed unit again each time the tree is refreshed. */
+  /** Like `plan`, for one object, without rendering a closed unit again each time the tree is refreshed. */
   planCached(target: PreviewTarget, options: PlanOptions): Promise<readonly Plan[]>;
   /** Checked units that read these files are planned again before they are next listed. Returns whether there are any. */
   invalidate(files: readonly string[]): boolean;

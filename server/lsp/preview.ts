@@ -23,10 +23,10 @@ export function createPreviewHandlers(session: Session, store: PlanStore, { conn
     store.plan(params, (outline) => requestDetails(selectObjects(outline, params).map(({ planned }) => identifyObject(planned.object))));
 
   return {
-    async preview(asked) {
-      const { uri, position } = asked;
+    async preview(request) {
+      const { uri, position } = request;
       const key = position && (await session.objectKeyAt(uri, documents.get(uri)?.offsetAt(position) ?? 0));
-      const params = key === undefined ? asked : { ...asked, object: identifyObject(key) };
+      const params = key === undefined ? request : { ...request, object: identifyObject(key) };
       return buildPreview(await planPreview(params), params);
     },
     async choose({ target, diff, problem, title }) {

@@ -99,7 +99,7 @@ export const removeUnownedKind = "source.removeUnowned.fieldOwnership";
 export const codeActionKinds: readonly string[] = [CodeActionKind.QuickFix, fixAllKind, removeUnownedKind];
 
 /** Whether the user invoked the action. A request without a trigger kind may be an automatic one on save. */
-export function isAsked({ triggerKind }: CodeActionContext): boolean {
+export function isExplicitlyInvoked({ triggerKind }: CodeActionContext): boolean {
   return triggerKind === CodeActionTriggerKind.Invoked;
 }
 
@@ -107,7 +107,8 @@ export function isAsked({ triggerKind }: CodeActionContext): boolean {
 export function readRequestedKinds(
   only: readonly string[] | undefined,
 ): Readonly<Record<"quickFix" | "fixAll" | "removeUnowned", boolean>> {
-  const wants = (kind: string): boolean => only?.some((asked) => asked === "" || kind === asked || kind.startsWith(`${asked}.`)) === true;
+  const wants = (kind: string): boolean =>
+    only?.some((requested) => requested === "" || kind === requested || kind.startsWith(`${requested}.`)) === true;
   return {
     quickFix: only === undefined || wants(CodeActionKind.QuickFix),
     fixAll: wants(fixAllKind),
@@ -115,20 +116,20 @@ export function readRequestedKinds(
   };
 }
 
-/** `asked`: the diagnostics in the request. Those that the fix resolves are attached to the action. */
-export function toCodeAction(document: TextDocument, fix: LocatedFix, asked: readonly Diagnostic[], versioned: boolean): CodeAction {
-  const keys = new Set(fix.findings.map((finding) => keyOf(toDiagnostic(document, finding))));
+/** `diagnostics`: those in the request. The ones that the fix resolves are attached to the action. */
+export function toCodeAction(document: TextDocument, fix: LocatedFix, diagnostics: readonly Diagnostic[], versioned: boolean): CodeAction {
+  const keys = new Set(fix.findings.map((finding) => getDiagnosticKey(toDiagnostic(document, finding))));
   return {
     title: toOneLine(fix.title),
     kind: CodeActionKind.QuickFix,
-    diagnostics: asked.filter((diagnostic) => keys.has(keyOf(diagnostic))),
+    diagnostics: diagnostics.filter((diagnostic) => keys.has(getDiagnosticKey(diagnostic))),
     isPreferred: fix.preferred,
     ...(fix.copies === undefined ? toEdit(document, fix, versioned) : toCopy(fix.title, fix.copies)),
   };
 }
 
 /** The key omits the message, which may include a count of folded findings. */
-function keyOf({ code, range }: Diagnostic): string {
+function getDiagnosticKey({ code, range }: Diagnostic): string {
   return JSON.stringify([code, range.start.line, range.start.character]);
 }
 

@@ -16,7 +16,7 @@ import type { Cluster, Log } from "../cluster/ports.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
 import { isOurClient, readClientAbilities } from "./abilities.ts";
-import { type AllSettings, askSettings, listWorkspaceRoots, readSettings, shareSettingsAcrossFolders } from "./editorSettings.ts";
+import { type AllSettings, listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders } from "./editorSettings.ts";
 import { handle } from "./handlers.ts";
 import { logTo } from "./log.ts";
 import { codeActionKinds } from "./protocol.ts";
@@ -59,7 +59,7 @@ export function serve(connection: Connection, ports: ServerPorts): void {
         ...(isOurClient(params.initializationOptions) ? { codeLensProvider: {} } : { inlayHintProvider: true }),
         codeActionProvider: { codeActionKinds: [...codeActionKinds] },
         workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
-        ...(client.pulls ? { diagnosticProvider: { interFileDependencies: false, workspaceDiagnostics: false } } : {}),
+        ...(client.pullsDiagnostics ? { diagnosticProvider: { interFileDependencies: false, workspaceDiagnostics: false } } : {}),
       },
     };
   });
@@ -69,7 +69,7 @@ export function serve(connection: Connection, ports: ServerPorts): void {
 async function startSession(
   params: InitializeParams,
   ports: ServerPorts,
-  asked: Promise<AllSettings | undefined>,
+  requested: Promise<AllSettings | undefined>,
   log: Log,
   onHostNeeded: (host: string) => void,
 ): Promise<Session> {
@@ -78,7 +78,7 @@ async function startSession(
   const { trusted = false, connected, contexts, settings: sent } = (params.initializationOptions ?? {}) as Partial<InitializationOptions>;
   // Load folder settings before any cluster request, since a folder may target a different cluster than the window.
   const roots = listWorkspaceRoots(params.workspaceFolders);
-  const { settings, folders } = (await asked) ?? shareSettingsAcrossFolders(readSettings(sent), roots);
+  const { settings, folders } = (await requested) ?? shareSettingsAcrossFolders(readSettings(sent), roots);
   return openSession({
     disk: {
       roots,
@@ -109,16 +109,16 @@ function requestInitialSettings(
   { workspaceFolders }: InitializeParams,
   log: Log,
 ): Promise<AllSettings | undefined> {
-  const asked = askSettings(connection, workspaceFolders ?? [], log);
-  const late = new Promise<undefined>((resolve) => {
+  const requested = requestSettings(connection, workspaceFolders ?? [], log);
+  const timeout = new Promise<undefined>((resolve) => {
     const giveUp = (): void => {
       log("warn", `The editor did not send its settings within ${maxSettingsMs / 1000} s: the initial ones are used`);
       resolve(undefined);
     };
     const timer = setTimeout(giveUp, maxSettingsMs).unref();
-    void asked.finally(() => clearTimeout(timer));
+    void requested.finally(() => clearTimeout(timer));
   });
-  return Promise.race([asked, late]);
+  return Promise.race([requested, timeout]);
 }
 
 /** YAML and JSON files on disk hold saved live objects, kustomizations and `.field-ownership.yaml`. */

@@ -50,16 +50,17 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
       const results = await store.listResults([...tabs, ...previewed]);
       const pulled = new Set<string>();
       for (const uri of tabs) {
-        for (const finding of await session.getDiagnostics(uri)) pulled.add(keyOf(finding, finding.unitName ?? toFilePath(uri) ?? uri));
+        for (const finding of await session.getDiagnostics(uri))
+          pulled.add(getFindingKey(finding, finding.unitName ?? toFilePath(uri) ?? uri));
       }
       return results
         .flatMap(({ parts }) => parts)
         .flatMap(({ plan }) =>
           listShownFindings(plan)
-            .filter((finding) => ![finding.unitName, finding.file].some((scope) => pulled.has(keyOf(finding, scope))))
+            .filter((finding) => ![finding.unitName, finding.file].some((scope) => pulled.has(getFindingKey(finding, scope))))
             .map((finding): UnitProblem => {
               const { code, severity, message } = finding;
-              const page = client.pageOf(code);
+              const page = client.getRuleDocsUrl(code);
               return { ...toFileLocation(plan, finding), code, severity, message: toOneLine(message), ...(page !== undefined && { page }) };
             }),
         );
@@ -90,6 +91,6 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
 }
 
 /** `scope`: the rendered unit, in any of whose files the finding may be shown; or the file, if it is applied as written. */
-function keyOf(finding: LocatedFinding | PlannedFinding, scope: string | undefined): string {
+function getFindingKey(finding: LocatedFinding | PlannedFinding, scope: string | undefined): string {
   return JSON.stringify([scope, identifyObject(finding.object), identifyFinding(finding)]);
 }

@@ -40,7 +40,7 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
         uri,
         undefined,
         async ({ target }) =>
-          findBundledKindByName(type) ?? (await clusters.loadAllowed())?.kindCalled(target, type, new AbortController().signal),
+          findBundledKindByName(type) ?? (await clusters.loadAllowed())?.findKindByName(target, type, new AbortController().signal),
       ),
     migrationAt: (uri, offset) =>
       withObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),

@@ -27,7 +27,7 @@ export interface QueriesOptions {
   readonly verifications: Verifications;
   readonly clusters: Clusters;
   readonly changeEvents: Pick<ChangeEvents, "markDelivered" | "notify" | "notifyLater">;
-  readonly files: Pick<Files, "isSaved" | "rulesOf">;
+  readonly files: Pick<Files, "isSaved" | "getRules">;
   /** Resolves when disk reads have finished or timed out. */
   readonly ready: () => Promise<void>;
   /** Like `ready`, but does not wait for a render that typing started: the last rendering follows the edits until that one arrives. */

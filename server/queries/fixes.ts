@@ -59,6 +59,6 @@ export function listRenderedFixes(
 ): readonly LocatedFix[] {
   if (builds.isHeld(build.file)) return [];
   const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
-  const saved = canName && build.by === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
+  const saved = canName && build.deployer === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
   return listSourceFixes(analysis, build, file, range, (renderedRange) => listFixesInRange(analysis, build.file, renderedRange, saved));
 }

@@ -48,7 +48,7 @@ export interface StatusItemsOptions {
   readonly documentCache: DocumentCache;
   readonly live: LiveStore;
   readonly clusters: Pick<Clusters, "listContexts">;
-  readonly files: Pick<Files, "rulesOf">;
+  readonly files: Pick<Files, "getRules">;
 }
 
 export function createStatusItems(options: StatusItemsOptions): StatusItems {
@@ -79,7 +79,7 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
       const snapshot = chooseSubject(file, object);
       const status = getStatus(file);
       const { target, path } = file;
-      const rules = path === undefined ? undefined : files.rulesOf(path);
+      const rules = path === undefined ? undefined : files.getRules(path);
       const { live } = snapshot ?? {};
       const readable = snapshot && findReadableRelease(snapshot);
       const release = readable && { name: readable.name, namespace: readable.namespace, isKnown: readable.isKnown };

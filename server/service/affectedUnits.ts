@@ -70,7 +70,7 @@ async function findAffected(planner: Explorer, selections: Selections, files: re
       // What a unit that cannot be rendered depends on is unknown.
       if (isTouched(selection) || (read?.some((file) => changed.has(file)) ?? true)) affected.add(id);
       // A patch that was removed leaves no trace in what its target reads.
-      const isKustomization = (file: string): boolean => changed.has(file) && planner.files.roleOf(file).kind === "kustomization";
+      const isKustomization = (file: string): boolean => changed.has(file) && planner.files.getRole(file).kind === "kustomization";
       if (selection.unit.source.kind !== "files" && (changed.has(declaredAt.file) || read?.some(isKustomization))) patching.add(id);
       childrenOf.set(id, children);
       return children;

@@ -19,7 +19,7 @@ export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "render
 export function openSession(options: WorkspaceOptions): Session {
   const sources: EditorSources = createEditorSources({
     env: options.catalog?.env ?? process.env,
-    current: () => ({ settings: session.settings(), trusted: files.reach().trusted, roots: files.reach().repositoryRoots }),
+    current: () => ({ settings: session.settings(), trusted: files.getScope().trusted, roots: files.getScope().repositoryRoots }),
     onChange: () => session.filesChanged(),
     onConsentNeeded: (host) => options.onHostNeeded?.(host),
   });
@@ -33,7 +33,7 @@ export function openSession(options: WorkspaceOptions): Session {
       openService({
         ...current,
         catalog: { sources: waiting, ...options.catalog, env },
-        disk: { ...options.disk, roots: files.reach().repositoryRoots },
+        disk: { ...options.disk, roots: files.getScope().repositoryRoots },
       }),
   });
   return sources.attach(session);

@@ -137,7 +137,7 @@ function createRuleConfig(
 ) {
   const configured = { settings, folders, trusted, contexts: new Map<string, string>() };
   const targets = createTargets(createGraph(), { configured: () => configured, flags: false, clock: now });
-  return (file: string) => ({ levels: targets.levels(file, files.rulesOf(file)), ignores: targets.ignores(files.rulesOf(file)) });
+  return (file: string) => ({ levels: targets.levels(file, files.getRules(file)), ignores: targets.ignores(files.getRules(file)) });
 }
 
 /** The files by whose location `.field-ownership.yaml` configures a unit. */

@@ -81,14 +81,14 @@ async function renderAndPlan(planner: Planner, selection: Selection, options: Pl
 }
 
 function isAppliedUnchanged({ catalog, files }: Planner, { path = "" }: NamedText): boolean {
-  return files.roleOf(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1;
+  return files.getRole(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1;
 }
 
 async function planAsWritten(planner: Planner, { unit, inputs }: Selection, options: PlanOptions): Promise<PlannedSelection> {
   const plan = await withSession(planner.openSession(undefined, options), inputs, options, (session, uris) =>
     settleAndPlan(session, unit, uris, options, createReleaseReads(planner, unit, options)),
   );
-  const manifests = inputs.filter(({ path }) => path === undefined || planner.files.roleOf(path).kind === "manifest");
+  const manifests = inputs.filter(({ path }) => path === undefined || planner.files.getRole(path).kind === "manifest");
   const declared = await Promise.all(manifests.map(({ name, path = name, text }) => planner.catalog.findUnitsDeclaredIn(path, text)));
   return { plan: markSyntaxErrors(plan, inputs), children: declared.flat() };
 }
@@ -117,7 +117,7 @@ async function planRefused(
   rendered: RenderedUnit,
   options: PlanOptions,
 ): Promise<PlannedSelection> {
-  const inputs = selection.inputs.filter(({ path = "" }) => planner.files.roleOf(path).kind !== "template");
+  const inputs = selection.inputs.filter(({ path = "" }) => planner.files.getRole(path).kind !== "template");
   const { plan, children } = await planAsWritten(planner, { ...selection, inputs }, options);
   const gaps = listRenderGaps(rendered);
   const texts = new Map([...rendered.rendering.files, ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const)]);

@@ -34,7 +34,7 @@ export async function selectUnits(workspace: Workspace, inputs: readonly NamedTe
 
 function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedText[], oneCommand: boolean): readonly Selection[] {
   const named = new Set(inputs.map((input) => input.path));
-  const roleOf = (input: NamedText): string => (input.path === undefined ? "manifest" : files.roleOf(input.path).kind);
+  const roleOf = (input: NamedText): string => (input.path === undefined ? "manifest" : files.getRole(input.path).kind);
   const usages = inputs.map((input) => {
     const isStandalone = input.path === undefined || ["savedLive", "rules", "misconfigured"].includes(roleOf(input));
     return { input, units: isStandalone ? [] : catalog.findUnitsUsing(input.path) };
@@ -59,7 +59,7 @@ function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedTex
   }
   return [...groups.values()].map(({ unit, inputs }) =>
     typeof unit === "string"
-      ? { unit: createPlainUnit(inputs, files.reach().repositoryRoots), inputs, isWhole: true }
+      ? { unit: createPlainUnit(inputs, files.getScope().repositoryRoots), inputs, isWhole: true }
       : { unit, inputs, isWhole: wholeUnitIds.has(unit.id) },
   );
 }

@@ -142,7 +142,7 @@ export function createSession(options: SessionOptions): Session {
       open: new Map(
         open.all().flatMap((file) => (file.path === undefined || builds.listSourceFiles(file).length > 0 ? [] : [[file.path, file.text]])),
       ),
-      listLiveObjects: (file, resource) => objectLists.peek(targets.resolve(file, disk.rulesOf(file)), resource),
+      listLiveObjects: (file, resource) => objectLists.peek(targets.resolve(file, disk.getRules(file)), resource),
     });
   const diskScanner = createDiskScanner(async () => {
     if (open.all().some(({ path }) => path !== undefined)) await crds.scanGitOps(diskTimeoutMs / 2);
@@ -362,7 +362,7 @@ export function createSession(options: SessionOptions): Session {
       diskScanner.scan([]);
       return uri;
     },
-    listLiveObjects: (file, resource) => objectLists.read(targets.resolve(file, disk.rulesOf(file)), resource),
+    listLiveObjects: (file, resource) => objectLists.read(targets.resolve(file, disk.getRules(file)), resource),
     createService() {
       const { settings, contexts, ...now } = configured();
       const { connected: _, cluster: __, renderings: ___, openService, ...others } = options;

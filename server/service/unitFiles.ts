@@ -16,7 +16,9 @@ export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (re
   const searchWorkspace = memoize((all: Files) => all.refreshCustomKinds());
   // Flux and Argo CD apply CRDs and Namespaces by other units of the repository, whether those were named or not.
   const repository = createCustomKinds(() => undefined);
-  const searchRepository = memoize((all: Files) => repository.refresh(all.reach().repositoryRoots, all.reach().repositoryRoots, undefined));
+  const searchRepository = memoize((all: Files) =>
+    repository.refresh(all.getScope().repositoryRoots, all.getScope().repositoryRoots, undefined),
+  );
 
   return (rendered) => {
     const isDeployed = rendered?.unit.deployer !== undefined;
@@ -28,17 +30,17 @@ export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (re
       refresh: async () => false,
       refreshGitOps: async () => false,
       refreshCustomKinds: async () => (await Promise.all([searchWorkspace(files), isDeployed && searchRepository(files)])).includes(true),
-      customKind: async (apiVersion, kind) =>
-        (await files.customKind(apiVersion, kind)) ?? (isDeployed ? repository.find(apiVersion, kind) : undefined),
+      findCustomKind: async (apiVersion, kind) =>
+        (await files.findCustomKind(apiVersion, kind)) ?? (isDeployed ? repository.find(apiVersion, kind) : undefined),
       hasNamespace: (name) =>
         namespaces.has(name) ||
         files.hasNamespace(name) ||
         namedNamespaces(inputs).has(name) ||
         (isDeployed && repository.hasNamespace(name)),
-      givenKind(apiVersion, kind) {
+      findGivenKind(apiVersion, kind) {
         const id = `${apiVersion} ${kind}`;
         if (!kinds.has(id))
-          kinds.set(id, files.givenKind(apiVersion, kind) ?? (rendered && findKindInCrds(listCrds(rendered), apiVersion, kind)));
+          kinds.set(id, files.findGivenKind(apiVersion, kind) ?? (rendered && findKindInCrds(listCrds(rendered), apiVersion, kind)));
         return kinds.get(id);
       },
     };

@@ -13,7 +13,7 @@ import type { Selection } from "./selectUnits.ts";
 export function planMisconfigured(files: Files, { unit }: Selection): Plan | undefined {
   if (unit.source.kind === "files") return undefined;
   for (const file of [getEntryPath(unit), unit.declaredAt.file]) {
-    const reason = path.isAbsolute(file) ? files.rulesOf(file)?.error : undefined;
+    const reason = path.isAbsolute(file) ? files.getRules(file)?.error : undefined;
     if (reason !== undefined) return assemblePlan(unit, [{ leftOut: [{ ...locateFileStart(file), reason, broken: true }] }]);
   }
   return undefined;

@@ -94,7 +94,7 @@ export function createBuilds(
   /** Build state, keyed by the open file's path. */
   const cachedBuilds = graph.table<CachedBuild>(isSameCachedBuild);
   const isUnitInput = ({ uri, role, path }: OpenFile): boolean =>
-    path !== undefined && !uri.startsWith(buildUriPrefix) && renderings?.isPart(path, role.kind) === true;
+    path !== undefined && !uri.startsWith(buildUriPrefix) && renderings?.isUnitInput(path, role.kind) === true;
   const getCached = (file: OpenFile): CachedBuild => {
     // Read the table first to register the dependency: chart membership is not tracked in the graph.
     const found = cachedBuilds.get(file.path ?? "");
@@ -121,7 +121,11 @@ export function createBuilds(
       const found = getCached(file);
       const candidates = "build" in found ? [] : (found.candidates ?? []);
       return chooseOverlayByCluster(
-        candidates.map((one) => ({ deployer: one.by, live: getLiveAnswers(one.file), isOtherCluster: deploysToOtherCluster(one.file) })),
+        candidates.map((one) => ({
+          deployer: one.deployer,
+          live: getLiveAnswers(one.file),
+          isOtherCluster: deploysToOtherCluster(one.file),
+        })),
       );
     }),
   );
@@ -140,12 +144,12 @@ export function createBuilds(
       isSameDeployer(before.deployer, after.deployer),
   );
 
-  function openBuilt(uri: string, { path, by, release, rendering, unit }: RenderedUnit): OpenFile {
+  function openBuilt(uri: string, { path, deployer, release, rendering, unit }: RenderedUnit): OpenFile {
     const text = serializeRendering(rendering);
     const before = open.get(uri);
-    const rendered = by === undefined || rendering.isUnsure ? "alone" : "as deployed";
+    const rendered = deployer === undefined || rendering.isUnsure ? "alone" : "as deployed";
     applied.set(uri, {
-      deployer: by,
+      deployer,
       unit,
       namespace: unit.declaration && release?.namespace,
       rules: release?.rules,
@@ -217,9 +221,9 @@ export function createBuilds(
         else declared.set(uri, units);
       }
       const wasUnfinished = new Set(listOpenSources().filter(isUnfinished));
-      const found = await renderings.of(collectTexts(open.all().filter(isUnitInput)));
+      const found = await renderings.findUnits(collectTexts(open.all().filter(isUnitInput)));
       const visible = listOpenSources();
-      const configuredUnits = await renderings.setIn?.(collectTexts(visible));
+      const configuredUnits = await renderings.findConfiguredBy?.(collectTexts(visible));
       const before = new Set(open.all());
       const current = new Map<string, Pick<Build, "rendering" | "file">>();
       const built = (renderedUnit: RenderedUnit, uri: string): Build => {

@@ -193,6 +193,6 @@ test("polling detects a change when a watch has silently died", { timeout }, () 
       const seen = await until(({ findings }) => findings.length === 0, uri);
       expect(seen.status).toMatchObject({ text: expect.stringMatching(/ · proxied$/) });
     },
-    { silentMs: 1_000 },
+    { watchIdleMs: 1_000 },
   ),
 );

@@ -36,7 +36,7 @@ test("a Flux repository", { timeout: 600_000 }, async () => {
   const catalog = createCatalog(files);
   await files.refreshGitOps();
   await files.refresh(names);
-  const found = await catalog.of(new Map(names.map((name) => [name, readFileSync(name, "utf8")])));
+  const found = await catalog.findUnits(new Map(names.map((name) => [name, readFileSync(name, "utf8")])));
   const wholes = names.flatMap((name) => {
     const part = found.get(name);
     if (part === undefined || "problem" in part) throw new Error(part?.problem ?? `${name} is part of nothing`);
@@ -47,7 +47,7 @@ test("a Flux repository", { timeout: 600_000 }, async () => {
   expect(objects.map(({ value }) => textOf(value)).sort()).toEqual(applied.map(textOf).sort());
 
   // The Kustomization that applies it is itself patched.
-  expect(wholes.map(({ by }) => valueAt(by?.value, "spec", "postBuild", "substituteFrom") !== undefined)).toContain(true);
+  expect(wholes.map(({ deployer }) => valueAt(deployer?.value, "spec", "postBuild", "substituteFrom") !== undefined)).toContain(true);
 
   const deployment = objects.find(({ value }) => stringAt(value, "kind") === "Deployment");
   const written = Object.keys(places).map((at) => {

@@ -96,7 +96,7 @@ test("every built-in kind's schema is the bundled one", async () => {
   const openApi = createOpenApi(connection(), { files: undefined, identity: "", onChange: () => undefined });
   const other: string[] = [];
   for (const { apiVersion, kind } of listBundledKinds()) {
-    if ((await openApi.typeOf(apiVersion, kind, never)) !== findBundledKind(apiVersion, kind)?.type) other.push(`${apiVersion} ${kind}`);
+    if ((await openApi.getType(apiVersion, kind, never)) !== findBundledKind(apiVersion, kind)?.type) other.push(`${apiVersion} ${kind}`);
   }
   expect(other).toEqual([]);
 });
@@ -163,7 +163,7 @@ test.each([
 
 async function published(apiVersion: string, kind: string) {
   const openApi = createOpenApi(connection(), { files: undefined, identity: "", onChange: () => undefined });
-  const type = await openApi.typeOf(apiVersion, kind, never);
+  const type = await openApi.getType(apiVersion, kind, never);
   return type === "unknown" ? undefined : type;
 }
 
@@ -179,7 +179,7 @@ test("every patchable resource declares dry-run support", async () => {
     const { resource, namespaced } = found.resource;
     const path = `${groupVersionPath(apiVersion)}${namespaced ? "/namespaces/{namespace}" : ""}/${resource}/{name}`;
     tried++;
-    if ((await openApi.takesDryRun(apiVersion, path, never)) !== true) silent.push(path);
+    if ((await openApi.supportsDryRun(apiVersion, path, never)) !== true) silent.push(path);
   }
   expect(silent).toEqual([]);
   expect(tried).toBeGreaterThan(50);

@@ -76,7 +76,7 @@ export function createFakeCluster(namespaces: Readonly<Record<string, "missing" 
       asked.push(`${target.context ?? said.context}: kind ${kind}`);
       return undefined;
     },
-    kindCalled: async () => undefined,
+    findKindByName: async () => undefined,
     capabilities: async () => ({}),
     prioritize: () => undefined,
     watch: () => () => undefined,

@@ -30,8 +30,9 @@ export const blameCommand: CliCommand<ObjectOptions & { readonly output: "text" 
   },
 };
 
-function toText(known: DescribedLiveObject): string {
-  const text = printLiveDocument(known, [], { isBlame: true })?.text ?? `# ${known.object.name} is too large to print: use -o json\n`;
+function toText(described: DescribedLiveObject): string {
+  const text =
+    printLiveDocument(described, [], { isBlame: true })?.text ?? `# ${described.object.name} is too large to print: use -o json\n`;
   return text.split("\n").map(sanitizeLine).join("\n");
 }
 

@@ -34,11 +34,11 @@ export const explainCommand: CliCommand<{ readonly sources: CheckOptions | undef
     const run = sources && (await planInputs(sources, environment, explainer.planOptions));
     for (const plan of run?.plans ?? []) explainer.addPlan(plan);
     for (const { summary, advice, sources: found } of explainer.explain()) {
-      const places = found.map(({ uri, range, object, isCertain }) => {
-        const file = uri.startsWith("file:") ? run?.nameOf(fileURLToPath(uri)) : uri;
+      const locations = found.map(({ uri, range, object, isCertain }) => {
+        const file = uri.startsWith("file:") ? run?.getFileName(fileURLToPath(uri)) : uri;
         return `  ${isCertain ? "at" : "possibly at"} ${file}:${range.start.line + 1} (${object})`;
       });
-      for (const line of [summary, ...places, `  help: ${advice}`]) printLine(environment.stdout, line);
+      for (const line of [summary, ...locations, `  help: ${advice}`]) printLine(environment.stdout, line);
     }
     return sources !== undefined && !run?.isComplete ? exitCodes.usage : exitCodes.clean;
   },

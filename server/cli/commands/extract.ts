@@ -20,10 +20,10 @@ export const extractCommand: CliCommand<ObjectOptions & { readonly manager: stri
   },
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);
-    const texts = objects.flatMap((known) => {
-      const manifest = extractManifest(known, options.manager);
+    const texts = objects.flatMap((described) => {
+      const manifest = extractManifest(described, options.manager);
       if ("text" in manifest) return manifest.text;
-      printLine(environment.stderr, `error: ${known.object.kind} ${known.object.name}: ${manifest.problem}`);
+      printLine(environment.stderr, `error: ${described.object.kind} ${described.object.name}: ${manifest.problem}`);
       return [];
     });
     environment.stdout(texts.join("---\n"));

@@ -55,12 +55,12 @@ async function fix(options: FixOptions, environment: Environment): Promise<numbe
   const failures: string[] = [];
   for (const rewrite of options.write && code === exitCodes.clean ? changed : []) {
     const problem = await writeRewrite(rewrite);
-    if (problem !== undefined) failures.push(`error: cannot write ${run.nameOf(rewrite.file)}: ${problem}`);
+    if (problem !== undefined) failures.push(`error: cannot write ${run.getFileName(rewrite.file)}: ${problem}`);
   }
   const findings = listFindings(run.plans);
   for (const rewrite of changed) {
     const own = findings.filter(({ file }) => file === rewrite.file);
-    environment.stdout(printRewrite(rewrite, run.nameOf(rewrite.file), own, isColored(options, environment)));
+    environment.stdout(printRewrite(rewrite, run.getFileName(rewrite.file), own, isColored(options, environment)));
   }
   const notes = options.unowned ? describeFields(run, rewrites) : describeRemainingErrors(run, rewrites);
   const summary =
@@ -71,10 +71,10 @@ async function fix(options: FixOptions, environment: Environment): Promise<numbe
   return failures.length > 0 ? exitCodes.unwritten : code;
 }
 
-function describeFields({ nameOf }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
+function describeFields({ getFileName }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
   return rewrites.flatMap(({ file, fields, edits }) => {
     const kept = fields.filter(({ state }) => state !== "ticked").map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
-    return [...new Set(kept), ...(edits.length > 0 ? [describeNewCluster(fields)] : [])].map((line) => `${nameOf(file)}: ${line}`);
+    return [...new Set(kept), ...(edits.length > 0 ? [describeNewCluster(fields)] : [])].map((line) => `${getFileName(file)}: ${line}`);
   });
 }
 

@@ -1,4 +1,7 @@
-/** A pull request comment. Text from files and clusters stands only in code spans and blocks, where it cannot become markup or a mention. */
+/**
+ * A pull request comment. Text from files and clusters appears only in code spans and blocks, where it cannot become
+ * markup or a mention.
+ */
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { countActions, describeActions } from "../../plan/summary.ts";
 import type { PlanRun } from "../model.ts";
@@ -12,19 +15,19 @@ const maxMessageLength = 1_000;
 
 export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[]): string {
   const annotations = listAnnotations(run);
-  const listOf = (title: string): readonly string[] => annotations.filter((one) => chooseSection(one) === title).map(printItem);
+  const listItems = (title: string): readonly string[] => annotations.filter((one) => chooseSection(one) === title).map(printItem);
   const sections = [
-    ...["Errors", "Deletions", "Warnings", "Not checked", "Notes"].map((title) => ({ title, items: listOf(title) })),
+    ...["Errors", "Deletions", "Warnings", "Not checked", "Notes"].map((title) => ({ title, items: listItems(title) })),
     { title: "Changes", items: diffs.map(printFoldedDiff) },
   ].filter(({ items }) => items.length > 0);
-  let left = maxBytes;
+  let remainingBytes = maxBytes;
   const printed = sections.map(({ title, items }, index) => {
     // A long section leaves room for those after it.
     const reserved = 4_000 * (sections.length - 1 - index);
     const fitting = items.filter((item) => {
       const size = Buffer.byteLength(item) + 1;
-      if (size > left - reserved) return false;
-      left -= size;
+      if (size > remainingBytes - reserved) return false;
+      remainingBytes -= size;
       return true;
     });
     const cut = items.length - fitting.length;

@@ -29,7 +29,7 @@ export function replayCluster(saved: SavedCluster, file: string): Cluster {
     capabilities: async () => saved.capabilities,
     releaseObjects: async (_target, { namespace, name }) => saved.releases.get(requestId(namespace, name)) ?? { problem: message },
     listObjects: async (_target, { apiVersion, kind }) => saved.lists.get(requestId(apiVersion, kind)) ?? [],
-    kindCalled: async () => undefined,
+    findKindByName: async () => undefined,
     helmReleases: async () => [],
     releasedManifest: async () => ({ problem: message }),
     dryRun: async () => ({ state: "off", message: "a dry run needs a cluster" }),

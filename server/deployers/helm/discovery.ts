@@ -19,17 +19,17 @@ export function findChartFile(chart: string): string {
 }
 
 export function findConfiguredUnits(file: string, files: Files): readonly ApplyUnit[] {
-  return files.configuredReleasesOf(file).map((entry) => createReleaseUnit(toRelease(entry), files.reach().repositoryRoots));
+  return files.listConfiguredReleases(file).map((entry) => createReleaseUnit(toRelease(entry), files.getScope().repositoryRoots));
 }
 
 /** The unit of a chart's file that no known release takes; none for any other file. */
 export function findUnreleasedChart(file: string, files: Files): readonly ApplyUnit[] {
-  const { kind } = files.roleOf(file);
+  const { kind } = files.getRole(file);
   if (kind !== "chart" && kind !== "values" && kind !== "template") return [];
   const chart = path.dirname(
     (kind === "template" && listFolderAndAncestors(file).find((folder) => path.basename(folder) === "templates")) || file,
   );
-  const name = relativeName(chart, files.reach().repositoryRoots);
+  const name = relativeName(chart, files.getScope().repositoryRoots);
   const source = {
     kind: "unavailable",
     reason: "no release of this chart is known",

@@ -72,7 +72,7 @@ function findIdentity({ build: { rendering }, object, snapshot }: RenderedFix): 
  * run after it.
  */
 function isPatchable({ build, object }: RenderedFix, overlay: PatchLocation, { keys, at }: ValueChange): boolean {
-  const isOverlays = (file: string): boolean => file.startsWith(path.dirname(overlay.file) + path.sep) || file === build.by?.file;
+  const isOverlays = (file: string): boolean => file.startsWith(path.dirname(overlay.file) + path.sep) || file === build.deployer?.file;
   if (isOverlays(object.sources.get("")?.file ?? "")) return false;
   if (["patchesJson6902", "replacements", "transformers"].some((key) => valueAt(overlay.value, key) !== undefined)) return false;
   return [...object.sources].every(([below, { file, around, writtenBy }]) => {

@@ -93,7 +93,12 @@ function checked({ name = "a.yaml", findings = [], objects = [report(decided, li
     leftOut: skipped.map((one) => ({ ...one, file: "a.yaml" })),
     texts: new Map([["a.yaml", text]]),
   };
-  return { plans: [assemblePlan(createFilesUnit(["a.yaml"], "a.yaml"), [fragment])], nameOf: () => name, fileCount: 1, isComplete: true };
+  return {
+    plans: [assemblePlan(createFilesUnit(["a.yaml"], "a.yaml"), [fragment])],
+    getFileName: () => name,
+    fileCount: 1,
+    isComplete: true,
+  };
 }
 
 describe("textReport", () => {

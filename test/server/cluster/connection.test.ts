@@ -8,7 +8,7 @@ import { eventually } from "../../support/eventually.ts";
 
 const never = new AbortController().signal;
 const quick: Partial<Limits> = {
-  restMs: 100,
+  backoffMs: 100,
   body: { bytes: 10_000, values: 100 },
   object: { bytes: 1_000, values: 100 },
 };
@@ -121,7 +121,7 @@ test("503 of one API does not hold up the others", async () => {
 });
 
 test("one timeout affects only its request; two in a row mark the server as slow", async () => {
-  const { server, connection } = await start({ limits: { restMs: 60_000 } });
+  const { server, connection } = await start({ limits: { backoffMs: 60_000 } });
   server.answer("/slow", { open: () => undefined });
   server.answer("/y", { body: {} });
   /** The timeout fires only after the server got the request, however busy the machine is. */
@@ -190,7 +190,7 @@ test("a stream yields whole lines and reports how it ended", async () => {
 });
 
 test("an idle stream times out", async () => {
-  const { server, connection } = await start({ limits: { silentMs: 50 } });
+  const { server, connection } = await start({ limits: { watchIdleMs: 50 } });
   server.answer("/watch", { open: (response) => void response.write("1\n") });
   expect(await connection.stream("/watch", () => undefined, never)).toMatchObject({
     state: "slow",

@@ -126,7 +126,7 @@ test("discovery is cached until forget()", async () => {
   await discovery.find("x.dev/v1", "Gadget", never);
   expect(connection.requests).toHaveLength(1);
   connection.answer("/apis", aggregated(group("x.dev", { v1: ["!gadgets Gadget"] })));
-  discovery.forget();
+  discovery.invalidate();
   expect(await discovery.find("x.dev/v1", "Gadget", never)).toMatchObject({ resource: { namespaced: false } });
 });
 
@@ -140,6 +140,6 @@ test.each([
 ])("resolves the kubectl resource name %s", async (name, kind) => {
   const apis = aggregated(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
   const discovery = createDiscovery(fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }));
-  const found = await discovery.called(name, never);
+  const found = await discovery.findByName(name, never);
   expect(found && `${found.apiVersion} ${found.kind}`).toBe(kind);
 });

@@ -34,7 +34,9 @@ function played(reviews: readonly ApiAnswer[], patched: ApiAnswer): { readonly a
 }
 
 /** What the server's OpenAPI declares. */
-const declares = (told: Awaited<ReturnType<OpenApi["takesDryRun"]>>): Pick<OpenApi, "takesDryRun"> => ({ takesDryRun: async () => told });
+const declares = (told: Awaited<ReturnType<OpenApi["supportsDryRun"]>>): Pick<OpenApi, "supportsDryRun"> => ({
+  supportsDryRun: async () => told,
+});
 
 async function run(
   reviews: readonly ApiAnswer[],
@@ -114,7 +116,7 @@ test("access reviews are cached", async () => {
   expect(asks.map(({ method }) => method)).toEqual(["POST", "PATCH", "PATCH", "PATCH"]);
 });
 
-test.each<[string, Awaited<ReturnType<OpenApi["takesDryRun"]>>, object]>([
+test.each<[string, Awaited<ReturnType<OpenApi["supportsDryRun"]>>, object]>([
   [
     "declares no dry run",
     false,

@@ -81,7 +81,7 @@ test.each(["", "/k8s/c-1"])("schemas are found behind a path prefix if the index
   server.answer(`/k8s/c-1${document}`, { body: { components: { schemas: { Gadget } } } });
   const connection = connect(server.kubeconfig({ server: `${server.url}/k8s/c-1` }));
   const openApi = createOpenApi(connection, { files: undefined, identity: "", onChange: () => undefined });
-  expect(await openApi.typeOf("x.dev/v1", "Gadget", never)).toMatchObject({ type: { named: "Gadget" } });
+  expect(await openApi.getType("x.dev/v1", "Gadget", never)).toMatchObject({ type: { named: "Gadget" } });
 });
 
 test("the request timeout limits the server, but not the sign-in", async () => {

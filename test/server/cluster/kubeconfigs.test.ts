@@ -82,6 +82,6 @@ test.each([
   ["//host.example/share/config", "lies on another machine: it is not read"],
 ])("%s is not read as a workspace's kubeconfig", (kubeconfig, problem) => {
   const kubeconfigs = createKubeconfigs({ env: {}, serviceAccount: "/none" });
-  const chosenBy = { place: "/repository", of: "kubeconfig" as const };
+  const chosenBy = { origin: "/repository", of: "kubeconfig" as const };
   expect(kubeconfigs.describe({ ...target, kubeconfig, chosenBy })).toEqual({ problem: expect.stringContaining(problem) });
 });

@@ -45,7 +45,7 @@ const listType = (type: SchemaType | undefined | "unknown"): string | undefined 
   const tags = fieldType(type, "tags");
   return tags && resolve(tags)?.list?.relationship;
 };
-const gadget = async (openApi: OpenApi): Promise<string | undefined> => listType(await openApi.typeOf("x.dev/v1", "Gadget", never));
+const gadget = async (openApi: OpenApi): Promise<string | undefined> => listType(await openApi.getType("x.dev/v1", "Gadget", never));
 
 /** Files in memory. */
 function memory(): SchemaFiles & { readonly kept: Map<string, string> } {
@@ -62,9 +62,9 @@ test("a schema costs the index and one document, which its whole group-version s
     [address("x.dev/v1")]: document({ Gadget: "set", Widget: "atomic" }),
   });
   expect(await gadget(openApi)).toBe("associative");
-  expect(listType(await openApi.typeOf("x.dev/v1", "Widget", never))).toBe("atomic");
-  expect(await openApi.typeOf("x.dev/v1", "Missing", never)).toBeUndefined();
-  expect(await openApi.typeOf("z.dev/v1", "Gadget", never)).toBeUndefined();
+  expect(listType(await openApi.getType("x.dev/v1", "Widget", never))).toBe("atomic");
+  expect(await openApi.getType("x.dev/v1", "Missing", never)).toBeUndefined();
+  expect(await openApi.getType("z.dev/v1", "Gadget", never)).toBeUndefined();
   expect(connection.requests).toEqual(["/openapi/v3", address("x.dev/v1")]);
 });
 
@@ -87,7 +87,7 @@ test("a changed CRD is noticed within 30 s, and unchanged kinds keep their type"
     [address("x.dev/v1")]: document({ Gadget: "set", Widget: "set" }),
   });
   expect(await gadget(openApi)).toBe("associative");
-  const widget = await openApi.typeOf("x.dev/v1", "Widget", never);
+  const widget = await openApi.getType("x.dev/v1", "Widget", never);
   connection.answer("/openapi/v3", index({ "x.dev/v1": address("x.dev/v1", "2") }));
   connection.answer(address("x.dev/v1", "2"), document({ Gadget: "atomic", Widget: "set" }));
   expect(await gadget(openApi)).toBe("associative");
@@ -95,7 +95,7 @@ test("a changed CRD is noticed within 30 s, and unchanged kinds keep their type"
 
   vi.advanceTimersByTime(30_000);
   expect(await gadget(openApi)).toBe("atomic");
-  expect(await openApi.typeOf("x.dev/v1", "Widget", never)).toBe(widget);
+  expect(await openApi.getType("x.dev/v1", "Widget", never)).toBe(widget);
   expect(changes).toHaveBeenCalledTimes(1);
   expect(connection.requests.filter((path) => path === "/openapi/v3")).toHaveLength(2);
 });
@@ -132,11 +132,11 @@ test("an unreachable server keeps cached schemas, and the others are unknown", a
     [address("y.dev/v1")]: { state: "slow", message: "slow" },
   });
   expect(await gadget(openApi)).toBe("associative");
-  expect(await openApi.typeOf("y.dev/v1", "Gadget", never)).toBe("unknown");
+  expect(await openApi.getType("y.dev/v1", "Gadget", never)).toBe("unknown");
   connection.answer("/openapi/v3", { state: "unreachable", message: "gone" });
   openApi.refresh();
   expect(await gadget(openApi)).toBe("associative");
-  expect(await openApi.typeOf("y.dev/v1", "Gadget", never)).toBe("unknown");
+  expect(await openApi.getType("y.dev/v1", "Gadget", never)).toBe("unknown");
 });
 
 test.each([
@@ -147,7 +147,7 @@ test.each([
   { paths: { "apis/x.dev/v1": { serverRelativeURL: "https://elsewhere/" } } },
 ])("an unavailable or malformed index gives no schema: %o", async (answer) => {
   const { openApi } = start({ "/openapi/v3": answer });
-  expect(await openApi.typeOf("x.dev/v1", "Gadget", never)).toBeUndefined();
+  expect(await openApi.getType("x.dev/v1", "Gadget", never)).toBeUndefined();
 });
 
 test("a document without a hash in its URL is not cached on disk, and expires after a minute", async () => {
@@ -168,13 +168,13 @@ test("an invalid schema is ignored and logged", async () => {
   });
   expect(await gadget(openApi)).toBeUndefined();
   expect(log.mock.calls).toEqual([["warn", expect.stringMatching(/^The server's schema of a kind cannot be used: .*Gadget.*: ./)]]);
-  expect(listType(await openApi.typeOf("x.dev/v1", "Widget", never))).toBe("associative");
+  expect(listType(await openApi.getType("x.dev/v1", "Widget", never))).toBe("associative");
 });
 
 test("the bundled types are reused only if the server's schema is identical", async () => {
   const apps = printJson(openApiDocument("1.37", "apps__v1"));
   const asked = async (text: string): Promise<SchemaType | undefined | "unknown"> =>
-    start({ "/openapi/v3": index({ "apps/v1": address("apps/v1") }), [address("apps/v1")]: JSON.parse(text) as object }).openApi.typeOf(
+    start({ "/openapi/v3": index({ "apps/v1": address("apps/v1") }), [address("apps/v1")]: JSON.parse(text) as object }).openApi.getType(
       "apps/v1",
       "Deployment",
       never,
@@ -193,7 +193,7 @@ test("dry-run support is read from the PATCH parameters, once per group-version"
     "/apis/x.dev/v1/widgets/{name}": { ...patch("fieldManager"), delete: patch("dryRun").patch },
   };
   const { connection, openApi } = start({ "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }), [address("x.dev/v1")]: { paths } });
-  const takes = (path: string, version = "x.dev/v1") => openApi.takesDryRun(version, path, never);
+  const takes = (path: string, version = "x.dev/v1") => openApi.supportsDryRun(version, path, never);
   expect(await takes("/apis/x.dev/v1/namespaces/{namespace}/gadgets/{name}")).toBe(true);
   expect(await takes("/apis/x.dev/v1/widgets/{name}")).toBe(false);
   expect(await takes("/apis/x.dev/v1/others/{name}")).toBe(false);

@@ -27,7 +27,7 @@ async function start(
   const server = await startApiServer({ tls: true });
   server.answer("/x", fine);
   const kubeconfig = writeCase({ name: "", user, files }, server);
-  const connected = connectTo(kubeconfig, { limits: { restMs: 60_000, ...limits } });
+  const connected = connectTo(kubeconfig, { limits: { backoffMs: 60_000, ...limits } });
   if ("problem" in connected) throw new Error(connected.problem);
   const connection = connected.value;
   toClose.push(
@@ -154,13 +154,13 @@ test("a failing plugin is not run for every object, and is retried after a backo
   expect(await connection.get("/x", never)).toMatchObject({ retryAfterMs: expect.any(Number) });
   expect([server.requests.length, runs()]).toEqual([0, 1]);
   writeFileSync(path.join(folder, "plugin"), counting(plugin({ token: "p" })));
-  vi.advanceTimersByTime(defaultLimits.pluginRestMs);
+  vi.advanceTimersByTime(defaultLimits.pluginBackoffMs);
   expect(await connection.get("/x", never)).toMatchObject({ state: "ok" });
   expect(runs()).toBe(2);
 });
 
 test("retry() clears the backoff", async () => {
-  const { server, connection, folder, runs } = await start(exec(), { plugin: counting("exit 1\n") }, { pluginRestMs: 60_000 });
+  const { server, connection, folder, runs } = await start(exec(), { plugin: counting("exit 1\n") }, { pluginBackoffMs: 60_000 });
   await connection.get("/x", never);
   writeFileSync(path.join(folder, "plugin"), counting(plugin({ token: "p" })));
   expect(await connection.get("/x", never)).toMatchObject({ state: "signedOut" });

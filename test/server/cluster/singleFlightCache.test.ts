@@ -66,7 +66,7 @@ test("after forgetAll(), waiting callers get the old result and new callers a ne
   const { ask, land, aborted } = numbered(memory);
   const leaving = new AbortController();
   const [old, left] = [ask(), ask(leaving.signal)];
-  memory.forgetAll();
+  memory.evictAll();
   const fresh = ask();
   leaving.abort();
   await land();
@@ -80,17 +80,17 @@ test("an outdated result is invalidated once, however many callers report it", a
   const outdated = await memory.get("key", never, fly);
   const renewed = await Promise.all(
     [1, 2, 3].map(() => {
-      memory.forget(outdated as Answer);
+      memory.evict(outdated as Answer);
       return memory.get("key", never, fly);
     }),
   );
   expect(renewed).toEqual([{ number: 2 }, { number: 2 }, { number: 2 }]);
-  memory.forget(outdated as Answer);
+  memory.evict(outdated as Answer);
   expect(await memory.get("key", never, fly)).toBe(renewed[0]);
 });
 
 test.each<[string, (memory: SingleFlightCache<Answer>) => void]>([
-  ["forgotten", (memory) => memory.forgetAll()],
+  ["forgotten", (memory) => memory.evictAll()],
   ["out of date", () => vi.advanceTimersByTime(1_000)],
 ])("entries that are %s are freed by the next load", async (_, end) => {
   const memory = createSingleFlightCache<Answer>(() => 1_000, 100);

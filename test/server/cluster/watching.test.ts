@@ -1,7 +1,7 @@
 /** Watch events and the requests they cost, on a fake clock. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createLiveObjects } from "../../../server/cluster/liveObjects.ts";
-import { createWatching } from "../../../server/cluster/watching.ts";
+import { createWatcher } from "../../../server/cluster/watching.ts";
 import { createSemaphore } from "../../../server/common/semaphore.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type Collection, startCollection } from "../../support/collection.ts";
@@ -20,7 +20,7 @@ async function start(
   { slots = 32, meanwhile = () => undefined }: { slots?: number; meanwhile?: () => void } = {},
 ) {
   const objects = createLiveObjects(collection.connection);
-  const watching = createWatching(collection.connection, objects, createSemaphore(slots));
+  const watching = createWatcher(collection.connection, objects, createSemaphore(slots));
   const never = new AbortController().signal;
   const read = Promise.all(names.map((name) => objects.get(collection.place(name), never)));
   await soon(10);

@@ -159,7 +159,7 @@ test("explicit CRDs disable the workspace search", async () => {
     const files = createFiles({ roots: [root], liveGlobs: [], ...more });
     await files.refreshCustomKinds();
     const [apiVersion, kind] = ["shop.example.org/v1", "Gadget"];
-    return listTypeOf(files.givenKind(apiVersion, kind) ?? (await files.customKind(apiVersion, kind)));
+    return listTypeOf(files.findGivenKind(apiVersion, kind) ?? (await files.findCustomKind(apiVersion, kind)));
   };
   expect(await found({})).toBe("atomic");
   expect(await found({ definitions: [] })).toBeUndefined();

@@ -20,7 +20,7 @@ async function filesOf(tree: Readonly<Record<string, string>>, globs: readonly s
   const { root, write } = folderWith(tree);
   const files = createFiles({ roots: [root], liveGlobs: globs });
   await files.refresh();
-  return { root, write, files, foundIn: (asked: SavedQuery) => files.saved(asked)?.file };
+  return { root, write, files, foundIn: (asked: SavedQuery) => files.findSaved(asked)?.file };
 }
 
 test("saved objects are found by identity, in YAML, JSON, Lists and files of several documents", async () => {
@@ -45,7 +45,7 @@ test("saved objects are found by identity, in YAML, JSON, Lists and files of sev
   expect(foundIn(query("one", { namespace: "other" }))).toBeUndefined();
   expect(foundIn(query("one", { kind: "Deployment" }))).toBeUndefined();
   expect(foundIn(query("one", { apiVersion: "example.dev/v1" }))).toBeUndefined();
-  const found = files.saved(query("two"));
+  const found = files.findSaved(query("two"));
   expect(stringAt(found?.value(), "metadata", "uid")).toBe("u-two");
 });
 
@@ -78,13 +78,13 @@ test("any version of the group matches, preferring the same version, then the ne
 
 test("refresh rereads changed files, and reports only real changes", async () => {
   const { root, write, files, foundIn } = await filesOf({ "live/a.yaml": object("ConfigMap", "a") });
-  const before = files.saved(query("a"))?.version;
+  const before = files.findSaved(query("a"))?.version;
   expect(await files.refresh()).toBe(false);
   write("live/b.yaml", object("ConfigMap", "b"));
   write("live/a.yaml", `${object("ConfigMap", "a")}data: {}\n`);
   expect(await files.refresh()).toBe(true);
   expect(foundIn(query("b"))).toBe(path.join("live", "b.yaml"));
-  expect(files.saved(query("a"))?.version).not.toBe(before);
+  expect(files.findSaved(query("a"))?.version).not.toBe(before);
   rmSync(path.join(root, "live/b.yaml"));
   expect(await files.refresh()).toBe(true);
   expect(foundIn(query("b"))).toBeUndefined();
@@ -95,7 +95,7 @@ test("globs may be absolute, name one file, or match nothing", async () => {
   const globs = [path.join(root, "one.yaml"), "missing/*.yaml", "nowhere.yaml"];
   const files = createFiles({ roots: [path.join(root, "none")], liveGlobs: globs });
   await files.refresh();
-  expect(files.saved(query("one"))?.file).toBe(path.join(root, "one.yaml"));
+  expect(files.findSaved(query("one"))?.file).toBe(path.join(root, "one.yaml"));
 });
 
 test("globs and symlinks cannot leave an untrusted workspace, and network paths are never read", async () => {
@@ -110,7 +110,7 @@ test("globs and symlinks cannot leave an untrusted workspace, and network paths 
   const names = async (glob: string, trusted: boolean): Promise<readonly string[]> => {
     const files = createFiles({ roots: [root], liveGlobs: [glob], trusted });
     await files.refresh();
-    return ["inside", "outside"].filter((name) => files.saved(query(name)) !== undefined);
+    return ["inside", "outside"].filter((name) => files.findSaved(query(name)) !== undefined);
   };
   for (const glob of globs) expect([glob, await names(glob, true), await names(glob, false)]).toEqual([glob, ["outside"], []]);
   expect(await names("own/*.yaml", false)).toEqual(["inside"]);
@@ -121,7 +121,7 @@ test("globs and symlinks cannot leave an untrusted workspace, and network paths 
     liveGlobs: ["//host/share/*.yaml", "../*.yaml", "{a,b}".repeat(9), "live/**"],
     trusted: false,
   });
-  expect(refused.refusals()).toEqual([
+  expect(refused.listGlobProblems()).toEqual([
     "fieldOwnership.live.files: //host/share/*.yaml is a network path, which is never read",
     "fieldOwnership.live.files: ../*.yaml lies outside the workspace, which is not trusted",
     `fieldOwnership.live.files: ${"{a,b}".repeat(9)} has more than 100 alternatives`,
@@ -135,7 +135,7 @@ test("a kustomization symlinked from outside an untrusted workspace is ignored",
   const roles = [true, false].map(async (trusted) => {
     const files = createFiles({ roots: [root], liveGlobs: [], trusted });
     await files.refresh([path.join(root, "a.yaml")]);
-    return files.roleOf(path.join(root, "a.yaml")).kind;
+    return files.getRole(path.join(root, "a.yaml")).kind;
   });
   expect(await Promise.all(roles)).toEqual(["overlayInput", "manifest"]);
 });
@@ -164,7 +164,7 @@ test("classifies which files are applied verbatim", async () => {
   });
   const role = async (name: string): Promise<string> => {
     await files.refresh([path.join(root, name)]);
-    const found = files.roleOf(path.join(root, name));
+    const found = files.getRole(path.join(root, name));
     return found.kind === "overlayInput" ? found.of : found.kind;
   };
   const names = [
@@ -226,7 +226,7 @@ describe("a kustomization that only lists resources", () => {
   const roleIn = async (more: Readonly<Record<string, string>>, name = "apps/web/web.yaml") => {
     const { root, files } = await filesOf({ ...tree, ...more });
     await files.refresh([path.join(root, name)]);
-    const role = files.roleOf(path.join(root, name));
+    const role = files.getRole(path.join(root, name));
     if (role.kind === "manifest") return role.listedBy && path.relative(root, role.listedBy);
     return role.kind === "overlayInput" ? `changed by ${role.of}` : role.kind;
   };

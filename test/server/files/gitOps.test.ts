@@ -31,9 +31,9 @@ async function applying(
   const name = path.join(top, file);
   await files.refresh([name]);
   await files.refreshGitOps();
-  return files.appliedFoldersOf(name).map(({ folder, by }) => {
+  return files.listAppliedFolders(name).map(({ folder, deployer }) => {
     const shown = path.relative(top, folder).replaceAll("\\", "/");
-    return by === undefined ? shown : `${by.name} (${shown})`;
+    return deployer === undefined ? shown : `${deployer.name} (${shown})`;
   });
 }
 

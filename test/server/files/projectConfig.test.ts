@@ -14,12 +14,12 @@ function filesOf(tree: Readonly<Record<string, string>>, repositoryRoots: readon
   const lookFor = (name: string) => files.refresh([path.join(folder.root, name)]);
   const said = async (name: string) => {
     await lookFor(name);
-    const { file, warnings: _, ...rest } = files.rulesOf(path.join(folder.root, name)) ?? {};
+    const { file, warnings: _, ...rest } = files.getRules(path.join(folder.root, name)) ?? {};
     return file === undefined ? undefined : { in: path.relative(folder.root, file), ...rest };
   };
   const role = async (name: string) => {
     await lookFor(name);
-    return files.roleOf(path.join(folder.root, name));
+    return files.getRole(path.join(folder.root, name));
   };
   return { ...folder, files, said, role };
 }
@@ -107,7 +107,7 @@ test("a broken config is reported with its line for every manifest it covers", a
   expect(await role("a/.field-ownership.yaml")).toEqual({ kind: "rules" });
   expect(await role("b/web.yaml")).toEqual({ kind: "manifest" });
   expect(await said("b/web.yaml")).toEqual({ in: path.join("b", ".field-ownership.yaml") });
-  expect(files.rulesOf(path.join(root, "b/web.yaml"))?.warnings).toEqual([
+  expect(files.getRules(path.join(root, "b/web.yaml"))?.warnings).toEqual([
     `${path.join("b", ".field-ownership.yaml")}, line 3: unknown key "contxt": it is left out`,
   ]);
 });
@@ -124,7 +124,7 @@ test("a release covers its chart's files and its values files", async () => {
   });
   const releaseOf = async (name: string) => {
     await files.refresh([path.join(root, name)]);
-    return files.configuredReleasesOf(path.join(root, name)).at(-1);
+    return files.listConfiguredReleases(path.join(root, name)).at(-1);
   };
   const shop = { chart: path.join(root, "charts/shop"), name: "shop", values: [path.join(root, "environments/shop.yaml")] };
   expect(await releaseOf("charts/shop/templates/web.yaml")).toMatchObject(shop);

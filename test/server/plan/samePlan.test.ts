@@ -60,7 +60,7 @@ async function planInEditor(root: string, file: string): Promise<Pick<JsonReport
   session.open({ uri: file, path: path.join(root, file), text: tree[file] ?? "", version: 1 });
   await session.settled(file);
   const plans = await session.getPlans(file);
-  const { units, findings } = buildJsonReport({ plans, nameOf: (one) => path.relative(root, one), fileCount: 1, isComplete: true });
+  const { units, findings } = buildJsonReport({ plans, getFileName: (one) => path.relative(root, one), fileCount: 1, isComplete: true });
   return { units, findings };
 }
 

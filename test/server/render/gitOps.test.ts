@@ -15,8 +15,8 @@ async function applied(file: string, tree: Readonly<Record<string, string>>): Pr
   const catalog = createCatalog(files);
   await files.refreshGitOps();
   await files.refresh([name]);
-  if (files.roleOf(name).kind !== "overlayInput") return "as it stands";
-  const found = (await catalog.of(new Map([[name, readFileSync(name, "utf8")]]))).get(name);
+  if (files.getRole(name).kind !== "overlayInput") return "as it stands";
+  const found = (await catalog.findUnits(new Map([[name, readFileSync(name, "utf8")]]))).get(name);
   if (found === undefined || "problem" in found) return found?.problem;
   return found.rendering.objects.flatMap(({ value, sources }) => {
     const elsewhere = [...sources].filter(([, source]) => source.file !== name && source.around !== undefined);
