@@ -56,7 +56,7 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
   ];
   const plans = [{ problem: name }, { plan: "p", question: name, detail: name }];
   const server = {
-    targetOf: async () => answers.shift(),
+    getTarget: async () => answers.shift(),
     planDryRun: async () => plans.shift(),
     sendDryRun: async () => ({ summary: name, details: [name], severity: "warning" }),
     applyFix: async () => name,
