@@ -9,7 +9,7 @@ import { createFolderVotes, type Vote } from "../../shared/ownership/folderVotes
 import { inferApplier, inferFirstApplier } from "../../shared/ownership/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
-import { currentObject } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import { areSame, type Derived, type Graph } from "../common/graph.ts";
 import {
   belongsToOtherCluster,
@@ -121,7 +121,7 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
 
   function isOfOtherRelease({ unit, target }: OpenFile, { key }: ObjectSummary): boolean {
     if (unit?.source.kind !== "chart") return false;
-    const owner = readReleaseAnnotations(currentObject(live.answer(target, key)));
+    const owner = readReleaseAnnotations(getCurrentObject(live.answer(target, key)));
     return owner !== undefined && owner.name !== unit.source.release.name;
   }
 

@@ -6,7 +6,7 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { currentObject } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
@@ -108,7 +108,7 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
     const unread: string[] = [];
     const objects = missing.flatMap(({ key, successor }): readonly Removal[] => {
       const answer = live.answer(target, key);
-      const object = currentObject(answer);
+      const object = getCurrentObject(answer);
       if (object === undefined && answer.state !== "absent" && answer.state !== "noSuchKind") unread.push(formatObjectKey(key));
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];

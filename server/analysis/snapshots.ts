@@ -54,7 +54,7 @@ export interface ResolvedApplier {
   readonly times: readonly (string | number)[];
 }
 
-export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceTrouble" | "definesKind"> {
+export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "definesKind"> {
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
@@ -121,7 +121,7 @@ export function collectSnapshotFacts(
     ages: times.map((time) => formatAge(time, now)).join(),
     config: sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployer]), { target: file.target, key }),
     ...(replaces.length > 0 && { replaces }),
-    ...(namespaceProblem !== undefined && { namespaceTrouble: namespaceProblem }),
+    ...(namespaceProblem !== undefined && { namespaceProblem }),
     ...(state === "noSuchKind" && isDefined() && !skipsCrd(sources, object) && { definesKind: true }),
   };
 }
@@ -140,7 +140,7 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     isSameConfig(a.config, b.config) &&
     areSame(a.replaces ?? [], b.replaces ?? []) &&
     a.ages === b.ages &&
-    a.namespaceTrouble === b.namespaceTrouble &&
+    a.namespaceProblem === b.namespaceProblem &&
     a.definesKind === b.definesKind &&
     isSameDuplicate(a.duplicate, b.duplicate)
   );
@@ -201,19 +201,19 @@ function restrictToController(live: LiveStore, file: OpenFile, config: DeployerC
 
 /** The parts of a snapshot that depend on the deployer. */
 function resolveDeployment(
-  { applier, config, replaces, namespaceTrouble }: SnapshotFacts,
+  { applier, config, replaces, namespaceProblem }: SnapshotFacts,
   manifest: Value,
   answer: LiveAnswer,
-): Pick<Snapshot, "policy" | "possiblePolicies" | "replaces" | "namespaceTrouble"> {
+): Pick<Snapshot, "policy" | "possiblePolicies" | "replaces" | "namespaceProblem"> {
   const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
   const policy = resolvePolicy(applier, request);
   const isCreated =
-    namespaceTrouble === "missing" && answer.state === "absent" && policy?.createdNamespace === resolveNamespace(answer.source);
+    namespaceProblem === "missing" && answer.state === "absent" && policy?.createdNamespace === resolveNamespace(answer.source);
   return {
     policy,
     ...(!applier.decided && applier.possible && { possiblePolicies: applier.possible.map((one) => resolvePolicy(one, request)) }),
     ...(replaces !== undefined && { replaces: resolveRemovals(config, replaces) }),
-    ...(namespaceTrouble !== undefined && !isCreated && { namespaceTrouble }),
+    ...(namespaceProblem !== undefined && !isCreated && { namespaceProblem }),
   };
 }
 

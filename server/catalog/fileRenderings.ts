@@ -106,8 +106,8 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
       const [one, other] =
         all.length === 1 ? all : all.filter(({ deployer }) => deployer !== undefined && equalValues(deployer.value, value));
       if (one === undefined || other !== undefined) return undefined;
-      const { refusal, leftOut, isUnsure } = one.rendering;
-      return refusal === undefined && leftOut === undefined && isUnsure === undefined ? one : undefined;
+      const { refusal, leftOut, mayBeIncomplete } = one.rendering;
+      return refusal === undefined && leftOut === undefined && mayBeIncomplete === undefined ? one : undefined;
     },
     async findConfiguredBy(texts) {
       const found = new Map<string, RenderedUnit[]>();

@@ -64,7 +64,7 @@ export function createUnitRenderer(
       const release = {
         ...request,
         namespace: targeted ?? request.namespace ?? files.getRules(entry)?.namespace ?? "default",
-        ...(deployer && { by: deployer }),
+        ...(deployer && { deployer }),
       };
       return {
         release,
@@ -111,7 +111,7 @@ export function createUnitRenderer(
       const declaration = declared?.find(({ variant }) => variant === written.variant);
       const discovery = declaration && discoveries.find((one) => one.accepts(declaration));
       // An overlay deletes the object, so it applies nothing.
-      if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), isUnsure: true } };
+      if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
       const built = withDeclaration(unit, { ...written, ...declaration });
       refuseUnavailable(built);
       const { rendering, ...rest } = await discovery.render(declaration, object, createWorkspace(built));

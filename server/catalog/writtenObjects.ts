@@ -44,7 +44,7 @@ export function createObjectReader(): ObjectReader {
 
 /** An object that exists in the cluster only: all its fields are located at its declaration. */
 export function locateUnwritten(declaration: Declaration, text: string): LocatedValue {
-  const textLocation = { ...locateWholeFile(declaration.file, text), isOnePlace: true, rangeOf: () => declaration.range };
+  const textLocation = { ...locateWholeFile(declaration.file, text), isSingleRange: true, toFileRange: () => declaration.range };
   return parseLocatedDocuments(printJson(declaration.value), textLocation)[0] ?? refuseMissing(declaration);
 }
 

@@ -1,6 +1,6 @@
 /** The options that the shared flags stand for. */
 
-import type { ways } from "../../shared/manifest/pathRules.ts";
+import type { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Capabilities } from "../cluster/ports.ts";
 import type { UnitFilter } from "../model/plan.ts";
@@ -38,7 +38,7 @@ export interface CheckOptions extends ClusterOptions {
   readonly fetch?: FetchPolicy;
   readonly fieldManager: string | undefined;
   /** The apply method; undefined to infer it per object. */
-  readonly applyWith: (typeof ways)[number] | undefined;
+  readonly applyWith: (typeof applyMethods)[number] | undefined;
   /** The file with what Helm released last. */
   readonly released: string | undefined;
   /** Reads the last release's manifest from Helm's release Secrets. */

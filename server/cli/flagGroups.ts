@@ -1,6 +1,6 @@
 /** The flags that several commands share. */
 
-import { ways } from "../../shared/manifest/pathRules.ts";
+import { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { CheckOptions, ClusterOptions } from "./arguments.ts";
 import { parseTimeout } from "./duration.ts";
 import { fetchFlags } from "./fetchFlags.ts";
@@ -124,7 +124,7 @@ export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceC
 export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "upgradeFlags">> = {
   flags: [
     { name: "server-side", description: "the apply uses --server-side" },
-    { name: "apply-with", value: "METHOD", description: `${ways.join(", ")} (default: detected)` },
+    { name: "apply-with", value: "METHOD", description: `${applyMethods.join(", ")} (default: detected)` },
     { name: "released", value: "FILE", description: "the manifest of the last Helm release (helm get manifest)" },
     { name: "read-release", description: "read that manifest, and reused values, from Helm's release Secret" },
     { name: "take-ownership", description: "the Helm upgrade uses --take-ownership" },
@@ -135,7 +135,7 @@ export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "relea
     const readRelease = given.boolean("read-release");
     if (readRelease && given.string("live") !== undefined)
       throw new UsageError("--read-release asks the cluster, --live compares with saved objects: give --released FILE with it");
-    const explicit = given.choice("apply-with", ways);
+    const explicit = given.choice("apply-with", applyMethods);
     const serverSide = given.string("server-side") === undefined ? undefined : given.boolean("server-side");
     if (explicit !== undefined && serverSide !== undefined && serverSide !== (explicit === "server-side"))
       throw new UsageError(`--server-side=${serverSide} contradicts --apply-with ${explicit}: use one of them`);

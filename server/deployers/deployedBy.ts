@@ -1,7 +1,7 @@
 /** Which controller object of the workspace applies an object: a folder may be applied by several, for several clusters. */
 
 import { listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { currentObject, type LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject, type LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { isSameText } from "../common/graph.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
@@ -51,7 +51,7 @@ export function readDeployerConfig(
     isSuspended: [controller.value, readLiveController(live, target, controller)].some(
       (object) => valueAt(object, "spec", "suspend") === true,
     ),
-    settings: settingsKey && currentObject(live.answer(target, settingsKey)),
+    settings: settingsKey && getCurrentObject(live.answer(target, settingsKey)),
   };
 }
 
@@ -77,7 +77,7 @@ export function getSettingsKey(controller: DeployerObject): ObjectKey | undefine
 /** Reads the controller object from the cluster; undefined if it is missing or applies another folder there. */
 export function readLiveController(live: LiveObjects, target: ClusterTarget, deployer: DeployerObject): Value | undefined {
   const key = getControllerKey(deployer);
-  const object = key && currentObject(live.answer(target, key));
+  const object = key && getCurrentObject(live.answer(target, key));
   return object !== undefined && joinSourcePaths(object) === joinSourcePaths(deployer.value) ? object : undefined;
 }
 

@@ -4,7 +4,7 @@ import { valueAt } from "../../shared/fieldpath/value.ts";
 import { isWithin } from "../files/findFiles.ts";
 import { pathExists } from "../files/repository.ts";
 import type { KustomizationFields } from "../render/kustomize/layerModel.ts";
-import { assembleMap, fieldsOf, type LocatedValue, listOf } from "../render/locatedValues.ts";
+import { assembleList, assembleMap, getFields, type LocatedValue } from "../render/locatedValues.ts";
 import type { SourceFolder } from "./discovery.ts";
 import { isSet, itemsAt } from "./locatedFields.ts";
 
@@ -16,13 +16,13 @@ export function setField(name: string, part: LocatedValue | undefined): Edits {
 
 export function appendItems(fields: KustomizationFields, name: string, items: readonly LocatedValue[]): Edits {
   const [first] = items;
-  return first === undefined ? [] : [[name, listOf([...itemsAt(fields.get(name)), ...items], fields.get(name) ?? first)]];
+  return first === undefined ? [] : [[name, assembleList([...itemsAt(fields.get(name)), ...items], fields.get(name) ?? first)]];
 }
 
 export function addEntries(fields: KustomizationFields, name: string, entries: LocatedValue | undefined): Edits {
   if (entries === undefined) return [];
   const before = fields.get(name) ?? entries;
-  return [[name, assembleMap(new Map([...fieldsOf(before), ...fieldsOf(entries)]), before)]];
+  return [[name, assembleMap(new Map([...getFields(before), ...getFields(entries)]), before)]];
 }
 
 /** Merges into a list whose items are identified by `name`. */
@@ -44,9 +44,9 @@ export function mergeItems(
 
 /** An image has a tag or a digest: a new one replaces whichever was there. */
 export function mergeImage(before: LocatedValue, image: LocatedValue): LocatedValue {
-  const changes = [...fieldsOf(image)].filter(([, { value }]) => isSet(value));
+  const changes = [...getFields(image)].filter(([, { value }]) => isSet(value));
   const isVersion = ([name]: readonly [string, LocatedValue]): boolean => name === "newTag" || name === "digest";
-  const kept = [...fieldsOf(before)].filter((field) => !(isVersion(field) && changes.some(isVersion)));
+  const kept = [...getFields(before)].filter((field) => !(isVersion(field) && changes.some(isVersion)));
   return assembleMap(new Map([...kept, ...changes]), before);
 }
 

@@ -3,7 +3,7 @@ import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/valu
 import {
   assembleMap,
   extractEmbeddedText,
-  fieldsOf,
+  getFields,
   type LocatedValue,
   listItems,
   locateWholeFile,
@@ -12,7 +12,7 @@ import {
 import { toRefusal } from "../render/refusals.ts";
 
 export function fieldAt(part: LocatedValue | undefined, ...names: readonly string[]): LocatedValue | undefined {
-  return names.reduce((at, name) => at && fieldsOf(at).get(name), part);
+  return names.reduce((at, name) => at && getFields(at).get(name), part);
 }
 
 export function itemsAt(part: LocatedValue | undefined, ...names: readonly string[]): readonly LocatedValue[] {
@@ -39,15 +39,15 @@ export function parseData(text: string): Value | undefined {
 
 /** The YAML documents in a string value. Throws `Refused`. */
 export function parseEmbedded(part: LocatedValue): readonly LocatedValue[] {
-  const { text, place } = extractEmbeddedText(part);
-  return parseLocatedDocuments(text, place);
+  const { text, location } = extractEmbeddedText(part);
+  return parseLocatedDocuments(text, location);
 }
 
 /** Applies a JSON merge patch and keeps the location of each value. */
 export function mergeLocated(base: LocatedValue | undefined, patch: LocatedValue): LocatedValue {
   if (base === undefined || !isMap(patch.value)) return patch;
-  const fields = new Map(fieldsOf(base));
-  for (const [name, field] of fieldsOf(patch)) {
+  const fields = new Map(getFields(base));
+  for (const [name, field] of getFields(patch)) {
     if (field.value === null) fields.delete(name);
     else fields.set(name, mergeLocated(fields.get(name), field));
   }

@@ -1,13 +1,13 @@
 /** Marks what a deployer may render differently than we do, so that nothing is claimed about it. */
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { fieldsOf, type LocatedValue } from "../render/locatedValues.ts";
+import { getFields, type LocatedValue } from "../render/locatedValues.ts";
 import { appendToPointer, type Rendering } from "../render/model.ts";
 import { refuseAt } from "../render/refusals.ts";
 import { isSet } from "./locatedFields.ts";
 
 /** An option that is not listed may change any object, so the unit is not checked. `label` names the map, as in "source.helm". */
 export function refuseUnknownOptions(options: LocatedValue | undefined, label: string, knownOptions: readonly string[]): void {
-  for (const [name, part] of options === undefined ? [] : fieldsOf(options)) {
+  for (const [name, part] of options === undefined ? [] : getFields(options)) {
     if (!knownOptions.includes(name) && isSet(part.value))
       refuseAt(
         part,

@@ -7,7 +7,7 @@ import { formatObjectKey, toOneLine } from "../../shared/ownership/words.ts";
 import type { ErrorSource } from "../../shared/protocol/explain.ts";
 import { findBundledKindByName, isCalled } from "../../shared/schema/kindNames.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { partsOf } from "../../shared/typed/atPath.ts";
+import { listParts } from "../../shared/typed/atPath.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import { toFileLocation } from "../views/identity.ts";
@@ -53,7 +53,7 @@ function matchObject({ object, path: text, cause }: ApplyError, plan: Plan, plan
 /** A printed path is ambiguous, since keys may contain dots, so it is resolved against the object. Validation errors index lists. */
 function resolvePath(text: string, value: Value, type: SchemaType | undefined): FieldPath | undefined {
   if (text === "") return [];
-  for (const [index, part] of partsOf(value, type).entries()) {
+  for (const [index, part] of listParts(value, type).entries()) {
     const spellings = [printElement(part.element), `[${part.element.kind === "field" ? part.element.name : index}]`];
     const step = spellings.find((spelling) => text.startsWith(spelling));
     const rest = step === undefined ? undefined : resolvePath(text.slice(step.length), part.value, part.type);

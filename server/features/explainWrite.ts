@@ -9,7 +9,7 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
-import { difference, emptySet, type FieldSet, highest, leaves, pathsOf, union } from "../../shared/fieldpath/set.ts";
+import { difference, emptySet, type FieldSet, highest, iteratePaths, leaves, union } from "../../shared/fieldpath/set.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { compareParts, describeParts } from "../../shared/ownership/changeText.ts";
 import { shortenPair } from "../../shared/ownership/differingText.ts";
@@ -174,7 +174,9 @@ function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, aft
     (path) => !writeMetadata.some((metadataPath) => isAtOrBelow(path, metadataPath)),
   );
   const isReported = (path: FieldPath): boolean => changed.some((other) => isAtOrBelow(path, other) || isAtOrBelow(other, path));
-  const reowned = [...pathsOf(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter((path) => !isReported(path));
+  const reowned = [...iteratePaths(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter(
+    (path) => !isReported(path),
+  );
   return [...changed, ...reowned].map((path) => ({
     path,
     before: valueAtPath(before.object, path, type),
@@ -273,7 +275,7 @@ function describeReclaimedFields({ kind, names }: Snapshot, before: LiveObject, 
       }
       const id = serializeIdentity(entry);
       const isLost = field.setBefore.includes(entry) && !field.setAfter.some((owner) => serializeIdentity(owner) === id);
-      return isLost && findKnownManager(entry)?.returns === "yes";
+      return isLost && findKnownManager(entry)?.reverts === "yes";
     });
     const name = nameManager(entry, names);
     if (reclaimed.length === 0) return [];

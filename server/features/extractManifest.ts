@@ -1,13 +1,13 @@
 /** A manifest of the fields that one manager owns in a live object. */
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { childAt, difference, emptySet, type FieldSet, has, pathsOf, setOf, union } from "../../shared/fieldpath/set.ts";
+import { childAt, difference, emptySet, type FieldSet, has, iteratePaths, setOf, union } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { printYaml } from "../../shared/manifest/printYaml.ts";
-import { mergeKind } from "../../shared/ownership/owners.ts";
+import { describeMergeStrategy } from "../../shared/ownership/owners.ts";
 import { renameStringData } from "../../shared/ownership/secrets.ts";
 import { formatList, toOneLine } from "../../shared/ownership/words.ts";
-import { type Part, partsOf } from "../../shared/typed/atPath.ts";
+import { listParts, type Part } from "../../shared/typed/atPath.ts";
 import { type DescribedLiveObject, describeMaskTokens, isTooLargeToPrint, orderForReading } from "./liveObject.ts";
 
 const identityFields = setOf(fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace"));
@@ -33,7 +33,7 @@ export function extractManifest(subject: DescribedLiveObject, manager: string): 
     );
   if (otherVersion !== undefined) return refuse(`"${manager}" wrote the object as ${otherVersion.apiVersion}: read it in that version`);
   if (isTooLargeToPrint(object)) return refuse("The object is too large to extract");
-  if (subject.kind.schemaSource === "deduced" && [...pathsOf(owned)].some((path) => path.some(({ kind }) => kind !== "field")))
+  if (subject.kind.schemaSource === "deduced" && [...iteratePaths(owned)].some((path) => path.some(({ kind }) => kind !== "field")))
     return refuse(`The lists of ${subject.object.kind} cannot be extracted without its CRD`);
 
   const stored = subject.object.kind === "Secret" ? renameStringData(owned) : owned;
@@ -57,8 +57,8 @@ export function extractManifest(subject: DescribedLiveObject, manager: string): 
  * `addsKeys`, since they can own a field of a list item without its key.
  */
 function selectFields({ value, type }: Pick<Part, "value" | "type">, fields: FieldSet, addsKeys: boolean): Value {
-  if (!(isMap(value) || isList(value)) || mergeKind(type, value)?.startsWith("atomic")) return value;
-  const kept = partsOf(value, type).flatMap((part): (readonly [string, Value])[] => {
+  if (!(isMap(value) || isList(value)) || describeMergeStrategy(type, value)?.startsWith("atomic")) return value;
+  const kept = listParts(value, type).flatMap((part): (readonly [string, Value])[] => {
     const { element } = part;
     const below = childAt(fields, element);
     if (below === undefined && !has(fields, [element])) return [];

@@ -3,10 +3,10 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { mergeKind } from "../../shared/ownership/owners.ts";
+import { describeMergeStrategy } from "../../shared/ownership/owners.ts";
 import { renameStringData } from "../../shared/ownership/secrets.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listParts, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 
 /** A scalar, or a list or map that is atomic or empty. */
 export interface OwnedField {
@@ -28,7 +28,7 @@ export function* listFieldOwners({ object, managedFields }: OwnedObject, type: S
   const sets = managedFields.map((entry) => ({ entry, fields: isSecret ? renameStringData(entry.fields) : entry.fields }));
 
   function* visit(path: FieldPath, value: Value, valueType: SchemaType | undefined): Generator<OwnedField> {
-    const parts = mergeKind(valueType, value)?.startsWith("atomic") ? [] : partsOf(value, valueType);
+    const parts = describeMergeStrategy(valueType, value)?.startsWith("atomic") ? [] : listParts(value, valueType);
     if (parts.length === 0) yield { path, value, managers: sets.filter(({ fields }) => has(fields, path)).map(({ entry }) => entry) };
     for (const part of parts) yield* visit([...path, part.element], part.value, part.type);
   }

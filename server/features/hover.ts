@@ -15,7 +15,7 @@ import { compareWithDefault } from "../../shared/ownership/defaults.ts";
 import { staysWithout } from "../../shared/ownership/droppedFields.ts";
 import { composeMessage, type Finding } from "../../shared/ownership/finding.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
-import { findAtomicAncestor, findOwners, mergeKind } from "../../shared/ownership/owners.ts";
+import { describeMergeStrategy, findAtomicAncestor, findOwners } from "../../shared/ownership/owners.ts";
 import { findContestedField, predict } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import {
@@ -140,12 +140,12 @@ function findHoverRange(object: ManifestObject, type: SchemaType, at: PathAtOffs
 
 /** Describes the whole object: the apply's effect, field counts per owner, and where and when it was read. */
 function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now, readAt }: RequestTime): string[] {
-  const { live, namespaceTrouble } = snapshot;
+  const { live, namespaceProblem } = snapshot;
   const { sentence, state, reason, appliedBy } = describeObjectStatus(snapshot);
   const as = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
   const verdict = findings.length > 0 || sentence === undefined ? [] : [sentence];
   if (state === "notChecked" && reason !== undefined) verdict.push(reason);
-  if (live.state === "absent" && namespaceTrouble === undefined) {
+  if (live.state === "absent" && namespaceProblem === undefined) {
     return [...verdict.slice(0, 1), [describeMissingLiveObject(snapshot), ...as].join(" · ")].map(escapeMarkdown);
   }
   if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
@@ -263,17 +263,17 @@ function isReset({ kind }: Snapshot, path: FieldPath): boolean {
 
 /** Whether a field is owned as a unit: a scalar, or an atomic list or map. */
 function isWhole(type: SchemaType, path: FieldPath, value: Value): boolean {
-  return !(isList(value) || isMap(value)) || mergeKind(typeAtPath(type, path), value)?.startsWith("atomic") === true;
+  return !(isList(value) || isMap(value)) || describeMergeStrategy(typeAtPath(type, path), value)?.startsWith("atomic") === true;
 }
 
 /** Why there is no live object to compare with, and what to do about it. */
-function describeMissingLiveObject({ live, namespaceTrouble }: Snapshot): string {
+function describeMissingLiveObject({ live, namespaceProblem }: Snapshot): string {
   switch (live.state) {
     case "live":
       return "";
     case "absent":
-      if (namespaceTrouble === "missing") return `Apply will fail: there is no such namespace yet (${nameLiveSource(live.source)})`;
-      if (namespaceTrouble === "terminating") return `Apply will fail: the namespace is being deleted (${nameLiveSource(live.source)})`;
+      if (namespaceProblem === "missing") return `Apply will fail: there is no such namespace yet (${nameLiveSource(live.source)})`;
+      if (namespaceProblem === "terminating") return `Apply will fail: the namespace is being deleted (${nameLiveSource(live.source)})`;
       return `Not in ${nameLiveSource(live.source)} yet`;
     case "ownersUnknown":
       return `Not checked: ${nameLiveSource(live.source)} has no managedFields. Save it again with --show-managed-fields`;

@@ -13,12 +13,12 @@ import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { printYaml, type YamlLayout } from "../../shared/manifest/printYaml.ts";
 import { type Default, findDefault } from "../../shared/ownership/defaults.ts";
 import { nameManager } from "../../shared/ownership/managers.ts";
-import { findOwners, mergeKind } from "../../shared/ownership/owners.ts";
+import { describeMergeStrategy, findOwners } from "../../shared/ownership/owners.ts";
 import { describeTokens, renameStringData } from "../../shared/ownership/secrets.ts";
 import type { KindInfo, LiveAnswer, LiveObject, Names, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount, formatList, nameLiveSource, toOneLine } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { partsOf } from "../../shared/typed/atPath.ts";
+import { listParts } from "../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../shared/yaml/node.ts";
 import { parseYaml } from "../../shared/yaml/parseYaml.ts";
 
@@ -57,7 +57,7 @@ export function printLiveDocument(
 
   /** Returns the owners shared by a node's whole subtree; undefined if they differ, in which case its children are annotated. */
   function annotate(node: YamlNode | undefined, { value, type, path, siblings }: PrintPosition): string | undefined {
-    const parts = mergeKind(type, value)?.startsWith("atomic") ? [] : partsOf(value, type);
+    const parts = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listParts(value, type);
     if (parts.length === 0 || node === undefined || !("entries" in node)) return describeOwners(path, value, siblings);
     const children = parts.map((part, index) => {
       const entry = node.entries[index];

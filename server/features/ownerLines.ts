@@ -3,7 +3,7 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, type Value } from "../../shared/fieldpath/value.ts";
 import { nameManager } from "../../shared/ownership/managers.ts";
-import { findOwners, isOwnEntry, mergeKind, type Owner } from "../../shared/ownership/owners.ts";
+import { describeMergeStrategy, findOwners, isOwnEntry, type Owner } from "../../shared/ownership/owners.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatAge, formatCount, formatList, nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
@@ -58,7 +58,7 @@ interface OwnerGroups {
 function groupOwners(subject: ManagedObject, path: FieldPath): OwnerGroups {
   const { owners, at: ownedPath } = findOwners(subject.live, path, subject.kind.type);
   const { live, kind } = subject;
-  const strategy = mergeKind(typeAtPath(kind.type, ownedPath), valueAtPath(live.object, ownedPath, kind.type));
+  const strategy = describeMergeStrategy(typeAtPath(kind.type, ownedPath), valueAtPath(live.object, ownedPath, kind.type));
   // Without a schema every list looks atomic; only an entry for the list itself confirms it.
   const isAtomic = strategy?.startsWith("atomic") === true && owners.length > 0;
   return {
@@ -85,9 +85,9 @@ function includesManagerName({ names }: ManagedObject, { entry }: Owner): boolea
 }
 
 /** Formats an entry: "`kube-controller-manager` (Update, scale) · last write 3 hours ago". The time is per entry, not per field. */
-function formatEntry({ entry, sure }: Owner, { now }: ManagedObject, atomicNote = ""): string {
+function formatEntry({ entry, isSameVersion }: Owner, { now }: ManagedObject, atomicNote = ""): string {
   const { manager, operation, subresource, apiVersion, time } = entry;
-  const details = [operation, subresource, sure ? "" : `as ${apiVersion}`].filter((detail) => detail !== "").join(", ");
+  const details = [operation, subresource, isSameVersion ? "" : `as ${apiVersion}`].filter((detail) => detail !== "").join(", ");
   const when = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
   return `${formatCode(manager)} (${escapeMarkdown(details)})${when}${atomicNote}`;
 }
@@ -132,7 +132,7 @@ function listWholeListOwners({ live, kind: { type, schemaSource } }: ManagedObje
     const listPath = path.slice(0, length);
     const value = valueAtPath(live.object, listPath, type);
     if (!isList(value) || value.length === 0) continue;
-    if (mergeKind(typeAtPath(type, listPath), value)?.startsWith("atomic") !== false) return [];
+    if (describeMergeStrategy(typeAtPath(type, listPath), value)?.startsWith("atomic") !== false) return [];
     const { owners, below } = findOwners(live, listPath, type);
     const listOnlyOwners = owners.filter(({ entry }) => !below.some(({ owner }) => owner.entry === entry));
     if (listOnlyOwners.length > 0) return listOnlyOwners.map(({ entry }) => formatCode(entry.manager));

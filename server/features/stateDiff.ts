@@ -8,7 +8,7 @@ import { printYaml } from "../../shared/manifest/printYaml.ts";
 import { convertMaskedStringData, describeTokens } from "../../shared/ownership/secrets.ts";
 import { formatCount, sanitizeText } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { type Part, partsOf, valueBelow } from "../../shared/typed/atPath.ts";
+import { listParts, type Part, valueBelow } from "../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../shared/yaml/node.ts";
 import { parseYaml } from "../../shared/yaml/parseYaml.ts";
 import { isTooLargeToPrint } from "./liveObject.ts";
@@ -80,7 +80,7 @@ type TypedValue = Pick<Part, "value" | "type">;
 /** Replaces Secret tokens and unknown values with placeholders. `previous` reveals a changed Secret value of the same length. */
 function redact({ value, type }: TypedValue, path: FieldPath, previous: Value | undefined, isUnknown: (path: FieldPath) => boolean): Value {
   if (isMap(value) || isList(value)) {
-    const children = partsOf(value, type).map((part) =>
+    const children = listParts(value, type).map((part) =>
       redact(part, [...path, part.element], previous === undefined ? undefined : valueBelow(previous, part.element, type), isUnknown),
     );
     return isList(value) ? children : new Map([...value.keys()].map((key, index) => [key, children[index] ?? null]));
@@ -108,7 +108,7 @@ function printState(object: Value | undefined, type: SchemaType, toShown: (objec
 /** Follows the path by position, since a printed list key may be a placeholder. */
 function findOffset(node: YamlNode | undefined, { value, type }: TypedValue, [element, ...rest]: FieldPath): number | undefined {
   if (element === undefined || node === undefined || !("entries" in node)) return undefined;
-  const parts = partsOf(value, type);
+  const parts = listParts(value, type);
   const index = parts.findIndex((part) => comparePathElements(part.element, element) === 0);
   const [part, entry] = [parts[index], node.entries[index]];
   return part && entry && (findOffset(entry.value, part, rest) ?? entry.start);

@@ -12,7 +12,7 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import { getOutcome } from "../../shared/ownership/outcome.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
 import { assumeNoManagedFields, type FieldConflict, findContestedField, predict } from "../../shared/ownership/predict.ts";
-import { currentObject, type LiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject, type LiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix, Proposal, SavedFile } from "./fix.ts";
@@ -36,16 +36,21 @@ export const force: Fix = {
       code === "first-apply" ? predict(assumeNoManagedFields(snapshot)).conflicts[0] : findContestedField(snapshot, path)?.conflict;
     const forceMethod = applier.decided ? getForceMethod(applier.manager) : undefined;
     if (conflict === undefined || forceMethod === undefined || isAutoscaled(conflict)) return [];
-    const affected = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.by) && conflicting?.()) || [])];
+    const affected = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && conflicting?.()) || [])];
     const succeeds = affected.every((candidate) => getOutcome(withForce(candidate)).verdict !== "refused");
     const common = { keepsEdit: wasJustChanged(snapshot, conflict.path), afterCommand: () => withForce(snapshot) };
-    if (forceMethod.by !== "kubectl") {
+    if (forceMethod.tool !== "kubectl") {
       const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
-      const skipOffers = forceMethod.by === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [skipCrds] : [];
+      const skipOffers = forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [skipCrds] : [];
       if (!succeeds) return skipOffers;
       return [
         ...skipOffers,
-        { ...common, title: titles[forceMethod.by], copies: `${forceMethod.text}\n`, drops: predict(snapshot).conflicts.some(dropsItems) },
+        {
+          ...common,
+          title: titles[forceMethod.tool],
+          copies: `${forceMethod.text}\n`,
+          drops: predict(snapshot).conflicts.some(dropsItems),
+        },
       ];
     }
     const saved = succeeds ? file?.() : undefined;
@@ -68,7 +73,7 @@ const withForce = memoize((snapshot: Snapshot): Snapshot => {
 
 /** Whether the user has changed the value since the file was opened, or in an export of the current live object. */
 function wasJustChanged({ object, kind, live, earlier }: Snapshot, path: FieldPath): boolean {
-  const [version, liveVersion] = [object.value, currentObject(live)].map((value) => stringAt(value, "metadata", "resourceVersion"));
+  const [version, liveVersion] = [object.value, getCurrentObject(live)].map((value) => stringAt(value, "metadata", "resourceVersion"));
   if (version !== undefined && version === liveVersion) return true;
   const [opened = object.value] = earlier?.() ?? [];
   return !equalValues(valueAtPath(opened, path, kind.type) ?? null, valueAtPath(object.value, path, kind.type) ?? null);
@@ -125,7 +130,7 @@ function isAutoscaled({ managers }: FieldConflict): boolean {
 
 /** Whether forcing would drop list items or map keys that other managers added and will not restore. */
 function dropsItems({ live, sent, managers }: FieldConflict): boolean {
-  const willBeRestored = managers.every((owner) => findKnownManager(owner)?.returns === "yes");
+  const willBeRestored = managers.every((owner) => findKnownManager(owner)?.reverts === "yes");
   return !willBeRestored && (compareParts(live, sent)?.lacks.length ?? 0) > 0;
 }
 

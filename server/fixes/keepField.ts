@@ -39,7 +39,7 @@ interface MissingField {
 /** All missing fields that the finding covers. */
 function listMissingFields({ snapshot, code, path }: FixTarget): readonly MissingField[] {
   if (code === "ignored-field")
-    return findMissingIgnoredFields(snapshot).filter((missing) => missing.whole === undefined && equalPaths(missing.path, path));
+    return findMissingIgnoredFields(snapshot).filter((missing) => missing.atomicAncestor === undefined && equalPaths(missing.path, path));
   const leftovers = findLeftovers(snapshot);
   const leftover = leftovers.find((missing) => equalPaths(missing.path, path));
   const { removed, kept, copied } = findDroppedExceptMoved(snapshot);

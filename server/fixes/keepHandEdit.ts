@@ -16,7 +16,7 @@ export const keepHandEdit: Fix = {
     const edit = edits.find((candidate) => equalPaths(candidate.path, path));
     // A Secret's live values are masked.
     if (edit === undefined || object.kind === "Secret") return [];
-    const sameOutcome = edits.filter(({ sent, goes }) => sent === undefined && goes === edit.goes);
+    const sameOutcome = edits.filter(({ sent, isDeleted }) => sent === undefined && isDeleted === edit.isDeleted);
     const group =
       edit.sent === undefined ? (groupByAncestor(snapshot, sameOutcome).find((members) => members.includes(edit)) ?? [edit]) : [edit];
     const writes = group.map((member) => ({ path: member.path, value: member.live }));

@@ -55,7 +55,7 @@ function composeTitle(formerEntries: readonly ManagedFieldsEntry[], removed: num
 function listFormerEntries({ snapshot, code, path }: FixTarget): readonly ManagedFieldsEntry[] {
   if (code === "left-behind") {
     const leftover = findLeftovers(snapshot).find((candidate) => equalPaths(candidate.path, path));
-    return leftover === undefined ? [] : [leftover.by];
+    return leftover === undefined ? [] : [leftover.owner];
   }
   if (code === "keeps-field") {
     const { live } = snapshot;

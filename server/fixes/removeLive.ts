@@ -42,7 +42,7 @@ function listRemainingFields({ snapshot, code, path }: FixTarget): readonly Fiel
   const remaining =
     code === "left-behind"
       ? findLeftovers(snapshot).filter(({ clientSide }) => !clientSide)
-      : findManualEdits(snapshot).filter(({ sent, goes }) => sent === undefined && !goes);
+      : findManualEdits(snapshot).filter(({ sent, isDeleted }) => sent === undefined && !isDeleted);
   const reported = remaining.find((field) => equalPaths(field.path, path));
   return (
     (reported && groupByAncestor<{ readonly path: FieldPath }>(snapshot, remaining).find((group) => group.includes(reported)))?.map(

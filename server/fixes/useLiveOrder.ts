@@ -3,7 +3,7 @@ import { printElement } from "../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { writeValues } from "../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { type Part, partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listParts, type Part, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
@@ -29,6 +29,6 @@ export const useLiveOrder: Fix = {
 };
 
 function itemsAt({ kind }: Snapshot, object: Value, path: FieldPath): readonly Part[] {
-  const items = partsOf(valueAtPath(object, path, kind.type), typeAtPath(kind.type, path));
+  const items = listParts(valueAtPath(object, path, kind.type), typeAtPath(kind.type, path));
   return items.filter(({ element }) => element.kind !== "index");
 }

@@ -15,7 +15,7 @@ export interface Namespaces {
   /**
    * Returns the namespace problem of an absent object. `isProvided`: whether its apply set creates the namespace.
    */
-  findProblem(object: TargetedKey, isProvided: (namespace: string) => boolean): Snapshot["namespaceTrouble"];
+  findProblem(object: TargetedKey, isProvided: (namespace: string) => boolean): Snapshot["namespaceProblem"];
   /** Reads the objects' namespaces whose cached state is older than `ageMs`. */
   fetch(objects: readonly TargetedKey[], ageMs: number): Promise<void>;
   /** Watches exactly these objects' namespaces, where the cluster permits it. */
@@ -73,7 +73,7 @@ export function createNamespaces(graph: Graph, { live, scanWorkspace, ...options
   };
 }
 
-function findNamespaceProblem(answer: LiveAnswer | undefined): Snapshot["namespaceTrouble"] {
+function findNamespaceProblem(answer: LiveAnswer | undefined): Snapshot["namespaceProblem"] {
   if (answer?.state === "absent") return "missing";
   if (answer?.state !== "live" || answer.stale !== undefined) return undefined;
   return stringAt(answer.live.object, "status", "phase") === "Terminating" ? "terminating" : undefined;

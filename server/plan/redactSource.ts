@@ -4,7 +4,7 @@ import { splitDocuments } from "../../shared/manifest/documents.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
-import { targetOf, type YamlNode } from "../../shared/yaml/node.ts";
+import { resolveAlias, type YamlNode } from "../../shared/yaml/node.ts";
 
 export function redactSecrets(text: string): string {
   const documents = splitDocuments(text).map((document) => document.text);
@@ -65,7 +65,7 @@ function classifyRanges(node: YamlNode, value: Value, masked: Value, found: Reda
 }
 
 function hideTargets(node: YamlNode, found: RedactionRanges): void {
-  if (node.kind === "alias") found.hidden.push(targetOf(node));
+  if (node.kind === "alias") found.hidden.push(resolveAlias(node));
   else if (node.kind !== "scalar") for (const { value } of node.entries) hideTargets(value, found);
 }
 

@@ -63,7 +63,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
 
   function getDependencies(object: LocatedObject): CachedVerification["dependencies"] {
     const found = analysis.snapshot(object);
-    return [live.stored(object.file.target, object.summary.key), found?.applier, found?.namespaceTrouble];
+    return [live.stored(object.file.target, object.summary.key), found?.applier, found?.namespaceProblem];
   }
 
   /** Lists the file's objects that are compared with a live object. */

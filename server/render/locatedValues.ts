@@ -5,7 +5,7 @@ import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex
 import { findKeyEntries } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { evaluate } from "../../shared/yaml/evaluate.ts";
-import { targetOf, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
+import { resolveAlias, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
 import { Refused } from "./model.ts";
 
 /** A value with its source location. */
@@ -16,52 +16,52 @@ export interface LocatedValue {
   readonly key: YamlNode | undefined;
   readonly text: TextLocation;
   /** The children of a map or list assembled from several locations. */
-  readonly gathered?: ReadonlyMap<string, LocatedValue> | readonly LocatedValue[];
+  readonly children?: ReadonlyMap<string, LocatedValue> | readonly LocatedValue[];
 }
 
 /** The location of a text: a whole file, or a string inside one. */
 export interface TextLocation {
   readonly file: string;
   /** True if the whole text maps to one range, because its parts can't be located. */
-  readonly isOnePlace?: boolean;
+  readonly isSingleRange?: boolean;
   /** True for raw text that is a substring of a value. */
   readonly isText?: boolean;
   /** The lines of the file. */
   readonly lines: () => LineIndex;
   /** Converts a range in the text to a range in the file. */
-  rangeOf(range: Range): Range;
+  toFileRange(range: Range): Range;
 }
 
 export function locateWholeFile(file: string, text: string): TextLocation {
   let lines: LineIndex | undefined;
-  return { file, rangeOf: ({ start, end }) => ({ start, end }), lines: () => (lines ??= createLineIndex(text)) };
+  return { file, toFileRange: ({ start, end }) => ({ start, end }), lines: () => (lines ??= createLineIndex(text)) };
 }
 
 /** Returns a location for generated text that maps all of it to `part`. */
 export function locateGeneratedText(part: LocatedValue): TextLocation {
   const whole = locateValue(part).value;
-  return { file: part.text.file, isOnePlace: true, lines: part.text.lines, rangeOf: () => whole };
+  return { file: part.text.file, isSingleRange: true, lines: part.text.lines, toFileRange: () => whole };
 }
 
 /** Assembles a list from values in several locations, itself located at `at`. */
-export function listOf(parts: readonly LocatedValue[], at: LocatedValue): LocatedValue {
-  return { ...at, value: parts.map(({ value }) => value), gathered: parts };
+export function assembleList(parts: readonly LocatedValue[], at: LocatedValue): LocatedValue {
+  return { ...at, value: parts.map(({ value }) => value), children: parts };
 }
 
 /** Assembles a map from values in several locations, itself located at `at`. */
 export function assembleMap(parts: ReadonlyMap<string, LocatedValue>, at: LocatedValue): LocatedValue {
-  return { ...at, value: new Map([...parts].map(([name, { value }]) => [name, value])), gathered: parts };
+  return { ...at, value: new Map([...parts].map(([name, { value }]) => [name, value])), children: parts };
 }
 
 /** Combines a template's locations with its expanded values. */
 export function attachExpandedValues(part: LocatedValue, value: Value): LocatedValue {
   if (isMap(value)) {
-    const fields = fieldsOf(part);
+    const fields = getFields(part);
     return assembleMap(new Map([...value].map(([name, below]) => [name, attachExpandedValues(fields.get(name) ?? part, below)])), part);
   }
   if (isList(value)) {
     const items = listItems(part);
-    return listOf(
+    return assembleList(
       [...value.entries()].map(([index, below]) => attachExpandedValues(items[index] ?? part, below)),
       part,
     );
@@ -70,11 +70,11 @@ export function attachExpandedValues(part: LocatedValue, value: Value): LocatedV
 }
 
 /** Parses a text's documents. Throws if kustomize would reject them or parse them differently. */
-export function parseLocatedDocuments(text: string, place: TextLocation): readonly LocatedValue[] {
+export function parseLocatedDocuments(text: string, location: TextLocation): readonly LocatedValue[] {
   return splitDocuments(text).flatMap((document) => {
-    const shifted = shift(place, document.start);
+    const shifted = shift(location, document.start);
     const fail = ({ message, start, end }: YamlError): never => {
-      throw new Refused("broken", message, place.file, shifted.rangeOf({ start, end }));
+      throw new Refused("broken", message, location.file, shifted.toFileRange({ start, end }));
     };
     const { roots, error } = readTrees(document.text);
     if (error !== undefined) fail(error);
@@ -94,15 +94,15 @@ export function parseLocatedDocuments(text: string, place: TextLocation): readon
   });
 }
 
-function shift({ rangeOf, ...place }: TextLocation, by: number): TextLocation {
-  return { ...place, rangeOf: ({ start, end }) => rangeOf({ start: start + by, end: end + by }) };
+function shift({ toFileRange, ...location }: TextLocation, delta: number): TextLocation {
+  return { ...location, toFileRange: ({ start, end }) => toFileRange({ start: start + delta, end: end + delta }) };
 }
 
 /** Returns a map's fields with merge keys and aliases resolved; empty for other values. */
-export function fieldsOf({ value, node, text, gathered }: LocatedValue): ReadonlyMap<string, LocatedValue> {
-  if (gathered !== undefined) return gathered instanceof Map ? gathered : new Map();
+export function getFields({ value, node, text, children }: LocatedValue): ReadonlyMap<string, LocatedValue> {
+  if (children !== undefined) return children instanceof Map ? children : new Map();
   const fields = new Map<string, LocatedValue>();
-  const map = targetOf(node);
+  const map = resolveAlias(node);
   if (!isMap(value) || map.kind !== "map") return fields;
   for (const [name, below] of value) {
     const entry = findKeyEntries(map, name).find(({ effective }) => effective)?.entry;
@@ -114,14 +114,14 @@ export function fieldsOf({ value, node, text, gathered }: LocatedValue): Readonl
 /** Returns the fields of the map at a key path; empty if there is no such map. */
 export function listFieldsAt(part: LocatedValue, ...names: readonly string[]): ReadonlyMap<string, LocatedValue> {
   let at: LocatedValue | undefined = part;
-  for (const name of names) at = at && fieldsOf(at).get(name);
-  return at === undefined ? new Map() : fieldsOf(at);
+  for (const name of names) at = at && getFields(at).get(name);
+  return at === undefined ? new Map() : getFields(at);
 }
 
 /** Returns a list's items; empty for other values. */
-export function listItems({ value, node, text, gathered }: LocatedValue): readonly LocatedValue[] {
-  if (gathered !== undefined) return gathered instanceof Map ? [] : [...gathered.values()];
-  const list = targetOf(node);
+export function listItems({ value, node, text, children }: LocatedValue): readonly LocatedValue[] {
+  if (children !== undefined) return children instanceof Map ? [] : [...children.values()];
+  const list = resolveAlias(node);
   if (!isList(value) || list.kind !== "list") return [];
   return list.entries.map((entry, index) => ({ value: value[index] ?? null, node: entry.value, key: undefined, text }));
 }
@@ -133,26 +133,26 @@ export interface ValueLocation {
 }
 
 export function locateValue({ node, key, text }: LocatedValue): ValueLocation {
-  return { file: text.file, value: text.rangeOf(node), key: key && text.rangeOf(key) };
+  return { file: text.file, value: text.toFileRange(node), key: key && text.toFileRange(key) };
 }
 
 /** Locates a string's suffix, such as the value in `key=value`; undefined if escapes or line breaks prevent it. */
 export function locateSuffix(part: LocatedValue, start: number): ValueLocation | undefined {
-  const node = targetOf(part.node);
-  if (node.kind !== "scalar" || part.text.isOnePlace === true) return undefined;
+  const node = resolveAlias(part.node);
+  if (node.kind !== "scalar" || part.text.isSingleRange === true) return undefined;
   const quotes = node.style === "single" || node.style === "double" ? 1 : 0;
   if (node.end - node.start !== node.text.length + 2 * quotes) return undefined;
-  return { ...locateValue(part), value: part.text.rangeOf({ start: node.start + quotes + start, end: node.end - quotes }) };
+  return { ...locateValue(part), value: part.text.toFileRange({ start: node.start + quotes + start, end: node.end - quotes }) };
 }
 
 /** Extracts text embedded in a string, such as an inline patch. Only a literal block's lines map back to the file. */
-export function extractEmbeddedText(part: LocatedValue): { readonly text: string; readonly place: TextLocation } {
-  const node = targetOf(part.node);
+export function extractEmbeddedText(part: LocatedValue): { readonly text: string; readonly location: TextLocation } {
+  const node = resolveAlias(part.node);
   const text = typeof part.value === "string" ? part.value : "";
-  const whole = part.text.rangeOf(node);
+  const whole = part.text.toFileRange(node);
   const { file, lines } = part.text;
-  if (node.kind !== "scalar" || node.style !== "literal" || part.text.isOnePlace === true)
-    return { text, place: locateGeneratedText(part) };
+  if (node.kind !== "scalar" || node.style !== "literal" || part.text.isSingleRange === true)
+    return { text, location: locateGeneratedText(part) };
   const written = lines();
   const inner = createLineIndex(text);
   const first = written.positionAt(whole.start).line + 1;
@@ -162,13 +162,17 @@ export function extractEmbeddedText(part: LocatedValue): { readonly text: string
     const { line, column } = inner.positionAt(offset);
     return written.offsetAt({ line: first + line, column: indent + column });
   };
-  return { text, place: { file, lines, rangeOf: ({ start, end }) => ({ start: outer(start), end: outer(end) }) } };
+  return { text, location: { file, lines, toFileRange: ({ start, end }) => ({ start: outer(start), end: outer(end) }) } };
 }
 
 /** Returns a substring with its own location. */
 export function sliceLocatedText(part: LocatedValue, start: number, end: number): LocatedValue {
-  const place = locateSuffix(part, start)?.value;
-  const range = place && { start: place.start, end: place.start + end - start };
+  const location = locateSuffix(part, start)?.value;
+  const range = location && { start: location.start, end: location.start + end - start };
   const value = String(part.value).slice(start, end);
-  return { ...part, value, text: range === undefined ? locateGeneratedText(part) : { ...part.text, isText: true, rangeOf: () => range } };
+  return {
+    ...part,
+    value,
+    text: range === undefined ? locateGeneratedText(part) : { ...part.text, isText: true, toFileRange: () => range },
+  };
 }

@@ -5,7 +5,7 @@ import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Rejection, UnknownInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { partsOf } from "../../shared/typed/atPath.ts";
+import { listParts } from "../../shared/typed/atPath.ts";
 
 export interface Rendering {
   readonly objects: readonly RenderedObject[];
@@ -14,9 +14,9 @@ export interface Rendering {
   /** Inputs that set values without belonging to the unit: variable ConfigMaps, and patches of its Flux or Argo CD object. */
   readonly outside?: ReadonlySet<string>;
   /** Set if later edits were patched in. Locations that they removed are unknown until the next render. */
-  readonly isTyped?: true;
+  readonly hasPendingEdits?: true;
   /** Set if the result may be incomplete, because several sources could patch its deployer object. */
-  readonly isUnsure?: true;
+  readonly mayBeIncomplete?: true;
   /** Why there are no objects. */
   readonly refusal?: Refusal;
   /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */
@@ -78,7 +78,7 @@ export interface Source {
 export function findFieldSource({ value, sources }: RenderedObject, path: FieldPath, objectType: SchemaType): Source | undefined {
   let [at, found, type]: [string, Value, SchemaType | undefined] = ["", value, objectType];
   for (const element of path) {
-    const parts = partsOf(found, type);
+    const parts = listParts(found, type);
     const index = parts.findIndex((part) => comparePathElements(part.element, element) === 0);
     const part = parts[index];
     if (part === undefined) return undefined;
@@ -90,10 +90,10 @@ export function findFieldSource({ value, sources }: RenderedObject, path: FieldP
 
 /** Whether this file sets any field of the object. */
 export function isSetIn(object: RenderedObject | undefined, file: string): boolean {
-  return object !== undefined && filesOf(object).has(file);
+  return object !== undefined && listSourceFiles(object).has(file);
 }
 
-const filesOf = memoize(({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)));
+const listSourceFiles = memoize(({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)));
 
 /** Appends a field name to a JSON pointer. */
 export function appendToPointer(above: string, name: string): string {
@@ -115,7 +115,7 @@ export interface Refusal {
   readonly nextStep?: string;
   /** The only kinds of which objects may be missing for this reason, where that is known. Deletions of other kinds stay certain. */
   readonly kinds?: readonly string[];
-  /** It does not concern the first install of a release. */
+  /** Set if the problem does not affect the first install of a release. */
   readonly isUpgradeOnly?: true;
 }
 

@@ -13,12 +13,12 @@ export function updateRendering(rendering: Rendering, file: string, text: string
   if (before === undefined || before === text) return rendering;
   const change = diffTexts(before, text);
   const objects = rendering.objects.map((object) => applyEditToObject(object, file, text, change));
-  return { ...rendering, objects, files: new Map([...rendering.files, [file, text]]), isTyped: true };
+  return { ...rendering, objects, files: new Map([...rendering.files, [file, text]]), hasPendingEdits: true };
 }
 
 /** The replaced range, and the shift of the text after it. */
 interface Change extends Range {
-  readonly by: number;
+  readonly delta: number;
   /** Inserted lines displace the existing value, whereas other inserted text extends it. */
   readonly hasLines: boolean;
 }
@@ -30,7 +30,7 @@ function diffTexts(before: string, after: string): Change {
   let same = 0;
   while (same < shorter - start && before[before.length - 1 - same] === after[after.length - 1 - same]) same++;
   const hasLines = after.slice(start, after.length - same).includes("\n");
-  return { start, end: before.length - same, by: after.length - before.length, hasLines };
+  return { start, end: before.length - same, delta: after.length - before.length, hasLines };
 }
 
 function applyEditToObject(object: RenderedObject, file: string, text: string, change: Change): RenderedObject {
@@ -69,9 +69,9 @@ function isCut(range: Range | undefined, { start, end }: Change): boolean {
   return start < range.start || end > range.end;
 }
 
-function shiftRange({ start, end }: Range, { by, hasLines, ...change }: Change): Range {
+function shiftRange({ start, end }: Range, { delta, hasLines, ...change }: Change): Range {
   const isBehind = start >= change.end && (start > change.start || hasLines);
-  return { start: isBehind ? start + by : start, end: end >= change.end ? end + by : end };
+  return { start: isBehind ? start + delta : start, end: end >= change.end ? end + delta : end };
 }
 
 /** Computes the rendered value for an edited source; undefined if it is unknown or not a scalar. */

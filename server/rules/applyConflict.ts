@@ -1,7 +1,7 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { field, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
-import { hasAtOrBelow, pathsOf } from "../../shared/fieldpath/set.ts";
+import { hasAtOrBelow, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { compareParts, describeParts, explainEquivalence, formatLiveAndFile } from "../../shared/ownership/changeText.ts";
 import { staysWithout } from "../../shared/ownership/droppedFields.ts";
@@ -168,5 +168,5 @@ function wasAppliedByOtherDeployer({ applier, live, object, kind }: Snapshot, ow
   const isDeployer = ["release", "deployer"].includes(findKnownManager(owner)?.kind ?? "");
   if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;
   if (!applier.decided || live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry))) return false;
-  return [...pathsOf(listAppliedLeaves([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
+  return [...iteratePaths(listAppliedLeaves([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
 }

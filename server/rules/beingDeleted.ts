@@ -1,6 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, textsAt } from "../../shared/fieldpath/value.ts";
-import { currentObject } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import { findLateFinalizers } from "../../shared/ownership/stateRefusals.ts";
 import { formatAge, formatList } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -15,7 +15,7 @@ export const beingDeleted: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { live, now } = snapshot;
-    const current = currentObject(live);
+    const current = getCurrentObject(live);
     const deletionTimestamp = stringAt(current, "metadata", "deletionTimestamp");
     if (deletionTimestamp === undefined) return;
     const finalizers = textsAt(current, "metadata", "finalizers");

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { currentObject } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -14,7 +14,7 @@ export const controlledObject: Rule = {
   code: "controlled-object",
   severity: "warning",
   check({ live, object }, { verdict }, report) {
-    const current = currentObject(live);
+    const current = getCurrentObject(live);
     const owner = findController(current);
     const isExport = ["uid", "resourceVersion", "creationTimestamp"].some((name) => stringAt(object.value, "metadata", name) !== undefined);
     if (owner === undefined || (!isExport && (verdict === "unchanged" || findController(object.value) !== undefined))) return;

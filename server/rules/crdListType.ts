@@ -1,5 +1,5 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { findUnmergedLists, isDefinition, listCrdVersions } from "../../shared/ownership/crdMerging.ts";
+import { findUnmergedLists, isCrd, listCrdVersions } from "../../shared/ownership/crdMerging.ts";
 import { formatList } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -18,7 +18,7 @@ export const crdListType: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     const { object, live } = snapshot;
-    if (!isDefinition(object) || live.state === "pending") return;
+    if (!isCrd(object) || live.state === "pending") return;
     const current = live.state === "live" || live.state === "ownersUnknown" ? listCrdVersions(live.live.object) : [];
     for (const version of listCrdVersions(object.value)) {
       const before = current.find(({ name }) => name === version.name);

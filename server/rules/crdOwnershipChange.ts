@@ -1,9 +1,9 @@
 import { type FieldPath, field, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { type DefinedVersion, isDefinition, listCrdVersions, type MergeChange, mergeChanges } from "../../shared/ownership/crdMerging.ts";
+import { type DefinedVersion, isCrd, listCrdVersions, type MergeChange, mergeChanges } from "../../shared/ownership/crdMerging.ts";
 import type { Statement } from "../../shared/ownership/finding.ts";
-import { currentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findRemovedStoredVersions } from "../../shared/ownership/stateRefusals.ts";
 import { formatList, pluralize } from "../../shared/ownership/words.ts";
 import { quoteCommand } from "./advice/tool.ts";
@@ -28,7 +28,7 @@ export const crdOwnershipChange: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { object, live, applier, kind } = snapshot;
-    if (!isDefinition(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask)) return;
+    if (!isCrd(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask)) return;
     const reportAt = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
     const [sent, current] = [listCrdVersions(object.value), listCrdVersions(live.live.object)];
@@ -96,7 +96,7 @@ function describeRemoved(snapshot: Snapshot, group: string, removedVersions: rea
 
 /** Rewriting an object stores it at the current storage version, so that must be a version that stays. */
 function adviseStorageMigration(snapshot: Snapshot, removed: readonly string[]): string {
-  const live = currentObject(snapshot.live);
+  const live = getCurrentObject(snapshot.live);
   const versions = valueAt(live, "spec", "versions");
   const storage = stringAt(isList(versions) ? versions.find((version) => valueAt(version, "storage") === true) : undefined, "name");
   if (storage === undefined || removed.includes(storage))

@@ -10,7 +10,7 @@ import {
 } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { getServerSideVerdict, shortenPath } from "../../shared/ownership/words.ts";
-import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listParts, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -54,7 +54,7 @@ function describePatchDamage({ object, kind }: Snapshot, path: FieldPath, after:
   const list = path.slice(0, -1);
   const type = typeAtPath(kind.type, list);
   const [sent = [], stored = []] = [object.value, after].map((value) =>
-    partsOf(valueAtPath(value, list, kind.type), type).filter(({ element }) => equalPaths([...list, element], path)),
+    listParts(valueAtPath(value, list, kind.type), type).filter(({ element }) => equalPaths([...list, element], path)),
   );
   if (stored.length < sent.length) return "lose one of two equal items";
   const isMixedUp = sent.some(

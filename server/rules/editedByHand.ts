@@ -6,7 +6,7 @@ import { findDroppedFields } from "../../shared/ownership/droppedFields.ts";
 import { findExclusions } from "../../shared/ownership/excludedFields.ts";
 import { describeFieldGroup, type Group, groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
-import { findManualEdits, type HandEdit } from "../../shared/ownership/manualEdits.ts";
+import { findManualEdits, type ManualEdit } from "../../shared/ownership/manualEdits.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameOwners, pluralize, shortenPath } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
@@ -31,7 +31,7 @@ export const editedByHand: Rule = {
     // An unforced server-side apply fails instead of reverting the edit. Without a reportable conflict, the outcome is unknown.
     const revertsEdits = snapshot.applier.with !== "server-side" || snapshot.applier.force === true;
     // For a custom resource Helm 3 sends only what changed in the chart.
-    const stays = ({ path, live }: HandEdit): boolean =>
+    const stays = ({ path, live }: ManualEdit): boolean =>
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
     for (const edit of edits) if (edit.sent !== undefined && revertsEdits && !stays(edit)) report(describeChanged(snapshot, edit));
     // A field that the file excludes has its own finding, and keeping it would not help.
@@ -42,31 +42,31 @@ export const editedByHand: Rule = {
     const isDroppedByServer = (path: FieldPath): boolean =>
       result !== undefined && valueAtPath(result.object, path, snapshot.kind.type) === undefined;
     const missing = edits.filter(
-      ({ path, sent, goes }) =>
+      ({ path, sent, isDeleted }) =>
         sent === undefined &&
         !excluded.includes(printPath(path)) &&
         !removed.some(({ path: removedPath }) => isAtOrBelow(path, removedPath)) &&
-        (goes || !isDroppedByServer(path)),
+        (isDeleted || !isDroppedByServer(path)),
     );
     for (const goes of [false, true]) {
-      const sameOutcome = missing.filter((edit) => edit.goes === goes);
+      const sameOutcome = missing.filter((edit) => edit.isDeleted === goes);
       for (const group of groupByAncestor(snapshot, sameOutcome)) report(describeAdded(snapshot, group));
     }
   },
 };
 
-function describeChanged(snapshot: Snapshot, { path, by, live, sent }: HandEdit): RuleFinding {
-  const detail = `undo a change made in the cluster with ${nameOwners(snapshot, [by])}: ${shortenPath(path)} (${describeChange(snapshot, { path, live, sent })})`;
+function describeChanged(snapshot: Snapshot, { path, owner, live, sent }: ManualEdit): RuleFinding {
+  const detail = `undo a change made in the cluster with ${nameOwners(snapshot, [owner])}: ${shortenPath(path)} (${describeChange(snapshot, { path, live, sent })})`;
   const ignored = findIgnoredField(snapshot, path);
-  return { path, verdict: "changes", detail, managers: [by], advice: ignored?.isApplied ? ignored.because : undefined };
+  return { path, verdict: "changes", detail, managers: [owner], advice: ignored?.isApplied ? ignored.because : undefined };
 }
 
-function describeAdded(snapshot: Snapshot, group: Group<HandEdit>): RuleFinding {
-  const [{ path, live, goes }] = group;
-  const managers = [...new Set(group.map(({ by }) => by))];
+function describeAdded(snapshot: Snapshot, group: Group<ManualEdit>): RuleFinding {
+  const [{ path, live, isDeleted }] = group;
+  const managers = [...new Set(group.map(({ owner }) => owner))];
   const added = `${describeFieldGroup(group, live)}, added in the cluster with ${nameOwners(snapshot, managers)}`;
-  const detail = goes
+  const detail = isDeleted
     ? `delete ${added}: ${snapshot.policy?.adoption?.because}`
     : `delete ${added}: ${pluralize(group.length, "it is", "they are")} not in the file`;
-  return { path, verdict: goes ? "changes" : "keeps", detail, managers };
+  return { path, verdict: isDeleted ? "changes" : "keeps", detail, managers };
 }

@@ -21,8 +21,9 @@ export const ignoredField: Rule = {
   check(snapshot, _prediction, report) {
     const fails = failsOnMissingIgnoredFields(snapshot);
     const verdict = fails ? "fails" : "failsLater";
-    for (const { path, live, whole } of findMissingIgnoredFields(snapshot)) {
-      const advice = whole === undefined ? `Add it (live ${shortenValue(live, 40)})` : `Have it ignore all of ${shortenPath(whole)}`;
+    for (const { path, live, atomicAncestor } of findMissingIgnoredFields(snapshot)) {
+      const advice =
+        atomicAncestor === undefined ? `Add it (live ${shortenValue(live, 40)})` : `Have it ignore all of ${shortenPath(atomicAncestor)}`;
       report({
         path,
         verdict,

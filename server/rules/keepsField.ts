@@ -1,7 +1,7 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { difference, hasAtOrBelow, leaves, pathsOf } from "../../shared/fieldpath/set.ts";
+import { difference, hasAtOrBelow, iteratePaths, leaves } from "../../shared/fieldpath/set.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { findDroppedExceptMoved, isPartial, type KeptField } from "../../shared/ownership/droppedFields.ts";
@@ -12,7 +12,7 @@ import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameOwners, pluralize, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import { elementType, resolve } from "../../shared/schema/resolve.ts";
-import { partsOf, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listParts, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { fieldSetOf } from "../../shared/typed/toFieldSet.ts";
 import { chooseSetVerb } from "./applyConflict.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
@@ -73,13 +73,13 @@ function findUncoveredItems(snapshot: Snapshot): readonly UncoveredItems[] {
   const ownEntry = live.live.managedFields.find((entry) => isApplyOf(applier.manager, entry) && entry.apiVersion === object.apiVersion);
   if (ownEntry === undefined || predict(snapshot).result === undefined || isPartial(snapshot)) return [];
   const sent = fieldSetOf(object.value, kind.type);
-  return [...pathsOf(leaves(difference(ownEntry.fields, sent)))].flatMap((list) => {
+  return [...iteratePaths(leaves(difference(ownEntry.fields, sent)))].flatMap((list) => {
     const type = typeAtPath(kind.type, list);
     const definition = type && resolve(type)?.list;
     const [current, written] = [live.live.object, object.value].map((value) => valueAtPath(value, list, kind.type));
     if (type === undefined || definition?.relationship !== "associative" || elementType(type) === undefined) return [];
     if (!isList(current) || !isList(written) || written.length === 0 || touchesPlaceholder(object, list, kind.type)) return [];
-    const items = partsOf(current, type)
+    const items = listParts(current, type)
       .flatMap(({ element }) => (element.kind === "index" ? [] : [{ path: [...list, element] }]))
       .filter(({ path }) => ![sent, ...live.live.managedFields.map(({ fields }) => fields)].some((set) => hasAtOrBelow(set, path)));
     return items.length === 0 ? [] : [{ list, items, ownEntry }];

@@ -31,11 +31,11 @@ export const leftBehind: Rule = {
 
 function describe(snapshot: Snapshot, group: Group<Leftover>): RuleFinding {
   const [first] = group;
-  const managers = [...new Set(group.map(({ by }) => by))];
+  const managers = [...new Set(group.map(({ owner }) => owner))];
   const leftover = `${describeFieldGroup(group, first.live)}, left over from ${nameFormerAppliers(snapshot, first)}`;
   const them = pluralize(group.length, "it", "them");
   const finding = { path: first.path, managers, advice: `To keep ${them}, add ${them} to the file` };
-  if (isAdopted(snapshot, first.by))
+  if (isAdopted(snapshot, first.owner))
     return { ...finding, verdict: "changes", detail: `delete ${leftover}: ${snapshot.policy?.adoption?.because}` };
   if (first.clientSide)
     return { ...finding, verdict: "changes", detail: `delete ${leftover}, if kubectl applies it. Other tools leave it` };
@@ -48,9 +48,9 @@ function describe(snapshot: Snapshot, group: Group<Leftover>): RuleFinding {
 }
 
 /** Names what left the field behind, such as "an older release" or "older writes as old-cd". */
-function nameFormerAppliers({ names }: Snapshot, { by, clientSide }: Leftover): string {
+function nameFormerAppliers({ names }: Snapshot, { owner, clientSide }: Leftover): string {
   if (clientSide) return "a client-side apply";
-  const name = nameManager(by, names);
-  if (writesWholeObjects(by.manager)) return name;
-  return name === "Helm" ? "an older release" : name.startsWith('"') ? `older writes as ${by.manager}` : `an older ${name}`;
+  const name = nameManager(owner, names);
+  if (writesWholeObjects(owner.manager)) return name;
+  return name === "Helm" ? "an older release" : name.startsWith('"') ? `older writes as ${owner.manager}` : `an older ${name}`;
 }

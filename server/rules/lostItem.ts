@@ -1,5 +1,5 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { difference, pathsOf } from "../../shared/fieldpath/set.ts";
+import { difference, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { nameClient, nameServerSideOption } from "../../shared/ownership/clientSideApply.ts";
 import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
@@ -29,7 +29,7 @@ export const lostItem: Rule = {
     const reported = findValidationErrors(snapshot).flatMap((validationError) =>
       validationError.kind === "duplicate" ? [getValidationErrorPath(validationError)] : [],
     );
-    for (const path of pathsOf(difference(listAppliedLeaves([object.value], kind), listAppliedLeaves([result.object], kind)))) {
+    for (const path of iteratePaths(difference(listAppliedLeaves([object.value], kind), listAppliedLeaves([result.object], kind)))) {
       const existing = existingPart(result.object, path, kind.type).length;
       // If the whole list is lost, report its items.
       const item = path.slice(0, path[existing]?.kind === "field" && path[existing + 1]?.kind === "key" ? existing + 2 : existing + 1);

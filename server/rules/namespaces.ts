@@ -36,8 +36,8 @@ export const namespaceMissing: Rule = {
   code: "namespace-missing",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const { live, namespaceTrouble } = snapshot;
-    if (namespaceTrouble !== "missing" || live.state !== "absent" || live.source.from !== "cluster") return;
+    const { live, namespaceProblem } = snapshot;
+    if (namespaceProblem !== "missing" || live.state !== "absent" || live.source.from !== "cluster") return;
     report({
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",
@@ -57,8 +57,8 @@ export const namespaceTerminating: Rule = {
   code: "namespace-terminating",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const { live, namespaceTrouble } = snapshot;
-    if (namespaceTrouble !== "terminating" || live.state !== "absent" || live.source.from !== "cluster") return;
+    const { live, namespaceProblem } = snapshot;
+    if (namespaceProblem !== "terminating" || live.state !== "absent" || live.source.from !== "cluster") return;
     report({
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",

@@ -11,7 +11,7 @@ import { isRewritten } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { partsOf, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listParts, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -91,7 +91,7 @@ function findEmptyFields(value: Value, type: SchemaType | undefined, path: Field
   if (value === null) return path.at(-1)?.kind === "field" ? [{ path, written: null }] : [];
   if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0))
     return path.length === 0 ? [] : [{ path, written: value }];
-  return partsOf(value, type).flatMap(({ element, value: part, type: partType }) =>
+  return listParts(value, type).flatMap(({ element, value: part, type: partType }) =>
     element.kind === "index" ? [] : findEmptyFields(part, partType, [...path, element]),
   );
 }

@@ -1,5 +1,5 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { pathsOf } from "../../shared/fieldpath/set.ts";
+import { iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isMap } from "../../shared/fieldpath/value.ts";
 import { findDefault } from "../../shared/ownership/defaults.ts";
 import { findServerSetFields } from "../../shared/ownership/exportLeftovers.ts";
@@ -23,7 +23,7 @@ export const overClaimed: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind } = snapshot;
     if (findServerSetFields(snapshot).length < 2) return;
-    for (const path of pathsOf(listAppliedLeaves([object.value], kind))) {
+    for (const path of iteratePaths(listAppliedLeaves([object.value], kind))) {
       const [value, siblings] = [path, path.slice(0, -1)].map((at) => valueAtPath(object.value, at, kind.type));
       if (value === undefined || !isMap(siblings)) continue;
       const fallback = findDefault(snapshot, path, siblings);

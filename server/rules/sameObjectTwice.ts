@@ -1,6 +1,6 @@
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { hasAtOrBelow, pathsOf, recursiveDifference } from "../../shared/fieldpath/set.ts";
-import { isMark } from "../../shared/ownership/deployers.ts";
+import { hasAtOrBelow, iteratePaths, recursiveDifference } from "../../shared/fieldpath/set.ts";
+import { isDeployerMetadata } from "../../shared/ownership/deployers.ts";
 import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
 import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -41,7 +41,7 @@ function listLostFields({ duplicates, object, kind }: Snapshot): readonly { read
   const before = duplicates?.before;
   if (before === undefined || kind.schemaSource === "deduced") return [];
   const currentFields = listAppliedLeaves([object.value], kind);
-  return [...pathsOf(recursiveDifference(listAppliedLeaves([before], kind), currentFields))]
-    .filter((path) => !isMark(path) && !hasAtOrBelow(currentFields, path))
+  return [...iteratePaths(recursiveDifference(listAppliedLeaves([before], kind), currentFields))]
+    .filter((path) => !isDeployerMetadata(path) && !hasAtOrBelow(currentFields, path))
     .map((path) => ({ path }));
 }

@@ -6,7 +6,7 @@ import { findNullTemplateTimestamps } from "../../shared/ownership/exportLeftove
 import { adviseRemoval, type Severity, type Statement } from "../../shared/ownership/finding.ts";
 import { isApplyOf } from "../../shared/ownership/owners.ts";
 import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
-import { currentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { getServerSideVerdict } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -38,7 +38,7 @@ export const serverSetField: Rule = {
         });
       else reportField(path, "hint", { verdict: "ignores", detail: "managedFields: only the server writes it" });
     }
-    const [uid, liveUid] = [object.value, currentObject(live)].map((value) => stringAt(value, "metadata", "uid"));
+    const [uid, liveUid] = [object.value, getCurrentObject(live)].map((value) => stringAt(value, "metadata", "uid"));
     const isOtherObject = uid !== undefined && liveUid !== undefined && uid !== liveUid;
     if (isOtherObject && !has(kind.resetFields, fieldPath("metadata")))
       reportField(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail: "uid belongs to another object", ...adviseRemoval() });

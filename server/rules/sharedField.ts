@@ -2,7 +2,7 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { intersection, pathsOf } from "../../shared/fieldpath/set.ts";
+import { intersection, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { isApplyOf, listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -47,7 +47,7 @@ function findSharedFields({ object, kind }: Snapshot, entries: readonly ManagedF
   const fieldsByPath = new Map<string, SharedField>();
   for (const entry of entries) {
     if (isApplyOf(manager, entry) || entry.apiVersion !== object.apiVersion) continue;
-    for (const path of pathsOf(intersection(leaves, entry.fields))) {
+    for (const path of iteratePaths(intersection(leaves, entry.fields))) {
       const existing = fieldsByPath.get(printPath(path));
       if (existing === undefined) fieldsByPath.set(printPath(path), { path, managers: [entry] });
       else existing.managers.push(entry);

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { findOwnershipErrors } from "../../shared/ownership/releaseOwnership.ts";
-import { currentObject } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -17,7 +17,7 @@ export const sharedObject: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { sharedWith, live, applier, object } = snapshot;
-    if (sharedWith === undefined || !applier.decided || currentObject(live) === undefined) return;
+    if (sharedWith === undefined || !applier.decided || getCurrentObject(live) === undefined) return;
     if (findOwnershipErrors(snapshot).length === 0) report(describeSharedObject(object.kind, sharedWith));
   },
 };

@@ -28,7 +28,7 @@ export const spelling: Rule = {
       const equivalence = explainEquivalence(snapshot, { path, live: before, sent });
       if (equivalence === undefined || touchesPlaceholder(object, path, kind.type)) continue;
       const { owners } = findOwners(live.live, path, kind.type);
-      if (owners.length === 0 || owners.some(({ entry, sure }) => !sure || !isApplyOf(applier.manager, entry))) continue;
+      if (owners.length === 0 || owners.some(({ entry, isSameVersion }) => !isSameVersion || !isApplyOf(applier.manager, entry))) continue;
       report({
         path,
         verdict: "changes",

@@ -2,7 +2,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { adviseRemoval } from "../../shared/ownership/finding.ts";
-import { currentObject } from "../../shared/ownership/snapshot.ts";
+import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import { clearsResourceVersion, isResourceVersionPinned } from "../../shared/ownership/stateRefusals.ts";
 import { describeForgetting } from "./advice/lastApplied.ts";
 import type { Rule } from "./rule.ts";
@@ -31,7 +31,7 @@ export const staleResourceVersion: Rule = {
       });
     }
     const pinned = stringAt(object.value, "metadata", "resourceVersion") ?? "";
-    const current = stringAt(currentObject(live), "metadata", "resourceVersion");
+    const current = stringAt(getCurrentObject(live), "metadata", "resourceVersion");
     if (pinned === "" || current === undefined || pinned === current || touchesPlaceholder(object, path, kind.type)) return;
     report({
       path,

@@ -52,7 +52,7 @@ function describe(snapshot: Snapshot, conflict: FieldConflict): Statement {
   const change = describeChange(snapshot, conflict);
   if (isManualEdit(managers))
     return { verdict: "changes", detail: `undo a change made in the cluster with ${ownerNames}: ${name} (${change})` };
-  if (!managers.every((owner) => findKnownManager(owner)?.returns === "yes"))
+  if (!managers.every((owner) => findKnownManager(owner)?.reverts === "yes"))
     return { verdict: "changes", detail: `overwrite ${name}, which ${ownerNames} set (${change})` };
   if (typeof live !== "number" || typeof sent !== "number")
     return { verdict: "changesRepeatedly", detail: `overwrite ${name} until ${ownerNames} writes it again (${change})` };

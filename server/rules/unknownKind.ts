@@ -1,5 +1,5 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isOfNoKind } from "../../shared/ownership/outcome.ts";
+import { isKindUnknown } from "../../shared/ownership/outcome.ts";
 import { adviseChartCrds } from "./advice/chartCrds.ts";
 import type { Rule } from "./rule.ts";
 
@@ -14,7 +14,7 @@ export const unknownKind: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const { live, object } = snapshot;
-    if (live.state !== "noSuchKind" || live.source.from !== "cluster" || !isOfNoKind(snapshot)) return;
+    if (live.state !== "noSuchKind" || live.source.from !== "cluster" || !isKindUnknown(snapshot)) return;
     report({
       path: fieldPath("kind"),
       verdict: "fails",

@@ -1,7 +1,7 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { partsOf } from "../../shared/typed/atPath.ts";
+import { listParts } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -29,6 +29,6 @@ export const unsetVariable: Rule = {
 };
 
 function toFieldPath([key, ...rest]: readonly string[], value: Value, type: SchemaType | undefined): FieldPath {
-  const part = partsOf(value, type).find(({ element }, index) => key === (element.kind === "field" ? element.name : String(index)));
+  const part = listParts(value, type).find(({ element }, index) => key === (element.kind === "field" ? element.name : String(index)));
   return part === undefined ? [] : [part.element, ...toFieldPath(rest, part.value, part.type)];
 }

@@ -6,7 +6,7 @@ import type { Statement } from "../../shared/ownership/finding.ts";
 import { describeSchemaSource, findValidationErrors, getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
-import { resolve, shapeOf } from "../../shared/schema/resolve.ts";
+import { resolve, selectShape } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -73,7 +73,7 @@ const typeNames = {
 function describeExpectedType({ kind, object }: Pick<Snapshot, "kind" | "object">, path: FieldPath): string {
   const type = typeAtPath(kind.type, path);
   const atom = type === undefined ? undefined : resolve(type);
-  const shape = atom === undefined ? undefined : shapeOf(atom, valueAtPath(object.value, path, kind.type));
+  const shape = atom === undefined ? undefined : selectShape(atom, valueAtPath(object.value, path, kind.type));
   return typeNames[shape?.kind === "scalar" ? shape.scalar : shape?.kind === "list" ? "list" : "map"];
 }
 

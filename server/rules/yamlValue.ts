@@ -5,7 +5,7 @@ import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
-import { partsOf } from "../../shared/typed/atPath.ts";
+import { listParts } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -45,7 +45,7 @@ const maxValues = 100;
 function findNumbersAndBooleans(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; value: Value }[] {
   if (type === undefined) return [];
   if (isMap(value) || isList(value)) {
-    return partsOf(value, type).flatMap((part) => findNumbersAndBooleans(part.value, part.type, [...path, part.element]));
+    return listParts(value, type).flatMap((part) => findNumbersAndBooleans(part.value, part.type, [...path, part.element]));
   }
   return typeof value !== "string" && value !== null && resolve(type)?.scalar === "untyped" ? [{ path, value }] : [];
 }

@@ -147,7 +147,7 @@ export function createBuilds(
   function openBuilt(uri: string, { path, deployer, release, rendering, unit }: RenderedUnit): OpenFile {
     const text = serializeRendering(rendering);
     const before = open.get(uri);
-    const rendered = deployer === undefined || rendering.isUnsure ? "alone" : "as deployed";
+    const rendered = deployer === undefined || rendering.mayBeIncomplete ? "alone" : "as deployed";
     applied.set(uri, {
       deployer,
       unit,
@@ -315,8 +315,8 @@ function needsBuild({ rendering, release }: RenderedUnit): boolean {
 }
 
 /** Whether a rendering has all objects that its deployer applies, except for the kinds that its gaps name. */
-function isComplete({ rendering: { leftOut = [], isUnsure } }: RenderedUnit): boolean {
-  return leftOut.every(({ kinds }) => kinds !== undefined) && isUnsure !== true;
+function isComplete({ rendering: { leftOut = [], mayBeIncomplete } }: RenderedUnit): boolean {
+  return leftOut.every(({ kinds }) => kinds !== undefined) && mayBeIncomplete !== true;
 }
 
 function listBuilds(cached: CachedBuild): readonly Build[] {
@@ -417,7 +417,7 @@ function areSameBuilds(before: readonly Build[], after: readonly Build[]): boole
 /** Whether two builds have the same source texts and options. */
 function isSameBuild(before: Build, after: Build): boolean {
   const [one, other] = [before.rendering.files, after.rendering.files];
-  if (before.rendering.isTyped !== after.rendering.isTyped) return false;
+  if (before.rendering.hasPendingEdits !== after.rendering.hasPendingEdits) return false;
   // The same files render differently for another cluster or chart version.
   if (
     serializeRendering(before.rendering) !== serializeRendering(after.rendering) ||

@@ -7,7 +7,7 @@ import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { type Advice, restate } from "../../shared/ownership/finding.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { partsOf, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listParts, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
@@ -238,7 +238,7 @@ export function toFieldPath(object: Value, at: string, type: SchemaType): FieldP
   const path: FieldPath[number][] = [];
   let [here, ofType]: [Value, SchemaType | undefined] = [object, type];
   for (const step of at.split("/").slice(1)) {
-    const parts = partsOf(here, ofType);
+    const parts = listParts(here, ofType);
     const name = step.replaceAll("~1", "/").replaceAll("~0", "~");
     const part = isList(here) ? parts[Number(step)] : parts.find(({ element }) => element.kind === "field" && element.name === name);
     if (part === undefined) break;

@@ -35,13 +35,13 @@ export function buildAcceptedOutcome(
   const object = prepared.builtIn
     ? withServerFields(normalizeAsStored(reset, live, type), live)
     : normalizeStoredMetadata(reset, live, type);
-  const records = buildManagedFields(request, prepared, outcome.owners, outcome.unchanged);
+  const entries = buildManagedFields(request, prepared, outcome.owners, outcome.unchanged);
   if (request.live === undefined)
-    return { verdict: "accepted", created: true, unchanged: false, object, managedFields: sortEntries(records) };
+    return { verdict: "accepted", created: true, unchanged: false, object, managedFields: sortEntries(entries) };
   // The server skips the write if only timestamps would differ.
   const before = request.live.managedFields;
-  const unchanged = equalValues(object, live) && equalManagedFields(records, before);
-  return { verdict: "accepted", created: false, unchanged, object, managedFields: sortEntries(unchanged ? before : records) };
+  const unchanged = equalValues(object, live) && equalManagedFields(entries, before);
+  return { verdict: "accepted", created: false, unchanged, object, managedFields: sortEntries(unchanged ? before : entries) };
 }
 
 const statusField: FieldSet = setOf(fieldPath("status"));
@@ -79,9 +79,9 @@ function buildManagedFields(
 /** Whether two managedFields lists are equal, ignoring timestamps. */
 export function equalManagedFields(after: readonly ManagedFieldsEntry[], before: readonly ManagedFieldsEntry[]): boolean {
   if (after.length !== before.length) return false;
-  const known = new Map(before.map((entry) => [serializeIdentity(entry), entry]));
+  const previousById = new Map(before.map((entry) => [serializeIdentity(entry), entry]));
   return after.every((entry) => {
-    const was = known.get(serializeIdentity(entry));
+    const was = previousById.get(serializeIdentity(entry));
     return was !== undefined && was.apiVersion === entry.apiVersion && equalSets(was.fields, entry.fields);
   });
 }

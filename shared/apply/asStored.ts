@@ -9,7 +9,7 @@ import { isBase64 } from "../schema/base64Fields.ts";
 import { type GoFields, getGoFields } from "../schema/goFields.ts";
 import type { MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { keyType, resolveRef } from "../schema/resolve.ts";
-import { partsOf, valueBelow } from "../typed/atPath.ts";
+import { listParts, valueBelow } from "../typed/atPath.ts";
 import { isSameQuantity, toCanonicalQuantity } from "./quantity.ts";
 
 /** The object as the server stores it. */
@@ -66,7 +66,7 @@ function store(value: Value, live: Value | undefined, ref: TypeRef, schema: Sche
   const { list } = atom;
   if (!Array.isArray(value) || list === undefined) return value;
   const type = { schema, type: ref };
-  const parts = partsOf(value, type);
+  const parts = listParts(value, type);
   // Pair each item with the live item that it merged with or replaces.
   const stored = parts.map((part) => store(part.value, live && valueBelow(live, part.element, type), list.element, schema));
   return stored.every((item, at) => item === parts[at]?.value) ? value : stored;
@@ -138,7 +138,7 @@ function storeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, map: M
   return mapValues(value, (child, key) => {
     const type = keyType(map, key);
     if (type === undefined) return child;
-    const field = map.fields.has(key) ? fieldOf(go, key) : undefined;
+    const field = map.fields.has(key) ? getGoField(go, key) : undefined;
     if (isBase64(ref.named, key) && child !== null) return normalizeBytes(child, field);
     return storeEntry(child, before?.get(key), type, schema, field);
   });
@@ -150,7 +150,7 @@ interface Field {
   readonly omitsZero: boolean;
 }
 
-function fieldOf({ written, omitted }: GoFields, name: string): Field {
+function getGoField({ written, omitted }: GoFields, name: string): Field {
   return { empty: written.get(name), omitsZero: omitted.has(name) };
 }
 

@@ -105,19 +105,19 @@ function normalizeTime(time: Value): string | undefined {
 const timePattern = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,]\d+)?(?:Z|([+-]\d\d):(\d\d))$/;
 
 function isEntry(entry: ValueMap, manager: string, operation: string, subresource: string): boolean {
-  const textOf = (name: string): string => stringAt(entry, name) ?? "";
-  return textOf("manager") === manager && textOf("operation") === operation && textOf("subresource") === subresource;
+  const readText = (name: string): string => stringAt(entry, name) ?? "";
+  return readText("manager") === manager && readText("operation") === operation && readText("subresource") === subresource;
 }
 
 /** Merges the fields of two entries. The target is re-encoded even if nothing is added. */
 function uniteEntries(target: ValueMap, source: ValueMap | undefined): ValueMap | undefined {
-  const a = fieldsOf(target);
-  const b = source === undefined ? emptySet : fieldsOf(source);
+  const a = decodeFields(target);
+  const b = source === undefined ? emptySet : decodeFields(source);
   if (a === undefined || b === undefined) return undefined;
   return new Map(target).set("fieldsV1", parseJson(printFieldsV1(union(a, b))).value);
 }
 
-function fieldsOf(entry: ValueMap): FieldSet | undefined {
+function decodeFields(entry: ValueMap): FieldSet | undefined {
   const fields = entry.get("fieldsV1");
   if (fields === undefined) return undefined;
   const { set, problem } = readFieldsV1(fields);

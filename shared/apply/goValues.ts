@@ -9,7 +9,7 @@ import { quote } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { SchemaType, TypeRef } from "../schema/model.ts";
 import { keyType, resolveRef } from "../schema/resolve.ts";
-import { elementsOf } from "../typed/listItem.ts";
+import { listItemElements } from "../typed/listItem.ts";
 
 /** An unparsable value and Go's error message. */
 export interface Unreadable {
@@ -44,7 +44,7 @@ export function findUnreadableValues(config: Value, { schema, type }: SchemaType
         if (below !== undefined) visitAt(field(key), child, below);
       }
     } else if (isList(value) && atom.list !== undefined) {
-      const elements = elementsOf(value, { schema, type: ref });
+      const elements = listItemElements(value, { schema, type: ref });
       for (const [index, item] of value.entries()) visitAt(elements[index] as PathElement, item, atom.list.element);
     }
   };

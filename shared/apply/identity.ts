@@ -24,10 +24,10 @@ function printMember(key: string, value: string): string {
 
 /** Whether a managedFields entry belongs to the API group of `apiVersion`. */
 export function isOfGroup(entry: ManagerIdentity, apiVersion: string): boolean {
-  return groupOf(entry.apiVersion) === groupOf(apiVersion);
+  return getGroup(entry.apiVersion) === getGroup(apiVersion);
 }
 
 /** "" for the core group. */
-function groupOf(apiVersion: string): string {
+function getGroup(apiVersion: string): string {
   return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }

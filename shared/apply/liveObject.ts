@@ -4,7 +4,7 @@
  * No counterpart in Go: the server sees an object once.
  */
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { type FieldSet, pathsOf } from "../fieldpath/set.ts";
+import { type FieldSet, iteratePaths } from "../fieldpath/set.ts";
 import { isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { Problem } from "../typed/problem.ts";
@@ -14,8 +14,8 @@ import { validate } from "../typed/validate.ts";
 export function withoutManagedFields(object: Value): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata) || !metadata.has("managedFields")) return object;
-  const known = stripped.get(object);
-  if (known !== undefined) return known;
+  const cached = stripped.get(object);
+  if (cached !== undefined) return cached;
   const rest = new Map(metadata);
   rest.delete("managedFields");
   const answer = new Map(object).set("metadata", rest);
@@ -26,8 +26,8 @@ export function withoutManagedFields(object: Value): Value {
 /** Validates a live object against its type, allowing duplicate list keys. */
 export function validateLiveObject(object: Value, type: SchemaType): readonly Problem[] {
   if (!isMap(object)) return validate(object, type, { allowDuplicates: true });
-  const known = checked.get(object);
-  if (known !== undefined && known.type.schema === type.schema && known.type.type === type.type) return known.problems;
+  const cached = checked.get(object);
+  if (cached !== undefined && cached.type.schema === type.schema && cached.type.type === type.type) return cached.problems;
   const problems = validate(object, type, { allowDuplicates: true });
   checked.set(object, { type, problems });
   return problems;
@@ -36,7 +36,7 @@ export function validateLiveObject(object: Value, type: SchemaType): readonly Pr
 /** Restores the given subtrees from `live`, as an endpoint does for fields that it does not write. */
 export function restoreResetFields(object: Value, live: Value, resetFields: FieldSet): Value {
   let reset = object;
-  for (const path of pathsOf(resetFields)) reset = resetAt(reset, live, path);
+  for (const path of iteratePaths(resetFields)) reset = resetAt(reset, live, path);
   return reset;
 }
 

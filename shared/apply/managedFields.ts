@@ -50,10 +50,10 @@ export function sortEntries(entries: readonly ManagedFieldsEntry[]): readonly Ma
 
 /** Older first, in whole seconds; entries without time count as of 1970. */
 export function compareAge(a: ManagedFieldsEntry, b: ManagedFieldsEntry): number {
-  return secondsOf(a) - secondsOf(b);
+  return getSeconds(a) - getSeconds(b);
 }
 
-function secondsOf({ time }: ManagedFieldsEntry): number {
+function getSeconds({ time }: ManagedFieldsEntry): number {
   const milliseconds = time === undefined ? Number.NaN : Date.parse(time);
   return Number.isNaN(milliseconds) ? 0 : Math.floor(milliseconds / 1000);
 }

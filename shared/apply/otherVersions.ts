@@ -7,7 +7,7 @@
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { type FieldSet, isEmpty, pathsOf } from "../fieldpath/set.ts";
+import { type FieldSet, isEmpty, iteratePaths } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { Atom, SchemaType } from "../schema/model.ts";
 import { resolve } from "../schema/resolve.ts";
@@ -40,7 +40,7 @@ export function getCertaintyAcrossVersions(entry: ManagedFieldsEntry, touched: F
   const here: ObjectAtVersion = { type: versions.type, object: versions.live };
   const there: ObjectAtVersion = { type, object: versions.liveAt?.get(apiVersion) };
   const same = (set: FieldSet, whenAbsent: boolean): boolean =>
-    [...pathsOf(set)].every((path) => isSameField(path, here, there, whenAbsent));
+    [...iteratePaths(set)].every((path) => isSameField(path, here, there, whenAbsent));
   // A touched field may not exist yet, but an owned field that is absent could be converted from any other field.
   if (same(touched, true) || same(versions.filter(entry.fields), false)) return { kind: "certain" };
   return { kind: "serverDecides", reason: `${recorded}, which names some fields differently` };
@@ -51,8 +51,8 @@ export function getCertaintyAcrossVersions(entry: ManagedFieldsEntry, touched: F
  * webhook is assumed if the object has content at the other version that it lacks at this one.
  */
 function mayFailToConvert({ live, config, builtIn }: OtherVersions, there: SchemaType, liveThere: Value | undefined): boolean {
-  const fits = (object: Value): boolean => validate(object, there, { allowDuplicates: true }).length === 0;
-  if (builtIn || (fits(live) && fits(config))) return false;
+  const isValid = (object: Value): boolean => validate(object, there, { allowDuplicates: true }).length === 0;
+  if (builtIn || (isValid(live) && isValid(config))) return false;
   const bodies = ["spec", "status"].map((name) => [valueAt(liveThere, name), valueAt(live, name)] as const);
   return bodies.every(([body, whole]) => body === undefined || isPartOf(body, whole));
 }

@@ -7,7 +7,7 @@
  * Counterpart in Go: the managedfields package's chain from FieldManager to StructuredMerge, from the outside in.
  */
 import { compareNames } from "../fieldpath/compare.ts";
-import { difference, type FieldSet, isEmpty, pathsOf, union } from "../fieldpath/set.ts";
+import { difference, type FieldSet, isEmpty, iteratePaths, union } from "../fieldpath/set.ts";
 import { printProblems } from "../typed/problem.ts";
 import { buildAcceptedOutcome } from "./acceptedOutcome.ts";
 import { formatConflictMessage } from "./conflictText.ts";
@@ -69,7 +69,7 @@ function listConflicts({ entries }: PreparedApply, conflicts: ReadonlyMap<string
   const listed: Conflict[] = [];
   for (const [key, set] of [...conflicts].sort(([a], [b]) => compareNames(a, b))) {
     const manager = entries.get(key);
-    if (manager !== undefined) for (const path of pathsOf(set)) listed.push({ manager, path });
+    if (manager !== undefined) for (const path of iteratePaths(set)) listed.push({ manager, path });
   }
   return listed;
 }

@@ -51,18 +51,18 @@ export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEnt
   const outcome = update({ live: before, object: withoutManagedFields(object), type, apiVersion, owners, self: currentOperation, filter });
   if (outcome.kind !== "written") return live?.managedFields ?? [];
 
-  const records = new Map<string, ManagedFieldsEntry>();
+  const entriesById = new Map<string, ManagedFieldsEntry>();
   for (const [key, { set }] of outcome.owners) {
     const entry = entries.get(key);
-    if (entry !== undefined) records.set(key, set === entry.fields || equalSets(set, entry.fields) ? entry : { ...entry, fields: set });
+    if (entry !== undefined) entriesById.set(key, set === entry.fields || equalSets(set, entry.fields) ? entry : { ...entry, fields: set });
   }
   const taken = stripMeta(outcome.owners.get(currentOperation)?.set ?? emptySet);
   if (!isEmpty(taken)) {
     const self: ManagerIdentity = { manager: request.manager || "unknown", operation: "Update", apiVersion, subresource };
     const key = serializeIdentity(self);
-    records.set(key, { ...self, time: request.time, fields: union(taken, records.get(key)?.fields ?? emptySet) });
+    entriesById.set(key, { ...self, time: request.time, fields: union(taken, entriesById.get(key)?.fields ?? emptySet) });
   }
-  return sortEntries(capManagers([...records.values()]));
+  return sortEntries(capManagers([...entriesById.values()]));
 }
 
 /** A temporary key that cannot collide with a real manager identity. */

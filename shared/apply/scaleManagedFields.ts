@@ -36,22 +36,22 @@ export function fromScaleManagedFields(
   parentVersion: string,
 ): readonly ManagedFieldsEntry[] {
   const left = new Map(scale.map((entry) => [serializeIdentity(entry), entry]));
-  const records: ManagedFieldsEntry[] = [];
+  const entries: ManagedFieldsEntry[] = [];
   for (const entry of parent) {
     const path = paths.get(entry.apiVersion);
     if (path === undefined) continue;
-    if (path === null || !has(entry.fields, path)) records.push(entry);
-    else if (left.delete(serializeIdentity(entry))) records.push(entry);
+    if (path === null || !has(entry.fields, path)) entries.push(entry);
+    else if (left.delete(serializeIdentity(entry))) entries.push(entry);
     else {
       const fields = difference(entry.fields, setOf(path));
-      if (!isEmpty(fields)) records.push({ ...entry, fields });
+      if (!isEmpty(fields)) entries.push({ ...entry, fields });
     }
   }
   const path = paths.get(parentVersion);
   for (const entry of left.values()) {
     if (path === undefined || path === null || !has(entry.fields, scaleReplicas)) continue;
     // The server takes the timestamp from the parent's entries, so a new writer gets none.
-    records.push({ ...entry, apiVersion: parentVersion, time: undefined, fields: setOf(path) });
+    entries.push({ ...entry, apiVersion: parentVersion, time: undefined, fields: setOf(path) });
   }
-  return records;
+  return entries;
 }

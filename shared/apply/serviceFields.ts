@@ -15,7 +15,7 @@ export function withServiceFields(object: ValueMap, live: ValueMap): ValueMap {
   dropUseless(stored, old);
   const written = new Map(object).set("spec", stored);
   const status = written.get("status");
-  if (typeOf(stored) !== "LoadBalancer" && isMap(status) && status.has("loadBalancer"))
+  if (getServiceType(stored) !== "LoadBalancer" && isMap(status) && status.has("loadBalancer"))
     written.set("status", new Map(status).set("loadBalancer", new Map()));
   return written;
 }
@@ -28,13 +28,13 @@ function keepChosen(spec: Map<string, Value>, old: ValueMap): void {
     }
   };
   if (hasAddress(old) && hasAddress(spec)) keep("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy");
-  if (getsNodePorts(old) && getsNodePorts(spec)) keepNodePorts(spec, portsOf(old));
+  if (getsNodePorts(old) && getsNodePorts(spec)) keepNodePorts(spec, listPorts(old));
   if (isProbed(old) && isProbed(spec)) keep("healthCheckNodePort");
 }
 
 /** Keeps allocated node ports, matching ports by name. */
 function keepNodePorts(spec: Map<string, Value>, before: readonly ValueMap[]): void {
-  const ports = portsOf(spec);
+  const ports = listPorts(spec);
   const used = new Set(ports.map(nodePortOf));
   const byName = new Map(before.map((port) => [stringAt(port, "name") ?? "", nodePortOf(port)]));
   const kept = ports.map((port) => {
@@ -56,36 +56,38 @@ function dropUseless(spec: Map<string, Value>, old: ValueMap): void {
     drop("ipFamilyPolicy");
   }
   if (isOnNodes(old) && !isOnNodes(spec)) {
-    const before = new Set([undefined, ...portsOf(old).map(nodePortOf)]);
-    const ports = portsOf(spec);
+    const before = new Set([undefined, ...listPorts(old).map(nodePortOf)]);
+    const ports = listPorts(spec);
     if (ports.length > 0 && ports.every((port) => before.has(nodePortOf(port)))) spec.set("ports", ports.map(withoutNodePort));
   }
   if (isProbed(old) && !isProbed(spec)) drop("healthCheckNodePort");
-  if (typeOf(old) === "LoadBalancer" && typeOf(spec) !== "LoadBalancer") {
+  if (getServiceType(old) === "LoadBalancer" && getServiceType(spec) !== "LoadBalancer") {
     drop("allocateLoadBalancerNodePorts");
     drop("loadBalancerClass");
   }
   if (isReachedFromOutside(old) && !isReachedFromOutside(spec)) drop("externalTrafficPolicy");
 }
 
-function typeOf(spec: ValueMap): Value {
+function getServiceType(spec: ValueMap): Value {
   return spec.get("type") ?? "ClusterIP";
 }
 
 function hasAddress(spec: ValueMap): boolean {
-  return typeOf(spec) !== "ExternalName";
+  return getServiceType(spec) !== "ExternalName";
 }
 
 function isOnNodes(spec: ValueMap): boolean {
-  return typeOf(spec) === "NodePort" || typeOf(spec) === "LoadBalancer";
+  return getServiceType(spec) === "NodePort" || getServiceType(spec) === "LoadBalancer";
 }
 
 function getsNodePorts(spec: ValueMap): boolean {
-  return typeOf(spec) === "NodePort" || (typeOf(spec) === "LoadBalancer" && spec.get("allocateLoadBalancerNodePorts") !== false);
+  return (
+    getServiceType(spec) === "NodePort" || (getServiceType(spec) === "LoadBalancer" && spec.get("allocateLoadBalancerNodePorts") !== false)
+  );
 }
 
 function isProbed(spec: ValueMap): boolean {
-  return typeOf(spec) === "LoadBalancer" && spec.get("externalTrafficPolicy") === "Local";
+  return getServiceType(spec) === "LoadBalancer" && spec.get("externalTrafficPolicy") === "Local";
 }
 
 function isReachedFromOutside(spec: ValueMap): boolean {
@@ -93,7 +95,7 @@ function isReachedFromOutside(spec: ValueMap): boolean {
   return isOnNodes(spec) || (hasAddress(spec) && isList(addresses) && addresses.length > 0);
 }
 
-function portsOf(spec: ValueMap): readonly ValueMap[] {
+function listPorts(spec: ValueMap): readonly ValueMap[] {
   const ports = spec.get("ports");
   return isList(ports) ? ports.filter(isMap) : [];
 }

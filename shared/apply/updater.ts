@@ -162,18 +162,18 @@ function prune(merged: Value, last: OwnedSet, now: FieldSet, owners: Iterable<Ow
   const dropped = difference(last.set, now);
   if (isEmpty(dropped)) return merged;
   const part = droppedPart(merged, dropped, now, type);
-  const fieldsOf = (value: Value): FieldSet => ensureNamed(fieldSetOf(value, type), type);
-  const all = fieldsOf(part);
+  const toNamedFieldSet = (value: Value): FieldSet => ensureNamed(fieldSetOf(value, type), type);
+  const all = toNamedFieldSet(part);
   let pruned = removeItems(part, ensureNamed(last.set, type), type);
   for (const sets of groupSetsByVersion(owners, last.apiVersion)) {
-    const lost = difference(all, fieldsOf(pruned));
+    const lost = difference(all, toNamedFieldSet(pruned));
     pruned = removeItems(
       part,
       sets.reduce((rest, owned) => differenceNamed(rest, owned, type), lost),
       type,
     );
   }
-  const gone = difference(all, fieldsOf(pruned));
+  const gone = difference(all, toNamedFieldSet(pruned));
   return removeItems(merged, difference(gone, differenceNamed(gone, last.set, type)), type);
 }
 
@@ -181,9 +181,9 @@ function prune(merged: Value, last: OwnedSet, now: FieldSet, owners: Iterable<Ow
 function groupSetsByVersion(owners: Iterable<OwnedSet>, first: string): readonly (readonly FieldSet[])[] {
   const byVersion = new Map<string, FieldSet[]>();
   for (const { apiVersion, set } of owners) {
-    const known = byVersion.get(apiVersion);
-    if (known === undefined) byVersion.set(apiVersion, [set]);
-    else known.push(set);
+    const existing = byVersion.get(apiVersion);
+    if (existing === undefined) byVersion.set(apiVersion, [set]);
+    else existing.push(set);
   }
   const versions = [...byVersion].sort(([a], [b]) => (a === first ? -1 : b === first ? 1 : compareNames(a, b)));
   return versions.map(([, sets]) => sets);

@@ -9,8 +9,8 @@ import type { Value, ValueList, ValueMap } from "./value.ts";
 export function compareValues(a: Value, b: Value): number {
   if (typeof a === "string" && typeof b === "string") return compareNames(a, b);
   if (a === b) return 0;
-  const rank = rankOf(a);
-  const difference = rank - rankOf(b);
+  const rank = getTypeRank(a);
+  const difference = rank - getTypeRank(b);
   if (difference !== 0) return difference;
   switch (rank) {
     case 0:
@@ -60,7 +60,7 @@ function aboveSurrogates(unit: number): number {
   return unit >= 0xe000 ? unit - 0x800 : unit + 0x2000;
 }
 
-function rankOf(value: Value): number {
+function getTypeRank(value: Value): number {
   switch (typeof value) {
     case "number":
     case "bigint":

@@ -55,26 +55,26 @@ interface ParseCache {
   readonly below: Map<PathElement, { readonly text: string; readonly depth: number; readonly node: Node }>;
 }
 
-function readText(reader: JsonReader, known: ParseCache, depth: number): Node {
+function readText(reader: JsonReader, cached: ParseCache, depth: number): Node {
   const builder = new SetBuilder();
   let member = false;
   for (let key = reader.firstKey(); key !== undefined; key = reader.nextKey()) {
-    const element = known.elements.get(key) ?? readElement(key, known.elements);
+    const element = cached.elements.get(key) ?? readElement(key, cached.elements);
     if (element === undefined) reader.value();
-    else addNode(builder, element, readBelow(reader, element, known, depth + 1));
+    else addNode(builder, element, readBelow(reader, element, cached, depth + 1));
     if (key === ".") member = true;
   }
-  return nodeOf(builder.build(), member);
+  return toNode(builder.build(), member);
 }
 
-function readBelow(reader: JsonReader, element: PathElement, known: ParseCache, depth: number): Node {
+function readBelow(reader: JsonReader, element: PathElement, cached: ParseCache, depth: number): Node {
   if (reader.nothing()) return mereMember;
-  const last = known.below.get(element);
+  const last = cached.below.get(element);
   // At a greater depth, the same text could exceed the nesting limit.
   if (last !== undefined && depth <= last.depth && reader.repeats(last.text)) return last.node;
   const start = reader.place;
-  const node = readText(reader, known, depth);
-  known.below.set(element, { text: reader.textSince(start), depth, node });
+  const node = readText(reader, cached, depth);
+  cached.below.set(element, { text: reader.textSince(start), depth, node });
   return node;
 }
 
@@ -90,7 +90,7 @@ function readValue(value: Value, depth: number, elements: ElementTable): Node {
     if (element !== undefined) addNode(builder, element, readValue(below, depth + 1, elements));
     if (key === ".") member = true;
   }
-  return nodeOf(builder.build(), member);
+  return toNode(builder.build(), member);
 }
 
 function addNode(builder: SetBuilder, element: PathElement, { set, member }: Node): void {
@@ -98,7 +98,7 @@ function addNode(builder: SetBuilder, element: PathElement, { set, member }: Nod
   builder.child(element, set);
 }
 
-function nodeOf(set: FieldSet, member: boolean): Node {
+function toNode(set: FieldSet, member: boolean): Node {
   return set === emptySet ? mereMember : { set, member };
 }
 
@@ -146,8 +146,8 @@ function printEntry(before: string, element: PathElement, content: string): stri
 
 /** Memoised: sets that were read share their elements, and most are written as they were read. */
 function printKey(element: PathElement): string {
-  const known = printed.get(element);
-  if (known !== undefined) return known;
+  const cached = printed.get(element);
+  if (cached !== undefined) return cached;
   const text = printJsonString(elementText(element), false);
   printed.set(element, text);
   return text;

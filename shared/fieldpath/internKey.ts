@@ -7,8 +7,8 @@ const [maxKeys, maxLength] = [10_000, 64];
 
 export function internKey(key: string): string {
   if (key.length > maxLength) return key;
-  const known = keys.get(key);
-  if (known !== undefined) return known;
+  const interned = keys.get(key);
+  if (interned !== undefined) return interned;
   if (keys.size >= maxKeys) keys.clear();
   // A property name is the engine's own shared copy, which is also that of the literals in our code.
   const [shared = key] = Object.keys({ [key]: true });

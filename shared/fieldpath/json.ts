@@ -41,7 +41,7 @@ export function printJsonString(text: string, html: boolean): string {
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
     if (!needsEscape(code, html)) continue;
-    escaped += text.slice(done, i) + escapeOf(code);
+    escaped += text.slice(done, i) + getEscape(code);
     done = i + 1;
   }
   return done === 0 ? `"${text}"` : `"${escaped}${text.slice(done)}"`;
@@ -100,7 +100,7 @@ function needsEscape(code: number, html: boolean): boolean {
   return html && (code === 0x3c || code === 0x3e || code === 0x26 || code === 0x2028 || code === 0x2029);
 }
 
-function escapeOf(code: number): string {
+function getEscape(code: number): string {
   return shortEscapes.get(code) ?? `\\u${code.toString(16).padStart(4, "0")}`;
 }
 

@@ -74,9 +74,9 @@ export function setBelow(set: FieldSet, path: FieldPath): FieldSet | undefined {
 }
 
 /** Every path, all members of a node before anything below it: the order in which conflicts are listed. */
-export function* pathsOf(set: FieldSet, below: FieldPath = []): Generator<FieldPath, void, undefined> {
+export function* iteratePaths(set: FieldSet, below: FieldPath = []): Generator<FieldPath, void, undefined> {
   for (const member of set.members) yield [...below, member];
-  for (const child of set.children) yield* pathsOf(child.set, [...below, child.element]);
+  for (const child of set.children) yield* iteratePaths(child.set, [...below, child.element]);
 }
 
 /** The set without members that have something below them. */
@@ -89,7 +89,7 @@ export function leaves(set: FieldSet): FieldSet {
 
 /** The paths that have no other path of the set above them. */
 export function highest(set: FieldSet): readonly FieldPath[] {
-  return [...pathsOf(set)].filter((path) => !path.some((_, length) => length > 0 && has(set, path.slice(0, length))));
+  return [...iteratePaths(set)].filter((path) => !path.some((_, length) => length > 0 && has(set, path.slice(0, length))));
 }
 
 /** The union of two sets. For equal members the right one is kept, which matters because 0 and −0 print differently. */

@@ -41,7 +41,7 @@ export function drop(object: ManifestObject, removals: readonly Removal[], type:
   const refused: { readonly path: FieldPath; readonly reason: string }[] = [];
   for (const removal of removals) {
     try {
-      for (const place of listOccurrences(root, removal, type)) take(place, removed);
+      for (const occurrence of listOccurrences(root, removal, type)) removeOccurrence(occurrence, removed);
       removed.keep();
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
@@ -98,12 +98,12 @@ class Refusal extends Error {}
 
 /** The occurrences of a field. If a parent is duplicated, only those in the effective one. */
 function listOccurrences(root: YamlNode, { path, nth }: Removal, type: SchemaType): readonly Occurrence[] {
-  const ways = findOccurrences(root, path, type).filter(({ before }) => before?.effective !== false);
-  const through = ways.find((way) => way.through !== undefined)?.through;
+  const occurrences = findOccurrences(root, path, type).filter(({ parent }) => parent?.effective !== false);
+  const through = occurrences.find((occurrence) => occurrence.through !== undefined)?.through;
   if (through?.kind === "merge") throw new Refusal("it comes through a merge key (<<)");
   if (through !== undefined) throw new Refusal(`it comes from the anchor &${through.use.name}`);
   const seen = new Map<CollectionNode, number>();
-  const found = ways.filter(({ container }) => {
+  const found = occurrences.filter(({ container }) => {
     const index = seen.get(container) ?? 0;
     seen.set(container, index + 1);
     return nth === undefined || index === nth;
@@ -113,14 +113,14 @@ function listOccurrences(root: YamlNode, { path, nth }: Removal, type: SchemaTyp
 }
 
 /** Removes the entry, then every occurrence of each parent that becomes empty. */
-function take(place: Occurrence, removed: Removed): void {
-  takeEntries(place, [place.entry], removed);
-  for (let at = place; removed.isEmpty(at.container); ) {
-    if (at.before === undefined) throw new Refusal("nothing of the object would be left");
-    at = at.before;
+function removeOccurrence(occurrence: Occurrence, removed: Removed): void {
+  removeEntries(occurrence, [occurrence.entry], removed);
+  for (let at = occurrence; removed.isEmpty(at.container); ) {
+    if (at.parent === undefined) throw new Refusal("nothing of the object would be left");
+    at = at.parent;
     const { container, entry } = at;
     const writes = container.kind === "map" ? findKeyEntries(container, entry.name ?? "") : [{ entry }];
-    takeEntries(
+    removeEntries(
       at,
       writes.map((write) => write.entry),
       removed,
@@ -128,9 +128,9 @@ function take(place: Occurrence, removed: Removed): void {
   }
 }
 
-function takeEntries(place: Occurrence, entries: readonly Entry[], removed: Removed): void {
-  const { container, entry } = place;
-  for (let at: Occurrence | undefined = place; at !== undefined; at = at.before) {
+function removeEntries(occurrence: Occurrence, entries: readonly Entry[], removed: Removed): void {
+  const { container, entry } = occurrence;
+  for (let at: Occurrence | undefined = occurrence; at !== undefined; at = at.parent) {
     const { uses, anchor } = at.container;
     if (uses.length > 0) throw new Refusal(`it stands in the anchor &${anchor}, which other fields use`);
   }
@@ -199,7 +199,7 @@ function listFlowRanges(text: string, { entries }: CollectionNode, removed: Read
   const lastKept = entries.findLastIndex((entry) => !removed.has(entry));
   for (const [index, entry] of entries.entries()) {
     if (!removed.has(entry)) continue;
-    const end = entry.comma === undefined ? endOf(entry) : entry.comma + 1;
+    const end = entry.comma === undefined ? getEntryEnd(entry) : entry.comma + 1;
     const lineStart = startOfLine(text, entry.start);
     const next = entries[index + 1];
     if (isBlankText(text.slice(lineStart, entry.start)) && /^[ \t]*(?:#.*)?$/.test(text.slice(end, endOfLine(text, end)))) {
@@ -238,13 +238,13 @@ function withoutDanglingBreak(text: string, { start, end }: Range): Range {
   return atEnd ? { start: start - lineBreakBefore(text, start), end } : { start, end };
 }
 
-function endOf({ key, value }: Entry): number {
+function getEntryEnd({ key, value }: Entry): number {
   return Math.max(value.end, key?.end ?? 0);
 }
 
 /** The start of the line after the entry and the comments that are indented deeper than it. */
 export function findEndAfterComments(text: string, entry: Entry, column: number): number {
-  let end = nextLine(text, endOf(entry));
+  let end = nextLine(text, getEntryEnd(entry));
   for (let line = end; line < text.length; line = nextLine(text, line)) {
     const content = text.slice(line, endOfLine(text, line));
     if (isBlankText(content)) continue;

@@ -42,16 +42,16 @@ function matchesName(pattern: string, name: string): boolean {
 }
 
 /** Wildcard matching that backtracks only to the most recent star, which is sufficient. */
-function matches<T>(pattern: Indexed<T>, things: Indexed<T>, star: T, fits: (wanted: T, thing: T) => boolean): boolean {
+function matches<T>(pattern: Indexed<T>, items: Indexed<T>, star: T, isMatch: (wanted: T, item: T) => boolean): boolean {
   let [wanted, at] = [0, 0];
   let afterStar = -1;
   let retryAt = 0;
-  while (at < things.length) {
+  while (at < items.length) {
     const next = pattern[wanted];
     if (next === star) {
       afterStar = ++wanted;
       retryAt = at;
-    } else if (next !== undefined && fits(next, things[at] as T)) {
+    } else if (next !== undefined && isMatch(next, items[at] as T)) {
       wanted++;
       at++;
     } else if (afterStar >= 0) {

@@ -5,7 +5,7 @@
 import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import { partsOf } from "../typed/atPath.ts";
+import { listParts } from "../typed/atPath.ts";
 import { evaluate } from "../yaml/evaluate.ts";
 import { YamlError, type YamlNode } from "../yaml/node.ts";
 import { looksLikeJson } from "../yaml/parseJson.ts";
@@ -172,7 +172,7 @@ function findShapeProblem(value: Value, shape: Shape, path: FieldPath): Metadata
   if ("is" in shape) return scalarFits(value, shape.is) ? undefined : { path, wanted: wantedWords[shape.is] };
   if ("itemsOf" in shape && !isList(value)) return { path, wanted: "a list" };
   if (!("itemsOf" in shape) && !isMap(value)) return { path, wanted: "a map" };
-  for (const { element, value: part } of partsOf(value, undefined)) {
+  for (const { element, value: part } of listParts(value, undefined)) {
     const below = shapeBelow(shape, element);
     const problem = below && findShapeProblem(part, below, [...path, element]);
     if (problem !== undefined) return problem;

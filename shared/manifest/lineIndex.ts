@@ -18,7 +18,7 @@ export interface LineIndex {
 
 export function createLineIndex(text: string): LineIndex {
   const starts = lineStarts(text);
-  const endOf = (line: number): number => {
+  const getLineEnd = (line: number): number => {
     let end = starts[line + 1] ?? text.length;
     if (line + 1 < starts.length && text[end - 1] === "\n") end--;
     if (line + 1 < starts.length && text[end - 1] === "\r" && end > (starts[line] ?? 0)) end--;
@@ -34,13 +34,13 @@ export function createLineIndex(text: string): LineIndex {
     offsetAt: ({ line, column }) => {
       if (line < 0) return 0;
       const start = starts[line];
-      return start === undefined ? text.length : Math.min(start + Math.max(column, 0), endOf(line));
+      return start === undefined ? text.length : Math.min(start + Math.max(column, 0), getLineEnd(line));
     },
-    lineText: (line) => (starts[line] === undefined ? "" : text.slice(starts[line], endOf(line))),
+    lineText: (line) => (starts[line] === undefined ? "" : text.slice(starts[line], getLineEnd(line))),
   };
 }
 
-/** The start of the line that contains an offset. For many lookups, use `lineIndex`. */
+/** The start of the line that contains an offset. For many lookups, use `createLineIndex`. */
 export function startOfLine(text: string, offset: number): number {
   let at = offset;
   while (at > 0 && !isLineBreak(text.charCodeAt(at - 1))) at--;

@@ -8,15 +8,15 @@ import { comparePathElements, equalPaths, type FieldPath, field, type PathElemen
 import type { ValueList } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { typeBelow } from "../typed/atPath.ts";
-import { elementsOf } from "../typed/listItem.ts";
+import { listItemElements } from "../typed/listItem.ts";
 import {
   type AliasNode,
   type CollectionNode,
   type Entry,
   type ListNode,
   type MapNode,
+  resolveAlias,
   type ScalarNode,
-  targetOf,
   type YamlNode,
 } from "../yaml/node.ts";
 import type { FieldLocation, ManifestObject, Range } from "./model.ts";
@@ -26,19 +26,19 @@ type Source = Pick<ManifestObject, "source">;
 /** The locations of a path in text order; empty if it is absent. `[]` is the object itself. */
 export function locate({ source: { root } }: Source, path: FieldPath, type: SchemaType): readonly FieldLocation[] {
   if (path.length === 0) {
-    const range = rangeOf(root);
+    const range = getRange(root);
     return [{ path, ordinal: 0, key: undefined, value: range, entry: range, through: undefined, anchor: undefined, effective: true }];
   }
-  const last = lastAsked.get(root);
+  const last = lastLookup.get(root);
   if (last !== undefined && last.type === type && equalPaths(last.path, path)) return last.found;
-  const places = findOccurrences(root, path, type).map((way) => locationOf(path, way));
-  const found = places.sort((a, b) => a.value.start - b.value.start).map((location, ordinal) => ({ ...location, ordinal }));
-  lastAsked.set(root, { path, type, found });
+  const locations = findOccurrences(root, path, type).map((occurrence) => toLocation(path, occurrence));
+  const found = locations.sort((a, b) => a.value.start - b.value.start).map((location, ordinal) => ({ ...location, ordinal }));
+  lastLookup.set(root, { path, type, found });
   return found;
 }
 
 /** Caches the last lookup, because the same path is looked up once per duplicate item. */
-const lastAsked: WeakMap<YamlNode, { readonly path: FieldPath; readonly type: SchemaType; readonly found: readonly FieldLocation[] }> =
+const lastLookup: WeakMap<YamlNode, { readonly path: FieldPath; readonly type: SchemaType; readonly found: readonly FieldLocation[] }> =
   new WeakMap();
 
 export interface PathAtOffset {
@@ -91,19 +91,19 @@ export function scalarAt(object: Source, path: FieldPath, type: SchemaType): Wri
 
 /** The node at a path, undefined where the text does not hold it. */
 export function nodeAt({ source: { root } }: Source, path: FieldPath, type: SchemaType): WrittenNode | undefined {
-  const way = findOccurrences(root, path, type).find(({ effective }) => effective);
-  if (way === undefined && path.length > 0) return undefined;
-  const written = way?.entry.value ?? root;
-  const node = targetOf(written);
-  let shared = written.kind === "alias" || way?.through !== undefined || node.uses.length > 0;
-  for (let at = way; at !== undefined; at = at.before) shared ||= at.container.uses.length > 0;
+  const occurrence = findOccurrences(root, path, type).find(({ effective }) => effective);
+  if (occurrence === undefined && path.length > 0) return undefined;
+  const written = occurrence?.entry.value ?? root;
+  const node = resolveAlias(written);
+  let shared = written.kind === "alias" || occurrence?.through !== undefined || node.uses.length > 0;
+  for (let at = occurrence; at !== undefined; at = at.parent) shared ||= at.container.uses.length > 0;
   return { node, shared };
 }
 
 /** One occurrence of a field in the YAML tree, linked to its ancestors. */
 export interface Occurrence {
   /** The occurrence of the parent. */
-  readonly before: Occurrence | undefined;
+  readonly parent: Occurrence | undefined;
   /** The map or list that writes the field, or into which `<<` merges it. */
   readonly container: CollectionNode;
   readonly entry: Entry;
@@ -118,15 +118,15 @@ export function findOccurrences(root: YamlNode, path: FieldPath, type: SchemaTyp
   const found: Occurrence[] = [];
   const descend = (node: YamlNode, depth: number, at: SchemaType | undefined, before: Occurrence | undefined): void => {
     const element = path[depth] as PathElement;
-    const container = targetOf(node);
+    const container = resolveAlias(node);
     if (container.kind === "scalar") return;
     const reached = before?.through ?? (node.kind === "alias" ? { kind: "alias", use: node } : undefined);
     const below = depth === path.length - 1 ? undefined : at && typeBelow(at, element);
     for (const { entry, merge, effective } of findMatchingEntries(container, element, at)) {
       const through = reached ?? (merge && { kind: "merge", use: merge });
-      const way: Occurrence = { before, container, entry, through, effective: effective && before?.effective !== false };
-      if (depth === path.length - 1) found.push(way);
-      else descend(entry.value, depth + 1, below, way);
+      const occurrence: Occurrence = { parent: before, container, entry, through, effective: effective && before?.effective !== false };
+      if (depth === path.length - 1) found.push(occurrence);
+      else descend(entry.value, depth + 1, below, occurrence);
     }
   };
   if (path.length > 0) descend(root, 0, type, undefined);
@@ -157,7 +157,7 @@ export function findKeyEntries(map: MapNode, name: string): readonly MatchedEntr
       continue;
     }
     for (const source of mergeSources(entry)) {
-      const target = targetOf(source);
+      const target = resolveAlias(source);
       if (target.kind === "map") for (const inner of findKeyEntries(target, name)) found.push({ ...inner, merge: entry });
     }
   }
@@ -184,16 +184,16 @@ function mergeSources(entry: Entry): readonly YamlNode[] {
 
 /** The items that a path element names. */
 function itemsAt(list: ListNode, element: PathElement, type: SchemaType | undefined): readonly Entry[] {
-  const all = elementsOf(list.value ?? noItems, type);
-  const isIt = (at: PathElement): boolean => comparePathElements(at, element) === 0;
-  if (all.length < 16) return list.entries.filter((_, index) => isIt(all[index] as PathElement));
+  const all = listItemElements(list.value ?? noItems, type);
+  const isMatch = (at: PathElement): boolean => comparePathElements(at, element) === 0;
+  if (all.length < 16) return list.entries.filter((_, index) => isMatch(all[index] as PathElement));
   let index = byElement.get(all);
   if (index === undefined) {
     index = groupByKey([...all.entries()], ([, at]) => toLookupKey(at));
     byElement.set(all, index);
   }
   const found = index.get(toLookupKey(element)) ?? [];
-  return found.filter(([, at]) => isIt(at)).map(([at]) => list.entries[at] as Entry);
+  return found.filter(([, at]) => isMatch(at)).map(([at]) => list.entries[at] as Entry);
 }
 
 /** A lookup key that is equal for equal path elements, including those from FieldsV1, whose numbers print differently. */
@@ -217,29 +217,29 @@ const byName: WeakMap<MapNode, ReadonlyMap<string, readonly Entry[]> | null> = n
 const byElement: WeakMap<readonly PathElement[], ReadonlyMap<string, readonly (readonly [number, PathElement])[]>> = new WeakMap();
 const noItems: ValueList = [];
 
-function locationOf(path: FieldPath, { entry, through, effective }: Occurrence): FieldLocation {
-  const own = rangeOfEntry(entry);
+function toLocation(path: FieldPath, { entry, through, effective }: Occurrence): FieldLocation {
+  const own = getEntryRange(entry);
   if (through !== undefined) {
-    const use = through.kind === "alias" ? rangeOf(through.use) : rangeOfEntry(through.use);
+    const use = through.kind === "alias" ? getRange(through.use) : getEntryRange(through.use);
     return { path, ordinal: 0, key: undefined, value: use, entry: use, through: through.kind, anchor: own, effective };
   }
   return {
     path,
     ordinal: 0,
-    key: entry.key && rangeOf(entry.key),
-    value: rangeOf(entry.value),
+    key: entry.key && getRange(entry.key),
+    value: getRange(entry.value),
     entry: own,
     through: undefined,
-    anchor: entry.value.kind === "alias" ? rangeOf(entry.value.target) : undefined,
+    anchor: entry.value.kind === "alias" ? getRange(entry.value.target) : undefined,
     effective,
   };
 }
 
-function rangeOf({ start, end }: YamlNode): Range {
+function getRange({ start, end }: YamlNode): Range {
   return { start, end };
 }
 
-function rangeOfEntry({ start, key, value }: Entry): Range {
+function getEntryRange({ start, key, value }: Entry): Range {
   return { start, end: Math.max(value.end, key?.end ?? 0) };
 }
 
@@ -251,7 +251,7 @@ function pathBelow(node: YamlNode, offset: number, path: FieldPath, type: Schema
   const entry = node.entries[index];
   if (entry === undefined) return node.flow || isOnAnchor(node, offset) ? { path, part: "value" } : undefined;
   if (entry.merge === true) return pathInMerge(entry, offset, path, type);
-  const element = node.kind === "map" ? field(entry.name ?? "") : (elementsOf(node.value ?? noItems, type)[index] as PathElement);
+  const element = node.kind === "map" ? field(entry.name ?? "") : (listItemElements(node.value ?? noItems, type)[index] as PathElement);
   const below = [...path, element];
   const { key, value } = entry;
   if (value.start <= offset && offset <= value.end && value.end > value.start) {

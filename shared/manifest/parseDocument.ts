@@ -6,7 +6,7 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { deducedType } from "../schema/deduced.ts";
 import { evaluate, type LostKey } from "../yaml/evaluate.ts";
-import { type MapNode, targetOf, YamlError, type YamlNode } from "../yaml/node.ts";
+import { type MapNode, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
 import { isForTool } from "./couldBeManifest.ts";
 import { type DocumentTrees, readTrees } from "./documents.ts";
 import { checkMetadata, inheritListType } from "./kubectlValues.ts";
@@ -44,12 +44,14 @@ export function parseDocument(text: string): ManifestDocument {
   const objects = roots.flatMap(({ node, value }) => listObjects(text, node, value));
   if (objects.length === 0) return createPlainDocument(text, "other", problems);
   for (const { node, value } of roots) {
-    const wrong = checkMetadata(value);
-    const root = targetOf(node);
-    if (wrong === undefined || root.kind !== "map") continue;
-    const place = locate({ source: { text, root } }, wrong.path, deducedType).find(({ effective }) => effective);
-    const { start, end } = place?.value ?? root;
-    problems.push(createProblem("bad-object", `${printPath(wrong.path).slice(1)} must be ${wrong.wanted}`, wordRange(text, start, end)));
+    const problem = checkMetadata(value);
+    const root = resolveAlias(node);
+    if (problem === undefined || root.kind !== "map") continue;
+    const location = locate({ source: { text, root } }, problem.path, deducedType).find(({ effective }) => effective);
+    const { start, end } = location?.value ?? root;
+    problems.push(
+      createProblem("bad-object", `${printPath(problem.path).slice(1)} must be ${problem.wanted}`, wordRange(text, start, end)),
+    );
   }
   return { text, kind: "objects", problems, objects };
 }
@@ -62,16 +64,16 @@ function createPlainDocument(text: string, kind: ManifestDocument["kind"], probl
 function listObjects(text: string, node: YamlNode, value: Value): ManifestObject[] {
   const kind = stringAt(value, "kind") ?? "";
   const apiVersion = stringAt(value, "apiVersion") ?? "";
-  const root = targetOf(node);
+  const root = resolveAlias(node);
   if (root.kind !== "map" || kind === "" || apiVersion === "" || isForTool(apiVersion, kind)) return [];
   const directives = parseDirectives(text);
   const items = root.entries.findLast((entry) => entry.name === "items");
   if (items === undefined || !Array.isArray(valueAt(value, "items"))) return toManifestObject(text, root, value, directives);
-  const list = targetOf(items.value);
+  const list = resolveAlias(items.value);
   if (list.kind !== "list") return [];
   return list.entries.flatMap((entry, index) => {
     const item = inheritListType(list.value?.[index] ?? null, kind.replace(/List$/, ""), apiVersion);
-    const at = targetOf(entry.value);
+    const at = resolveAlias(entry.value);
     return at.kind === "map" && item !== undefined ? toManifestObject(text, at, item, directives) : [];
   });
 }

@@ -7,7 +7,7 @@ import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import { deducedType } from "../schema/deduced.ts";
 import { evaluate } from "../yaml/evaluate.ts";
-import { type Entry, targetOf, YamlError, type YamlNode } from "../yaml/node.ts";
+import { type Entry, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
 import { readTrees } from "./documents.ts";
 import { findEndAfterComments } from "./dropFields.ts";
 import { checkGlob } from "./glob.ts";
@@ -24,7 +24,7 @@ export interface PathRule {
   readonly context?: string;
   readonly namespace?: string;
   readonly manager?: string;
-  readonly applyWith?: (typeof ways)[number];
+  readonly applyWith?: (typeof applyMethods)[number];
   readonly force?: boolean;
   /** Whether the manager applies more fields than these files contain. */
   readonly partial?: boolean;
@@ -63,7 +63,7 @@ export interface PathRules {
 /** A problem in the config file itself. */
 export type RulesProblem = Omit<ManifestProblem, "code">;
 
-export const ways = ["server-side", "client-side", "helm3"] as const;
+export const applyMethods = ["server-side", "client-side", "helm3"] as const;
 const levels = ["error", "warning", "information", "hint", "off"] as const;
 
 /** Parses the config file's single document. An empty file has no rules. */
@@ -76,8 +76,8 @@ export function readPathRules(text: string): PathRules {
     const { value, lostKeys } = evaluate(node);
     const lost = lostKeys.map((key) => describeLostKey(text, key));
     if (value === null) return { rules: [], problems: lost };
-    const root = targetOf(node);
-    const reading = new Reading(text, root);
+    const root = resolveAlias(node);
+    const reading = new RulesReader(text, root);
     const rules = reading.rules(value);
     const problems = [...lost, ...reading.problems];
     return { rules: problems.some(({ severity }) => severity === "error") ? [] : rules, problems };
@@ -121,7 +121,7 @@ function buildRuleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | u
     insert(at, at === 0 || text[at - 1] === "\n" ? `${lines}${newline}` : `${newline}${lines}`);
 
   const [node] = readTrees(text).roots;
-  const root = node && targetOf(node);
+  const root = node && resolveAlias(node);
   if (root === undefined || (root.kind === "scalar" && root.style === "absent")) {
     return insertLines(text.length, `paths:${newline}${item(0)}`);
   }
@@ -143,17 +143,17 @@ function buildRuleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | u
 
 /** Updates the last rule in place if it has the same path and sets exactly these keys. */
 function updateLastRule({ value }: Entry, { path, ...chosen }: ChosenRule): readonly TextEdit[] | undefined {
-  const said = new Map(
+  const writtenNodes = new Map(
     value.kind === "map" ? value.entries.map(({ key, value: own }) => [key?.kind === "scalar" ? key.text : "", own]) : [],
   );
-  const own = said.get("path");
+  const own = writtenNodes.get("path");
   const entries = Object.entries(chosen);
-  if (said.size !== entries.length + 1 || own?.kind !== "scalar" || own.text !== path) return undefined;
+  if (writtenNodes.size !== entries.length + 1 || own?.kind !== "scalar" || own.text !== path) return undefined;
   // A release with other values is one more release of the chart.
-  const values = said.get("values");
+  const values = writtenNodes.get("values");
   if ("release" in chosen && values?.kind === "scalar" && values.text !== chosen.values) return undefined;
   const edits = entries.flatMap(([key, text]): readonly TextEdit[] => {
-    const written = said.get(key);
+    const written = writtenNodes.get(key);
     return written?.kind === "scalar" ? [{ range: { start: written.start, end: written.end }, newText: printFlow(text) }] : [];
   });
   return edits.length === entries.length ? edits.sort((a, b) => a.range.start - b.range.start) : undefined;
@@ -163,7 +163,7 @@ const textKeys = ["path", "context", "namespace", "manager", "applyWith", "overl
 const knownKeys: ReadonlySet<string> = new Set([...textKeys, "values", "force", "partial", "severities", "ignores", "aliases", "us"]);
 const ignoreKeys: ReadonlySet<string> = new Set(["code", "reason", "field", "until"]);
 
-class Reading {
+class RulesReader {
   readonly problems: RulesProblem[] = [];
   private readonly text: string;
   private readonly root: YamlNode;
@@ -174,24 +174,25 @@ class Reading {
   }
 
   rules(value: Value): readonly PathRule[] {
-    if (!isMap(value)) return this.wrong([], 'must be a map with the key "paths"') ?? [];
-    for (const key of value.keys()) if (key !== "paths") this.unknown(fieldPath(key), key);
+    if (!isMap(value)) return this.reportError([], 'must be a map with the key "paths"') ?? [];
+    for (const key of value.keys()) if (key !== "paths") this.reportUnknownKey(fieldPath(key), key);
     const list = value.get("paths") ?? [];
-    if (!isList(list)) return this.wrong(fieldPath("paths"), "paths must be a list") ?? [];
+    if (!isList(list)) return this.reportError(fieldPath("paths"), "paths must be a list") ?? [];
     return list.flatMap((item, index) => this.rule([...fieldPath("paths"), { kind: "index", index }], item) ?? []);
   }
 
   private rule(at: FieldPath, item: Value): PathRule | undefined {
-    if (!isMap(item)) return this.wrong(at, "an item of paths must be a map");
-    for (const key of item.keys()) if (!knownKeys.has(key)) this.unknown([...at, ...fieldPath(key)], key);
-    const path = this.word(at, item, "path");
-    if (path === undefined) return item.has("path") ? undefined : this.wrong(at, "an item of paths needs the key path");
+    if (!isMap(item)) return this.reportError(at, "an item of paths must be a map");
+    for (const key of item.keys()) if (!knownKeys.has(key)) this.reportUnknownKey([...at, ...fieldPath(key)], key);
+    const path = this.readString(at, item, "path");
+    if (path === undefined) return item.has("path") ? undefined : this.reportError(at, "an item of paths needs the key path");
     const unusable = checkGlob(path);
-    if (unusable !== undefined) return this.wrong([...at, ...fieldPath("path")], `path ${unusable}`);
-    const applyWith = this.word(at, item, "applyWith");
-    const way = ways.find((one) => one === applyWith);
-    if (applyWith !== undefined && way === undefined) this.wrong([...at, ...fieldPath("applyWith")], `applyWith is ${ways.join(", ")}`);
-    const [force, partial] = ["force", "partial"].map((key) => this.yesOrNo(at, item, key));
+    if (unusable !== undefined) return this.reportError([...at, ...fieldPath("path")], `path ${unusable}`);
+    const applyWith = this.readString(at, item, "applyWith");
+    const method = applyMethods.find((one) => one === applyWith);
+    if (applyWith !== undefined && method === undefined)
+      this.reportError([...at, ...fieldPath("applyWith")], `applyWith is ${applyMethods.join(", ")}`);
+    const [force, partial] = ["force", "partial"].map((key) => this.readBoolean(at, item, key));
     const severities = item.has("severities")
       ? this.severities([...at, ...fieldPath("severities")], item.get("severities") ?? null)
       : undefined;
@@ -199,7 +200,7 @@ class Reading {
     const aliases = item.has("aliases") ? this.aliases([...at, ...fieldPath("aliases")], item.get("aliases") ?? null) : undefined;
     const us = item.has("us") ? this.us([...at, ...fieldPath("us")], item.get("us") ?? null) : undefined;
     const [context, namespace, manager, overlay, release] = ["context", "namespace", "manager", "overlay", "release"].map((key) =>
-      this.word(at, item, key),
+      this.readString(at, item, key),
     );
     const values = item.has("values") ? this.texts([...at, ...fieldPath("values")], item.get("values") ?? null) : undefined;
     const chart = this.chart(at, item);
@@ -209,7 +210,7 @@ class Reading {
       ...(context !== undefined && { context }),
       ...(namespace !== undefined && { namespace }),
       ...(manager !== undefined && { manager }),
-      ...(way !== undefined && { applyWith: way }),
+      ...(method !== undefined && { applyWith: method }),
       ...(force !== undefined && { force }),
       ...(partial !== undefined && { partial }),
       ...(overlay !== undefined && { overlay }),
@@ -226,57 +227,57 @@ class Reading {
   private chart(at: FieldPath, item: ValueMap): PathRule["chart"] {
     const [reference, version] = [item.get("chart"), item.get("version")];
     const key = [...at, ...fieldPath(version === undefined ? "chart" : "version")];
-    if (reference === undefined) return version === undefined ? undefined : this.leftOut(key, "version needs the key chart");
-    if (typeof reference !== "string" || reference === "") return this.leftOut(key, "chart must be REPO/NAME, an address or a path");
-    if (version !== undefined && typeof version !== "string") return this.leftOut(key, "version must be a string: put it in quotes");
-    return { reference, ...(version !== undefined && { version }), range: this.rangeOf(key) };
+    if (reference === undefined) return version === undefined ? undefined : this.reportWarning(key, "version needs the key chart");
+    if (typeof reference !== "string" || reference === "") return this.reportWarning(key, "chart must be REPO/NAME, an address or a path");
+    if (version !== undefined && typeof version !== "string") return this.reportWarning(key, "version must be a string: put it in quotes");
+    return { reference, ...(version !== undefined && { version }), range: this.findRange(key) };
   }
 
   /** Invalid severities are only warnings, because presentation settings should not disable the whole file. */
   private severities(at: FieldPath, value: Value): PathRule["severities"] {
-    if (!isMap(value)) return this.leftOut(at, "severities must be a map of codes");
+    if (!isMap(value)) return this.reportWarning(at, "severities must be a map of codes");
     const entries = [...value].flatMap(([code, written]) => {
       // YAML 1.1 reads off as false.
       const level = levels.find((one) => one === (written === false ? "off" : written));
-      if (level === undefined) this.leftOut([...at, ...fieldPath(code)], `the severity of ${code} is ${levels.join(", ")}`);
+      if (level === undefined) this.reportWarning([...at, ...fieldPath(code)], `the severity of ${code} is ${levels.join(", ")}`);
       return level === undefined ? [] : [[code, level] as const];
     });
     return Object.fromEntries(entries);
   }
 
   private ignores(at: FieldPath, value: Value): readonly PathIgnore[] | undefined {
-    if (!isList(value)) return this.leftOut(at, "ignores must be a list");
+    if (!isList(value)) return this.reportWarning(at, "ignores must be a list");
     return value.flatMap((item, index) => this.ignore([...at, { kind: "index", index }], item) ?? []);
   }
 
   private ignore(at: FieldPath, item: Value): PathIgnore | undefined {
-    if (!isMap(item)) return this.leftOut(at, "an item of ignores must be a map");
-    for (const key of item.keys()) if (!ignoreKeys.has(key)) this.unknown([...at, ...fieldPath(key)], key);
+    if (!isMap(item)) return this.reportWarning(at, "an item of ignores must be a map");
+    for (const key of item.keys()) if (!ignoreKeys.has(key)) this.reportUnknownKey([...at, ...fieldPath(key)], key);
     const [code, reason, field, until] = ["code", "reason", "field", "until"].map((key) => item.get(key));
-    if (typeof code !== "string") return this.leftOut(at, "an item of ignores needs the key code");
-    if (typeof reason !== "string" || reason.trim() === "") return this.leftOut(at, `${code} is not ignored: add a reason`);
-    if (field !== undefined && typeof field !== "string") return this.leftOut(at, "field must be a text");
+    if (typeof code !== "string") return this.reportWarning(at, "an item of ignores needs the key code");
+    if (typeof reason !== "string" || reason.trim() === "") return this.reportWarning(at, `${code} is not ignored: add a reason`);
+    if (field !== undefined && typeof field !== "string") return this.reportWarning(at, "field must be a text");
     if (until === undefined) return { code, ...(field !== undefined && { field }) };
     if (typeof until !== "string" || !/^\d{4}-\d{2}-\d{2}$/.test(until))
-      return this.leftOut(at, `${code} is not ignored: until is a day, YYYY-MM-DD`);
+      return this.reportWarning(at, `${code} is not ignored: until is a day, YYYY-MM-DD`);
     return { code, until, ...(field !== undefined && { field }) };
   }
 
   private aliases(at: FieldPath, value: Value): PathRule["aliases"] {
-    if (!isMap(value)) return this.leftOut(at, "aliases must be a map of managers' names");
+    if (!isMap(value)) return this.reportWarning(at, "aliases must be a map of managers' names");
     const entries = [...value].flatMap(([name, meaning]) => {
       if (typeof meaning === "string" && meaning.trim() !== "") return [[name, meaning] as const];
-      this.leftOut([...at, ...fieldPath(name)], `the alias of ${name} must be a text`);
+      this.reportWarning([...at, ...fieldPath(name)], `the alias of ${name} must be a text`);
       return [];
     });
     return Object.fromEntries(entries);
   }
 
   private us(at: FieldPath, value: Value): PathRule["us"] {
-    if (!isList(value)) return this.leftOut(at, "us must be a list of managers' names");
+    if (!isList(value)) return this.reportWarning(at, "us must be a list of managers' names");
     return value.flatMap((name, index) => {
       if (typeof name === "string" && name !== "") return [name];
-      this.leftOut([...at, { kind: "index", index }], "a manager's name must be a text");
+      this.reportWarning([...at, { kind: "index", index }], "a manager's name must be a text");
       return [];
     });
   }
@@ -285,46 +286,46 @@ class Reading {
   private texts(at: FieldPath, value: Value): readonly string[] | undefined {
     const texts = isList(value) ? value : [value];
     if (texts.every((one) => typeof one === "string")) return texts;
-    return this.wrong(at, "values must be a file, or a list of files");
+    return this.reportError(at, "values must be a file, or a list of files");
   }
 
-  private yesOrNo(at: FieldPath, item: ValueMap, key: string): boolean | undefined {
+  private readBoolean(at: FieldPath, item: ValueMap, key: string): boolean | undefined {
     const value = item.get(key) ?? undefined;
     if (value === undefined || typeof value === "boolean") return value;
-    this.wrong([...at, ...fieldPath(key)], `${key} is true or false`);
+    this.reportError([...at, ...fieldPath(key)], `${key} is true or false`);
     return undefined;
   }
 
-  private word(at: FieldPath, item: ValueMap, key: string): string | undefined {
+  private readString(at: FieldPath, item: ValueMap, key: string): string | undefined {
     const value = item.get(key);
     if (value === undefined || (typeof value === "string" && value !== "")) return value;
-    this.wrong([...at, ...fieldPath(key)], `${key} must be a text${typeof value === "string" ? " that is not empty" : ""}`);
+    this.reportError([...at, ...fieldPath(key)], `${key} must be a text${typeof value === "string" ? " that is not empty" : ""}`);
     return undefined;
   }
 
-  private unknown(path: FieldPath, key: string): void {
+  private reportUnknownKey(path: FieldPath, key: string): void {
     this.add("warning", path, `unknown key "${key}": it is left out`);
   }
 
-  private leftOut(path: FieldPath, message: string): undefined {
+  private reportWarning(path: FieldPath, message: string): undefined {
     this.add("warning", path, message);
   }
 
-  private wrong(path: FieldPath, message: string): undefined {
+  private reportError(path: FieldPath, message: string): undefined {
     this.add("error", path, message);
   }
 
   private add(severity: RulesProblem["severity"], path: FieldPath, message: string): void {
-    this.problems.push({ severity, message, range: this.rangeOf(path) });
+    this.problems.push({ severity, message, range: this.findRange(path) });
   }
 
-  /** Of the key, or of the list item. */
-  private rangeOf(path: FieldPath): Range {
+  /** Returns the range of the key, or of the list item. */
+  private findRange(path: FieldPath): Range {
     const { text, root } = this;
-    const place =
+    const location =
       root.kind === "map" ? locate({ source: { text, root } }, path, deducedType).find(({ effective }) => effective) : undefined;
-    const written = place?.value.start === place?.value.end ? place?.entry : place?.value;
-    const range = place?.key ?? written ?? root;
+    const written = location?.value.start === location?.value.end ? location?.entry : location?.value;
+    const range = location?.key ?? written ?? root;
     return wordRange(text, range.start, range.end);
   }
 }

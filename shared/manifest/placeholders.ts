@@ -8,13 +8,13 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
-import { targetOf, type YamlNode } from "../yaml/node.ts";
+import { resolveAlias, type YamlNode } from "../yaml/node.ts";
 import { findOccurrences } from "./locate.ts";
 import type { ManifestObject } from "./model.ts";
 
 /** Whether a placeholder occurs at or below a path, or in one of its keys. */
 export function touchesPlaceholder(object: ManifestObject, path: FieldPath, type: SchemaType): boolean {
-  if (!mayTouch(object.source)) return false;
+  if (!mayHavePlaceholder(object.source)) return false;
   if (hasPlaceholderName(path)) return true;
   if (path.length === 0) return holdsPlaceholder(object);
   return findOccurrences(object.source.root, path, type).some(({ entry }) => nodeHoldsPlaceholder(object, entry.value, entry.name));
@@ -25,12 +25,12 @@ export function mayBecomeLive(object: ManifestObject, path: FieldPath, type: Sch
   if (!touchesPlaceholder(object, path, type)) return false;
   if (object.hidesValues === true || hasPlaceholderName(path)) return true;
   const sent = valueAtPath(object.value, path, type);
-  return sent === undefined || (live !== undefined && canComeOf(sent, live));
+  return sent === undefined || (live !== undefined && canResolveTo(sent, live));
 }
 
 /** Whether the object contains any placeholder. */
 export function holdsPlaceholder(object: ManifestObject): boolean {
-  return mayTouch(object.source) && nodeHoldsPlaceholder(object, object.source.root, undefined);
+  return mayHavePlaceholder(object.source) && nodeHoldsPlaceholder(object, object.source.root, undefined);
 }
 
 /**
@@ -66,7 +66,7 @@ function isHelmValue(text: string): boolean {
 }
 
 function nodeHoldsPlaceholder(object: ManifestObject, node: YamlNode, name: string | undefined): boolean {
-  const target = targetOf(node);
+  const target = resolveAlias(node);
   if (target.kind === "scalar") return isPlaceholder(object, target.text, name);
   return target.entries.some(
     (entry) =>
@@ -88,10 +88,11 @@ function hasPlaceholderName(path: FieldPath): boolean {
 }
 
 /** Whether substitution could turn the sent value into the live one. Extra live map keys may be defaults. */
-function canComeOf(sent: Value, live: Value): boolean {
+function canResolveTo(sent: Value, live: Value): boolean {
   if (isMap(sent))
-    return isMap(live) && [...sent].every(([key, value]) => isPlaceholderName(key) || canComeOf(value, live.get(key) ?? null));
-  if (isList(sent)) return isList(live) && sent.length === live.length && sent.every((item, index) => canComeOf(item, live[index] ?? null));
+    return isMap(live) && [...sent].every(([key, value]) => isPlaceholderName(key) || canResolveTo(value, live.get(key) ?? null));
+  if (isList(sent))
+    return isList(live) && sent.length === live.length && sent.every((item, index) => canResolveTo(item, live[index] ?? null));
   if (typeof sent !== "string" || equalValues(sent, live)) return equalValues(sent, live);
   if (wholePlaceholder.test(sent.trim())) return true;
   return !isMap(live) && !isList(live) && hasInOrder(String(live), fixedParts(sent));
@@ -127,13 +128,13 @@ function hasInOrder(text: string, [first = "", ...others]: readonly string[]): b
 }
 
 /** A cached pre-check, since most objects have no placeholders. An alias may refer to one outside the object. */
-function mayTouch(source: ManifestObject["source"]): boolean {
-  let known = texts.get(source);
-  if (known === undefined) {
-    known = /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(source.root.start, source.root.end));
-    texts.set(source, known);
+function mayHavePlaceholder(source: ManifestObject["source"]): boolean {
+  let cached = precheckCache.get(source);
+  if (cached === undefined) {
+    cached = /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(source.root.start, source.root.end));
+    precheckCache.set(source, cached);
   }
-  return known;
+  return cached;
 }
 
-const texts: WeakMap<ManifestObject["source"], boolean> = new WeakMap();
+const precheckCache: WeakMap<ManifestObject["source"], boolean> = new WeakMap();

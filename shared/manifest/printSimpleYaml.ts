@@ -11,7 +11,7 @@ export interface ScalarPrinter {
 export function printSimpleYaml(root: Value, indentSeq: boolean, scalars: ScalarPrinter): string | undefined {
   let text = "";
 
-  /** `lead` stands before the first entry, and `indent` before the others. */
+  /** `lead` is printed before the first entry, and `indent` before the others. */
   function writeEntries(collection: Value, lead: string, indent: string): boolean {
     let before = lead;
     for (const [name, value] of isMap(collection) || isList(collection) ? collection.entries() : []) {

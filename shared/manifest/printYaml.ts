@@ -37,7 +37,7 @@ export function printYaml(value: Value, layout: YamlLayout): string {
 /** `printYaml` without its fast path. */
 export function printAnyYaml(value: Value, layout: YamlLayout): string {
   const { longestBesideKey, ...style } = layout;
-  return new Document(value, readingWith(longestBesideKey)).toString({ ...writing, ...style });
+  return new Document(value, createDocumentOptions(longestBesideKey)).toString({ ...printOptions, ...style });
 }
 
 const maxSimpleLength = 200;
@@ -69,7 +69,9 @@ function cacheScalars(print: (scalar: Value) => string): (scalar: Value) => stri
 
 /** Prints a value on one line, valid inside a flow collection. */
 export function printFlow(value: Value): string {
-  return new Document([value], readingWith()).toString({ ...writing, collectionStyle: "flow", flowCollectionPadding: false }).slice(1, -2);
+  return new Document([value], createDocumentOptions())
+    .toString({ ...printOptions, collectionStyle: "flow", flowCollectionPadding: false })
+    .slice(1, -2);
 }
 
 /** Prints a key and its value in flow style. */
@@ -82,23 +84,23 @@ export function isJsonText(text: string): boolean {
   return /^\uFEFF?\s*[[{]/.test(text);
 }
 
-const checkedText = (longest: number): ScalarTag => ({
+const createCheckedStringTag = (longest: number): ScalarTag => ({
   ...stringTag,
   stringify(item, context, onComment, onChompKeep) {
     const text = String(item.value);
     const { implicitKey = false, inFlow = false, indent, indentStep } = context;
-    if (inFlow && text.includes("\n")) return quoted(text);
+    if (inFlow && text.includes("\n")) return quoteString(text);
     const scalar = text.length > longest ? Object.assign(new Scalar(text), { type: Scalar.BLOCK_LITERAL }) : item;
-    const written = stringTag.stringify?.(scalar, context, onComment, onChompKeep) ?? quoted(text);
+    const written = stringTag.stringify?.(scalar, context, onComment, onChompKeep) ?? quoteString(text);
     // Dedent the string as if it were in a top-level map.
     const shifted = written.replaceAll(`\n${indent.slice(indentStep.length)}`, "\n");
     const entry = implicitKey ? `${shifted}: ` : `x: ${shifted}\n`;
-    return holds(inFlow ? `{${entry}}` : entry, implicitKey ? text : "x", implicitKey ? null : text) ? written : quoted(text);
+    return parsesToEntry(inFlow ? `{${entry}}` : entry, implicitKey ? text : "x", implicitKey ? null : text) ? written : quoteString(text);
   },
 });
 
-function readingWith(longest: number = Number.POSITIVE_INFINITY): DocumentOptions & SchemaOptions & CreateNodeOptions {
-  const texts = checkedText(longest);
+function createDocumentOptions(longest: number = Number.POSITIVE_INFINITY): DocumentOptions & SchemaOptions & CreateNodeOptions {
+  const texts = createCheckedStringTag(longest);
   return {
     version: "1.1",
     aliasDuplicateObjects: false,
@@ -109,10 +111,10 @@ function readingWith(longest: number = Number.POSITIVE_INFINITY): DocumentOption
   };
 }
 
-const writing: ToStringOptions = { lineWidth: 0, doubleQuotedMinMultiLineLength: Number.POSITIVE_INFINITY };
+const printOptions: ToStringOptions = { lineWidth: 0, doubleQuotedMinMultiLineLength: Number.POSITIVE_INFINITY };
 
 /** Whether kubectl parses the text as a map with exactly this entry. */
-function holds(text: string, name: string, value: Value): boolean {
+function parsesToEntry(text: string, name: string, value: Value): boolean {
   try {
     const { root, error } = parseYaml(text, 0);
     const found = root === undefined || error !== undefined ? undefined : evaluate(root).value;
@@ -124,7 +126,7 @@ function holds(text: string, name: string, value: Value): boolean {
 }
 
 /** Quotes a string as JSON does, also escaping characters that YAML does not allow literally. */
-function quoted(text: string): string {
+function quoteString(text: string): string {
   const asCode = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return JSON.stringify(text).replace(/[\x7f-\xa0\u2028\u2029\ufeff\ufffe\uffff]/g, asCode);
 }

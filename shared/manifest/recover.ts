@@ -29,7 +29,7 @@ export function recover(text: string): RecoveredText | undefined {
     for (const gap of listSuspectRanges(reached.text, reached.error.start)) {
       if (reads++ === maxReads) return undefined;
       const next = parseWithout(reached, gap);
-      if (best === undefined || endOf(next) > endOf(best)) best = next;
+      if (best === undefined || getParsedLength(next) > getParsedLength(best)) best = next;
       if (next.error === undefined) break;
     }
     if (best === undefined) return undefined;
@@ -49,7 +49,7 @@ function parseWithout({ text, gaps }: Attempt, gap: Range): Attempt {
 }
 
 /** How far the text could be read. */
-function endOf({ text, error }: Attempt): number {
+function getParsedLength({ text, error }: Attempt): number {
   return error?.start ?? text.length + 1;
 }
 
@@ -77,7 +77,7 @@ function listSuspectRanges(text: string, error: number): readonly Range[] {
   const value = start + key + line.slice(key).search(/\S|$/);
   const opened = [...findOpenDelimiters(text, start), ...(/["'[{]/.test(text.charAt(value)) ? [value] : [])];
   return [
-    ...opened.flatMap((place) => [place + 1, endOfLine(text, place)].map((end) => ({ start: place, end }))),
+    ...opened.flatMap((position) => [position + 1, endOfLine(text, position)].map((end) => ({ start: position, end }))),
     ...(opened.includes(value) || value === start + line.length ? [] : [{ start: value, end: start + line.length }]),
     extendToBlock(text, start),
     ...(above < 0 ? [] : [extendToBlock(text, startOfLine(text, above))]),

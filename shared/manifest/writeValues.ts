@@ -28,21 +28,24 @@ export interface ValueWrite {
 }
 
 /** The edits that write the values; undefined where the text does not let them be written one by one. */
-export function writeValues(object: ManifestObject, writings: readonly ValueWrite[], type: SchemaType): readonly TextEdit[] | undefined {
-  const edits = buildUnverifiedEdits(object, writings, type);
-  return edits !== undefined && parsesToValues(object, writings, edits, type) ? edits : undefined;
+export function writeValues(object: ManifestObject, writes: readonly ValueWrite[], type: SchemaType): readonly TextEdit[] | undefined {
+  const edits = buildUnverifiedEdits(object, writes, type);
+  return edits !== undefined && parsesToValues(object, writes, edits, type) ? edits : undefined;
 }
 
-/** Like `writeValues` but unverified, for composing larger edits. The caller must verify the combined edits with `says`. */
+/**
+ * Like `writeValues` but unverified, for composing larger edits. The caller must verify the combined edits with
+ * `parsesToValues`.
+ */
 export function buildUnverifiedEdits(
   object: ManifestObject,
-  writings: readonly ValueWrite[],
+  writes: readonly ValueWrite[],
   type: SchemaType,
 ): readonly TextEdit[] | undefined {
-  if (object.hidesValues && writings.some(({ value }) => holdsHidden(value))) return undefined;
+  if (object.hidesValues && writes.some(({ value }) => containsMaskToken(value))) return undefined;
   const edits: TextEdit[] = [];
-  for (const writing of writings) {
-    const edit = editFor(object, writing, type);
+  for (const write of writes) {
+    const edit = buildEdit(object, write, type);
     if (edit === undefined) return undefined;
     const same = edits.findIndex(({ range }) => range.start === edit.range.start && range.end === edit.range.end);
     const before = edits[same];
@@ -53,11 +56,13 @@ export function buildUnverifiedEdits(
 }
 
 /** Whether a value contains a mask token. Tokens start with a control character, unlike real values. */
-function holdsHidden(value: Value): boolean {
-  return isMap(value) || isList(value) ? [...value.values()].some(holdsHidden) : typeof value === "string" && value.startsWith("\u0001");
+function containsMaskToken(value: Value): boolean {
+  return isMap(value) || isList(value)
+    ? [...value.values()].some(containsMaskToken)
+    : typeof value === "string" && value.startsWith("\u0001");
 }
 
-function editFor(object: ManifestObject, { path, value }: ValueWrite, type: SchemaType): TextEdit | undefined {
+function buildEdit(object: ManifestObject, { path, value }: ValueWrite, type: SchemaType): TextEdit | undefined {
   const written = scalarAt(object, path, type);
   if (written !== undefined) {
     const { node, shared } = written;
@@ -134,16 +139,16 @@ export function detectNewline(text: string): string {
 function detectLayout(text: string, root: YamlNode): YamlLayout {
   const steps = new Map<string, number>();
   const column = ({ start }: Entry): number => start - startOfLine(text, start);
-  const look = (node: YamlNode): void => {
+  const visit = (node: YamlNode): void => {
     if (!("entries" in node) || node.flow) return;
     for (const entry of node.entries) {
       const { value } = entry;
       const first = "entries" in value && !value.flow ? value.entries[0] : undefined;
       if (node.kind === "map" && first !== undefined && !steps.has(value.kind)) steps.set(value.kind, column(first) - column(entry));
-      if (steps.size < 2) look(value);
+      if (steps.size < 2) visit(value);
     }
   };
-  look(root);
+  visit(root);
   const [map = 2, list = 0] = [steps.get("map"), steps.get("list")];
   return { indent: map, indentSeq: list > 0 };
 }
@@ -151,7 +156,7 @@ function detectLayout(text: string, root: YamlNode): YamlLayout {
 /** Whether the edited text parses to the intended values. */
 export function parsesToValues(
   object: ManifestObject,
-  writings: readonly ValueWrite[],
+  writes: readonly ValueWrite[],
   edits: readonly TextEdit[],
   type: SchemaType,
 ): boolean {
@@ -160,7 +165,7 @@ export function parsesToValues(
     ({ kind, name, namespace }) => kind === object.kind && name === object.name && namespace === object.namespace,
   );
   if (after === undefined) return false;
-  return writings.every(({ path, value, readAt = path }) => {
+  return writes.every(({ path, value, readAt = path }) => {
     const found = valueAtPath(after.value, readAt, type);
     return found !== undefined && equalValues(found, value);
   });
@@ -180,8 +185,8 @@ function rewriteFlowList(text: string, list: ListNode, items: ValueList): TextEd
   const last = list.entries.at(-1);
   if (first === undefined || last === undefined || /(^|\s)#/.test(text.slice(list.start, list.end))) return undefined;
   const between = second === undefined ? ", " : text.slice(first.value.end, second.start);
-  const textOf = (entry: Entry): string => text.slice(entry.start, entry.value.end);
-  const newText = arrangeItemTexts(list, items, textOf, (item) => printInBrackets(text, undefined, item)).join(
+  const getText = (entry: Entry): string => text.slice(entry.start, entry.value.end);
+  const newText = arrangeItemTexts(list, items, getText, (item) => printInBrackets(text, undefined, item)).join(
     /^\s*,\s*$/.test(between) ? between : ", ",
   );
   return { range: { start: first.start, end: last.value.end }, newText };
@@ -201,8 +206,8 @@ function rewriteBlockList(source: YamlText, list: ListNode, items: ValueList): T
     texts.set(entry, text.slice(end, own).replace(/\r?\n$/, ""));
     end = own;
   }
-  const textOf = (entry: Entry): string => texts.get(entry) ?? "";
-  const lines = arrangeItemTexts(list, items, textOf, (item) => printLines(source, [item], indent)).join(newline);
+  const getText = (entry: Entry): string => texts.get(entry) ?? "";
+  const lines = arrangeItemTexts(list, items, getText, (item) => printLines(source, [item], indent)).join(newline);
   return { range: { start, end }, newText: text.slice(start, end).endsWith("\n") ? `${lines}${newline}` : lines };
 }
 
@@ -210,7 +215,7 @@ function rewriteBlockList(source: YamlText, list: ListNode, items: ValueList): T
 function arrangeItemTexts(
   list: ListNode,
   items: ValueList,
-  textOf: (entry: Entry) => string,
+  getText: (entry: Entry) => string,
   printed: (item: Value) => string,
 ): readonly string[] {
   const left = new Map<string, Entry[]>();
@@ -222,6 +227,6 @@ function arrangeItemTexts(
   }
   return items.map((item) => {
     const found = left.get(printJson(item))?.shift();
-    return found === undefined ? printed(item) : textOf(found);
+    return found === undefined ? printed(item) : getText(found);
   });
 }

@@ -1,7 +1,7 @@
 /** Chooses the applier of a manifest: a comment in the file wins over configuration, and configuration over inference. */
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManifestObject } from "../manifest/model.ts";
-import { ways } from "../manifest/pathRules.ts";
+import { applyMethods } from "../manifest/pathRules.ts";
 import { forcesConflicts, getApplyMethod, kubectlClientSide } from "./managers.ts";
 import type { Applier, ApplyWith } from "./snapshot.ts";
 
@@ -15,14 +15,14 @@ export function chooseApplier(directives: ManifestObject["directives"], configur
 
   const isFound = explicit === undefined && inferred.decided;
   const isCommented = commented !== undefined || (explicit === undefined && directives.applyWith !== undefined);
-  const known = inferred.decided && inferred.manager === manager ? inferred.with : undefined;
-  const way = configuredMethod ?? known ?? getApplyMethod(manager);
+  const inferredMethod = inferred.decided && inferred.manager === manager ? inferred.with : undefined;
+  const method = configuredMethod ?? inferredMethod ?? getApplyMethod(manager);
   const partial = directives.partial ?? configured.partial;
   return {
     decided: true,
     manager,
-    with: way,
-    force: way === "server-side" && configured.force !== undefined ? configured.force : forcesConflicts(manager, way),
+    with: method,
+    force: method === "server-side" && configured.force !== undefined ? configured.force : forcesConflicts(manager, method),
     inferred: explicit === undefined,
     ...(partial !== undefined && { partial }),
     evidence: isFound ? inferred.evidence : isCommented ? "by the comment in this file" : configured.evidence,
@@ -33,10 +33,10 @@ export function chooseApplier(directives: ManifestObject["directives"], configur
  * The field manager name for an apply method; kubectl has one per method. A patch ignores ownership, so the default name is enough if none
  * is known. A server-side apply needs the real name.
  */
-function getDefaultManager(way: ApplyWith | undefined, found: string | undefined): string | undefined {
-  if (found === kubectlClientSide && way === "server-side") return kubectlManager;
-  if (way === "client-side") return found === undefined || found === kubectlManager ? kubectlClientSide : found;
-  return found ?? (way === "helm3" ? "helm" : undefined);
+function getDefaultManager(method: ApplyWith | undefined, found: string | undefined): string | undefined {
+  if (found === kubectlClientSide && method === "server-side") return kubectlManager;
+  if (method === "client-side") return found === undefined || found === kubectlManager ? kubectlClientSide : found;
+  return found ?? (method === "helm3" ? "helm" : undefined);
 }
 
 /** The applier settings for a file; a property is undefined if it is not configured. */
@@ -51,5 +51,5 @@ export interface ConfiguredApplier {
 }
 
 function chooseApplyMethod(text: string | undefined): ApplyWith | undefined {
-  return ways.find((way) => way === text);
+  return applyMethods.find((method) => method === text);
 }

@@ -12,22 +12,22 @@ import {
   hasMember,
   intersection,
   isEmpty,
+  iteratePaths,
   leaves,
-  pathsOf,
   recursiveDifference,
   setBelow,
   size,
   union,
 } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
-import { isHelmTrackingLabel, isMark, isTrackingLabel } from "./deployers.ts";
+import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "./deployers.ts";
 import { isBackupTool, kubectlClientSide, mayApply, writesWholeObjects } from "./managers.ts";
 import { listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
 import { renameStringData } from "./secrets.ts";
 import type { KindInfo, LiveObject } from "./snapshot.ts";
 
 /** The inputs for inferring which field manager applies an object. */
-export interface ApplierQuestion {
+export interface ApplierQuery {
   /** The object as written in each YAML document of the saved file that declares it, in order. Never empty. */
   readonly objects: readonly Value[];
   /** `schemaSource` "deduced": lists of unknown kind are compared loosely. */
@@ -37,13 +37,13 @@ export interface ApplierQuestion {
 }
 
 /**
- * What the entries of a live object say about the file: the leaves that the file sets are compared with those of each entry of the main resource,
- * and with what the last client-side apply sent. Sets are compared as sets: a long file with many managers is no reason to wait.
+ * Compares the leaf fields that the file sets with those of each managedFields entry of the main resource, and with
+ * what the last client-side apply sent. Uses set operations, so that a long file with many managers stays fast.
  */
-export function gatherEvidence({ objects, kind }: ApplierQuestion, live: LiveObject): Evidence {
+export function gatherEvidence({ objects, kind }: ApplierQuery, live: LiveObject): Evidence {
   const entries = live.managedFields.filter((entry) => entry.subresource === "");
-  const asServerHasIt = secretNaming(objects, entries);
-  const file = asServerHasIt(listAppliedLeaves(objects, kind));
+  const toServerNaming = createSecretNaming(objects, entries);
+  const file = toServerNaming(listAppliedLeaves(objects, kind));
   const total = size(file);
   const loose = kind.schemaSource === "deduced";
   const overlap = (fields: FieldSet): Overlap => {
@@ -53,33 +53,33 @@ export function gatherEvidence({ objects, kind }: ApplierQuestion, live: LiveObj
     return { inFile, ofFile: ratio(size(inFile), total), knownToFile: ratio(all - others, all - findTrackingFields(unknown).length) };
   };
 
-  const held = entries.map((entry): EntryOverlap => {
+  const overlaps = entries.map((entry): EntryOverlap => {
     const fields = leaves(entry.fields);
-    return { entry, fields, marks: findTrackingFields(fields), ...overlap(fields) };
+    return { entry, fields, trackingFields: findTrackingFields(fields), ...overlap(fields) };
   });
-  const appliers = held.filter(({ entry }) => mayApply(entry.manager));
+  const appliers = overlaps.filter(({ entry }) => mayApply(entry.manager));
   const base = size(uniteOverlaps(appliers));
   const lastApplied = readLastAppliedObject(live);
   const owner = entries.find(({ operation, fields }) => operation === "Update" && has(fields, lastAppliedPath));
-  const release = held.findLast(({ marks }) => marks.some(isTrackingLabel));
+  const release = overlaps.findLast(({ trackingFields }) => trackingFields.some(isTrackingLabel));
   const candidates = appliers
     .filter(({ entry }) => !isControlledBy(entry, live.object, objects))
-    .map((one): Candidate => ({ ...one, cover: ratio(size(one.inFile), base), helm: one.marks.some(isHelmTrackingLabel) }));
+    .map((one): Candidate => ({ ...one, coverage: ratio(size(one.inFile), base), helm: one.trackingFields.some(isHelmTrackingLabel) }));
   return {
     total,
     candidates,
-    seen: ratio(size(uniteOverlaps(held)), total),
-    lastApplied: lastApplied === undefined ? undefined : overlap(asServerHasIt(listAppliedLeaves([lastApplied], kind))),
+    seen: ratio(size(uniteOverlaps(overlaps)), total),
+    lastApplied: lastApplied === undefined ? undefined : overlap(toServerNaming(listAppliedLeaves([lastApplied], kind))),
     lastAppliedOwner: owner && mayApply(owner.manager) ? owner.manager : kubectlClientSide,
-    creator: lastApplied === undefined ? findCreator(held) : undefined,
-    restorer: held.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
-    holders: countHolders(appliers),
+    creator: lastApplied === undefined ? findCreator(overlaps) : undefined,
+    restorer: overlaps.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
+    owners: countOwners(appliers),
     hasClientSideEntry: owner !== undefined,
     helmTrackingLabels: candidates.some((candidate) => candidate.helm),
     release: release && {
       entry: release.entry,
-      helm: release.marks.some(isHelmTrackingLabel),
-      knownToFile: release.marks.length === size(release.fields) ? 1 : release.knownToFile,
+      helm: release.trackingFields.some(isHelmTrackingLabel),
+      knownToFile: release.trackingFields.length === size(release.fields) ? 1 : release.knownToFile,
       latest: owner === undefined || getEntryTime(release.entry) >= getEntryTime(owner),
     },
   };
@@ -98,14 +98,14 @@ function findOwnedLeaves(fields: FieldSet, file: FieldSet, loose: boolean): Fiel
 }
 
 /** The file's fields that at least one of these overlaps contains. */
-export function uniteOverlaps(held: readonly Overlap[]): FieldSet {
-  return held.reduce((all, { inFile }) => union(all, inFile), emptySet);
+export function uniteOverlaps(overlaps: readonly Overlap[]): FieldSet {
+  return overlaps.reduce((all, { inFile }) => union(all, inFile), emptySet);
 }
 
 /** Finds the tracking labels and annotations in a field set. */
 function findTrackingFields(fields: FieldSet): readonly FieldPath[] {
   const metadata = fieldPath("metadata");
-  return [...pathsOf(setBelow(fields, metadata) ?? emptySet, metadata)].filter(isMark);
+  return [...iteratePaths(setBelow(fields, metadata) ?? emptySet, metadata)].filter(isDeployerMetadata);
 }
 
 export interface Evidence {
@@ -117,7 +117,7 @@ export interface Evidence {
   readonly lastApplied: Overlap | undefined;
   readonly lastAppliedOwner: string;
   /** Managers that own fields of the file and could be its applier, most likely first. */
-  readonly holders: readonly { readonly manager: string; readonly fields: number }[];
+  readonly owners: readonly { readonly manager: string; readonly fields: number }[];
   /** The entry of the kubectl command that created most of what the file says, if nobody has applied or replaced any of it since. */
   readonly creator: EntryOverlap | undefined;
   /** The backup tool that restored the object, if any. A restore discards earlier managedFields entries. */
@@ -129,13 +129,13 @@ export interface Evidence {
   readonly release: TrackedEntry | undefined;
 }
 
-/** What an entry and the file set alike. */
+/** The fields that both an entry and the file set. */
 export interface Overlap {
   /** The leaf fields that the file also sets. */
   readonly inFile: FieldSet;
   /** `inFile` as a fraction of the file's leaf fields. */
   readonly ofFile: number;
-  /** The share of the entry, marks apart, that the file sets. */
+  /** The share of the entry, tracking labels apart, that the file sets. */
   readonly knownToFile: number;
 }
 
@@ -144,21 +144,21 @@ interface EntryOverlap extends Overlap {
   /** All owned leaf fields. */
   readonly fields: FieldSet;
   /** The tracking labels and annotations among `fields`. */
-  readonly marks: readonly FieldPath[];
+  readonly trackingFields: readonly FieldPath[];
 }
 
-/** An entry of somebody who may have applied the file. */
+/** An entry of a manager that may have applied the file. */
 export interface Candidate extends EntryOverlap {
   /** This candidate's share of the file's leaf fields that any possible applier owns. */
-  readonly cover: number;
+  readonly coverage: number;
   readonly helm: boolean;
 }
 
-/** An entry with a deployer's marks. To let Helm adopt an object, people write them with kubectl. */
+/** An entry with a deployer's tracking labels. To let Helm adopt an object, people write them with kubectl. */
 interface TrackedEntry {
   readonly entry: ManagedFieldsEntry;
   readonly helm: boolean;
-  /** The share of the entry, marks apart, that the file sets; 1 where there is nothing else. */
+  /** The share of the entry, tracking labels apart, that the file sets; 1 where there is nothing else. */
   readonly knownToFile: number;
   /** True if no client-side apply came after this release. */
   readonly latest: boolean;
@@ -179,15 +179,17 @@ function listScalars(value: Value, path: string): readonly string[] {
   return isMap(value) ? [...value].flatMap(([key, child]) => listScalars(child, `${path}.${key}`)) : [`${path}=${String(value)}`];
 }
 
-function findCreator(held: readonly EntryOverlap[]): EntryOverlap | undefined {
-  const creator = held.find(({ entry, ofFile }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && ofFile >= 0.5);
-  const isApplied = held.some(({ entry, inFile }) => entry.manager === "kubectl-replace" || (mayApply(entry.manager) && !isEmpty(inFile)));
+function findCreator(overlaps: readonly EntryOverlap[]): EntryOverlap | undefined {
+  const creator = overlaps.find(({ entry, ofFile }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && ofFile >= 0.5);
+  const isApplied = overlaps.some(
+    ({ entry, inFile }) => entry.manager === "kubectl-replace" || (mayApply(entry.manager) && !isEmpty(inFile)),
+  );
   return isApplied ? undefined : creator;
 }
 
-function countHolders(held: readonly EntryOverlap[]): { manager: string; fields: number }[] {
+function countOwners(overlaps: readonly EntryOverlap[]): { manager: string; fields: number }[] {
   const counts = new Map<string, number>();
-  for (const { entry, inFile } of held) counts.set(entry.manager, (counts.get(entry.manager) ?? 0) + size(inFile));
+  for (const { entry, inFile } of overlaps) counts.set(entry.manager, (counts.get(entry.manager) ?? 0) + size(inFile));
   return [...counts]
     .map(([manager, fields]) => ({ manager, fields }))
     .filter(({ fields }) => fields > 0)
@@ -195,7 +197,7 @@ function countHolders(held: readonly EntryOverlap[]): { manager: string; fields:
 }
 
 /** The server converts a Secret's stringData to data, but a manager that applies stringData server-side still owns it as stringData. */
-function secretNaming(objects: readonly Value[], entries: readonly ManagedFieldsEntry[]): (set: FieldSet) => FieldSet {
+function createSecretNaming(objects: readonly Value[], entries: readonly ManagedFieldsEntry[]): (set: FieldSet) => FieldSet {
   const [stringData] = fieldPath("stringData") as [FieldPath[number]];
   const secret = objects.some((object) => valueAt(object, "kind") === "Secret");
   const owned = entries.some((entry) => childAt(entry.fields, stringData) !== undefined);

@@ -82,7 +82,7 @@ export interface Adoption {
 export interface Recreation {
   /** "force: true in Kustomization apps tells Flux to do so" */
   readonly because: string;
-  /** It does so at every apply, whatever changed. */
+  /** True if the deployer does so at every apply, whatever changed. */
   readonly isUnconditional?: boolean;
   /** Only some versions of the controller do so; `because` names them. */
   readonly dependsOnVersion?: boolean;

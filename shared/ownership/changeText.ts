@@ -4,7 +4,7 @@ import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { explainNotation, type SpellingCause } from "./compareValues.ts";
-import type { DefaultsOf } from "./defaults.ts";
+import type { DefaultsContext } from "./defaults.ts";
 import { shortenPair } from "./differingText.ts";
 import { composeMessage, type Statement } from "./finding.ts";
 import { formatList, pluralize, shortenPath, shortenValue } from "./words.ts";
@@ -16,10 +16,10 @@ export interface Change {
   readonly sent?: Value | undefined;
 }
 
-/** "live 5, file 3", or of a list or map which items differ; where both mean the same, that. */
-export function describeChange(of: DefaultsOf, change: Change): string {
+/** Returns "live 5, file 3"; for a list or map, which items differ; for equivalent values, why they are equivalent. */
+export function describeChange(context: DefaultsContext, change: Change): string {
   const { live, sent } = change;
-  const same = explainEquivalence(of, change);
+  const same = explainEquivalence(context, change);
   if (same !== undefined) return composeMessage({ verdict: "note", ...same });
   const changes = compareParts(live, sent);
   if (changes === undefined) return formatLiveAndFile(live, sent);
@@ -34,11 +34,11 @@ export function describeChange(of: DefaultsOf, change: Change): string {
 
 /** Prints both values, shortening long strings to the part that differs: "live …:1.4.1, file …:1.5.0". */
 export function formatLiveAndFile(live: Value | undefined, sent: Value | undefined): string {
-  const [before, now] =
+  const [before, inFile] =
     live === undefined || sent === undefined
       ? [live, sent].map((value) => (value === undefined ? "none" : shortenValue(value, 40)))
       : shortenPair(live, sent);
-  return `live ${before}, file ${now}`;
+  return `live ${before}, file ${inFile}`;
 }
 
 const maxPart = 40;
@@ -47,8 +47,11 @@ const maxPart = 40;
  * Explains why the API server treats two equivalent values (1024Mi and 1Gi) as different, and advises which to write. Returns undefined if
  * the values are not equivalent.
  */
-export function explainEquivalence(of: DefaultsOf, { path, live, sent }: Change): Pick<Statement, "detail" | "advice"> | undefined {
-  const causes = live === undefined || sent === undefined ? undefined : explainNotation(of, path, live, sent);
+export function explainEquivalence(
+  context: DefaultsContext,
+  { path, live, sent }: Change,
+): Pick<Statement, "detail" | "advice"> | undefined {
+  const causes = live === undefined || sent === undefined ? undefined : explainNotation(context, path, live, sent);
   if (causes === undefined || live === undefined || sent === undefined) return undefined;
   const name = shortenPath(path);
   if (isList(live) || isMap(live))
@@ -89,15 +92,15 @@ export interface PartChanges {
 export function compareParts(live: Value | undefined, sent: Value | undefined): PartChanges | undefined {
   if (isList(live) && (isList(sent) || sent === null)) return compareItems(live, sent ?? []);
   if (!isMap(live) || !(isMap(sent) || sent === null)) return undefined;
-  const now = sent ?? new Map<string, Value>();
-  const others = [...now].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
+  const inFile = sent ?? new Map<string, Value>();
+  const others = [...inFile].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
   const changed = others.filter(([key, value]) => !isWithin(value, live.get(key) ?? null));
   // If there are other changes, assume that a value with fewer fields only lacks the server's defaults.
-  const differs = changed.length === 0 && live.size === now.size ? others : changed;
+  const differs = changed.length === 0 && live.size === inFile.size ? others : changed;
   return {
     noun: "key",
-    lacks: [...live.keys()].filter((key) => !now.has(key)),
-    adds: [...now.keys()].filter((key) => !live.has(key)),
+    lacks: [...live.keys()].filter((key) => !inFile.has(key)),
+    adds: [...inFile.keys()].filter((key) => !live.has(key)),
     differs: differs.map(([key, value]) => `${key} from ${shortenPair(live.get(key) ?? null, value).join(" to ")}`),
   };
 }
@@ -105,12 +108,12 @@ export function compareParts(live: Value | undefined, sent: Value | undefined): 
 function compareItems(live: ValueList, sent: ValueList): PartChanges {
   const added = [...sent];
   const lost: Value[] = [];
-  const poorer: string[] = [];
+  const withFewerKeys: string[] = [];
   for (const item of live) {
-    const own = take(added, item);
+    const own = takeMatching(added, item);
     if (own === undefined) lost.push(item);
     else if (isMap(own) && isMap(item) && own.size < item.size)
-      poorer.push(`${nameItem(item)} without ${formatList([...item.keys()].filter((key) => !own.has(key)))}`);
+      withFewerKeys.push(`${nameItem(item)} without ${formatList([...item.keys()].filter((key) => !own.has(key)))}`);
   }
   const lacks: Value[] = [];
   const differs: string[] = [];
@@ -129,7 +132,7 @@ function compareItems(live: ValueList, sent: ValueList): PartChanges {
     lacks: [...new Set(lacks.map(nameItem))],
     adds: [...new Set(added.filter((item) => !changed.has(item)).map(nameItem))],
     // If there are other changes, assume that an item with fewer fields only lacks the server's defaults.
-    differs: lost.length + added.length === 0 ? poorer : differs,
+    differs: lost.length + added.length === 0 ? withFewerKeys : differs,
   };
 }
 
@@ -171,7 +174,7 @@ function findFirstScalar(value: Value): Value | undefined {
 const namingKeys: readonly string[] = ["name", "key", "host", "resources", "nonResourceURLs", "path", "type"];
 
 /** Removes and returns the item that corresponds to the live one, if any. */
-function take(items: Value[], live: Value): Value | undefined {
+function takeMatching(items: Value[], live: Value): Value | undefined {
   const exact = items.findIndex((item) => equalValues(item, live));
   const at = exact >= 0 ? exact : items.findIndex((item) => isWithin(item, live));
   return at >= 0 ? items.splice(at, 1)[0] : undefined;

@@ -5,7 +5,7 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { type FieldSet, leaves, pathsOf } from "../fieldpath/set.ts";
+import { type FieldSet, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { fieldType, resolve } from "../schema/resolve.ts";
@@ -68,7 +68,7 @@ export const measureChange: (snapshot: Snapshot) => ChangeExtent | undefined = m
   if (prediction.verdict !== "changes" || prediction.result === undefined || snapshot.live.state !== "live") return undefined;
   const { added, modified, removed } = compare(snapshot.live.live.object, prediction.result.object, snapshot.kind.type);
   const { refilled, respelled } = findHarmlessChanges(snapshot);
-  const changed = [added, modified, removed].flatMap(fieldsOf).filter((path) => !refilled.has(printPath(path)));
+  const changed = [added, modified, removed].flatMap(listLeafPaths).filter((path) => !refilled.has(printPath(path)));
   const replaces = workloads.includes(snapshot.object.kind) && !defersRollout(prediction.result.object);
   const rollsOut = replaces && changed.some((path) => isAtOrBelow(path, template) && !respelled.has(printPath(path)));
   return { fields: changed.length, rollsOut };
@@ -77,17 +77,17 @@ export const measureChange: (snapshot: Snapshot) => ChangeExtent | undefined = m
 /** Finds the leaves that defaulting restores or that change only in notation. Controllers compare pod templates semantically. */
 function findHarmlessChanges(snapshot: Snapshot): Readonly<Record<"refilled" | "respelled", ReadonlySet<string>>> {
   const found = { refilled: new Set<string>(), respelled: new Set<string>() };
-  for (const place of listChangedFields(snapshot)) {
-    const { path, before, after, isLeaf } = place;
+  for (const change of listChangedFields(snapshot)) {
+    const { path, before, after, isLeaf } = change;
     if (!isLeaf) continue;
-    if (isRefilled(snapshot, place)) found.refilled.add(printPath(path));
+    if (isRefilled(snapshot, change)) found.refilled.add(printPath(path));
     else if (explainNotation(snapshot, path, before, after) !== undefined) found.respelled.add(printPath(path));
   }
   return found;
 }
 
 const template = fieldPath("spec", "template");
-const records = fieldPath("metadata", "managedFields");
+const managedFieldsPath = fieldPath("metadata", "managedFields");
 const workloads: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
 /** Whether the workload is paused or uses the OnDelete update strategy. */
@@ -95,6 +95,6 @@ function defersRollout(object: Value): boolean {
   return valueAt(object, "spec", "paused") === true || valueAt(object, "spec", "updateStrategy", "type") === "OnDelete";
 }
 
-function fieldsOf(set: FieldSet): FieldPath[] {
-  return [...pathsOf(leaves(set))].filter((path) => !isAtOrBelow(path, records));
+function listLeafPaths(set: FieldSet): FieldPath[] {
+  return [...iteratePaths(leaves(set))].filter((path) => !isAtOrBelow(path, managedFieldsPath));
 }

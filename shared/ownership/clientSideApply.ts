@@ -18,13 +18,13 @@ import type { Patched } from "../clientside/patching.ts";
 import { applyStrategicPatch } from "../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../clientside/strategicDiff.ts";
 import { equalValues } from "../fieldpath/compare.ts";
-import { leaves, pathsOf, setOfAll, union } from "../fieldpath/set.ts";
+import { iteratePaths, leaves, setOfAll, union } from "../fieldpath/set.ts";
 import { isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { extractItems, removeItems } from "../typed/remove.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
-import { getTrackingManager, isMarkOf } from "./deployers.ts";
+import { getTrackingManager, isAddedByManager } from "./deployers.ts";
 import { copyFields, listIgnoredPaths } from "./ignoredFields.ts";
 import { findKnownManager, nameManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
@@ -44,9 +44,9 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
     return undecided ? { verdict: "undecided", reasons: [message], conflicts: [] } : { verdict: "refused", code: 400, message, path };
   }
   const unknown = dropsUnknownFields(snapshot) ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared") : [];
-  const fitting =
+  const declared =
     unknown.length === 0 ? patched.value : removeItems(patched.value, setOfAll(unknown.map(getValidationErrorPath)), kind.type);
-  const stored = (isBuiltIn ? normalizeAsStored : normalizeStoredMetadata)(fitting, before, kind.type);
+  const stored = (isBuiltIn ? normalizeAsStored : normalizeStoredMetadata)(declared, before, kind.type);
   // A cluster-scoped object gets no namespace, even if the file sets one.
   const written = restoreResetFields(stored, before, union(union(setByServer, namespaceField), kind.resetFields));
   const after = withServerFields(written, before);
@@ -107,28 +107,29 @@ export const readLastSent: (snapshot: Snapshot) => ValueMap | undefined = memoiz
   if (released !== undefined) return asMap(getSentObject({ ...snapshot, object: { ...object, value: released } }));
   const own = findOwnEntry(snapshot);
   if (own === undefined) return undefined;
-  const sent = [...pathsOf(leaves(own.fields))].filter(
-    (path) => isMarkOf(getTrackingManager(applier), path) || wasSentEmpty(snapshot, path) || compareWithDefault(snapshot, path) === "other",
+  const sent = [...iteratePaths(leaves(own.fields))].filter(
+    (path) =>
+      isAddedByManager(getTrackingManager(applier), path) || wasSentEmpty(snapshot, path) || compareWithDefault(snapshot, path) === "other",
   );
-  const there = withoutManagedFields(live.live.object);
-  const found = asMap(extractItems(there, setOfAll(sent), kind.type, true));
+  const liveValue = withoutManagedFields(live.live.object);
+  const found = asMap(extractItems(liveValue, setOfAll(sent), kind.type, true));
   if (findBundledKind(object.apiVersion, object.kind) !== undefined) return found;
-  const recorded = asMap(extractItems(there, leaves(own.fields), kind.type, true));
-  return asSentBefore(asMap(getSentObject(snapshot)), { found, recorded, live: asMap(there) });
+  const recorded = asMap(extractItems(liveValue, leaves(own.fields), kind.type, true));
+  return estimateLastSent(asMap(getSentObject(snapshot)), { found, recorded, live: asMap(liveValue) });
 });
 
 /**
  * For a custom resource, Helm 3 sends only what changed in the chart. A live field that Helm does not own has since been set by another
  * manager. Until the release is read, assume that the chart's value for such a field is unchanged.
  */
-function asSentBefore(now: ValueMap, { found, recorded, live }: Record<"found" | "recorded" | "live", ValueMap>): ValueMap {
+function estimateLastSent(manifest: ValueMap, { found, recorded, live }: Record<"found" | "recorded" | "live", ValueMap>): ValueMap {
   const before = new Map(found);
-  for (const [key, value] of now) {
-    const [own, there] = [recorded.get(key), live.get(key)];
-    if (there === undefined) continue;
-    if (own !== undefined && equalValues(own, there)) before.set(key, there);
-    else if (!isMap(value) || !isMap(there)) before.set(key, value);
-    else before.set(key, asSentBefore(value, { found: asMap(found.get(key) ?? null), recorded: asMap(own ?? null), live: there }));
+  for (const [key, value] of manifest) {
+    const [own, liveValue] = [recorded.get(key), live.get(key)];
+    if (liveValue === undefined) continue;
+    if (own !== undefined && equalValues(own, liveValue)) before.set(key, liveValue);
+    else if (!isMap(value) || !isMap(liveValue)) before.set(key, value);
+    else before.set(key, estimateLastSent(value, { found: asMap(found.get(key) ?? null), recorded: asMap(own ?? null), live: liveValue }));
   }
   return before;
 }

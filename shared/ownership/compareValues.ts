@@ -13,18 +13,18 @@ import type { SchemaType } from "../schema/model.ts";
 import { elementType, fieldType, resolve } from "../schema/resolve.ts";
 import { typeAtPath } from "../typed/atPath.ts";
 import { indexItems } from "../typed/listItem.ts";
-import { type DefaultsOf, withDefaults } from "./defaults.ts";
+import { type DefaultsContext, withDefaults } from "./defaults.ts";
 import { readMaskedLength } from "./secrets.ts";
 
 /** Explains how two equivalent values differ in notation. Returns undefined if they are identical or not equivalent. */
-export function explainNotation(of: DefaultsOf, path: FieldPath, live: Value, sent: Value): readonly SpellingCause[] | undefined {
-  const type = typeAtPath(of.kind.type, path);
-  if (type === undefined || of.kind.schemaSource === "deduced" || equalValues(live, sent)) return undefined;
-  const custom = findBundledKind(of.object.apiVersion, of.object.kind) === undefined;
-  const bytes = isBytesAt(of, path);
+export function explainNotation(context: DefaultsContext, path: FieldPath, live: Value, sent: Value): readonly SpellingCause[] | undefined {
+  const type = typeAtPath(context.kind.type, path);
+  if (type === undefined || context.kind.schemaSource === "deduced" || equalValues(live, sent)) return undefined;
+  const custom = findBundledKind(context.object.apiVersion, context.object.kind) === undefined;
+  const bytes = isBytesAt(context, path);
   const found = listNotationCauses(live, sent, type, { custom, bytes });
   if (found !== undefined || (!isMap(sent) && !isList(sent))) return found;
-  const filled = listNotationCauses(live, withDefaults(of, path, sent).value, type, { custom, bytes });
+  const filled = listNotationCauses(live, withDefaults(context, path, sent).value, type, { custom, bytes });
   return filled && ["defaults", ...filled];
 }
 
@@ -50,34 +50,34 @@ interface ValueContext {
 }
 
 /** The distinct notation differences, or undefined if the values are not equivalent. */
-function listNotationCauses(live: Value, sent: Value, type: SchemaType, place: ValueContext): readonly SpellingCause[] | undefined {
+function listNotationCauses(live: Value, sent: Value, type: SchemaType, valueContext: ValueContext): readonly SpellingCause[] | undefined {
   const found = new Set<SpellingCause>();
-  return isEquivalent(live, sent, type, place, found) ? [...found] : undefined;
+  return isEquivalent(live, sent, type, valueContext, found) ? [...found] : undefined;
 }
 
-function isEquivalent(live: Value, sent: Value, type: SchemaType, place: ValueContext, found: Set<SpellingCause>): boolean {
+function isEquivalent(live: Value, sent: Value, type: SchemaType, valueContext: ValueContext, found: Set<SpellingCause>): boolean {
   if (equalValues(live, sent)) return true;
   if (isList(live) && isList(sent)) {
     const element = elementType(type);
     if (element === undefined || live.length !== sent.length) return false;
-    return live.every((item, index) => isEquivalent(item, sent[index] as Value, element, place, found));
+    return live.every((item, index) => isEquivalent(item, sent[index] as Value, element, valueContext, found));
   }
   if (isMap(live) && isMap(sent)) {
     return (
       live.size === sent.size &&
       [...live].every(([key, value]) => {
         const [own, below] = [sent.get(key), fieldType(type, key)];
-        const bytes = place.bytes || isBase64(type.type.named, key);
-        return own !== undefined && below !== undefined && isEquivalent(value, own, below, { ...place, bytes }, found);
+        const bytes = valueContext.bytes || isBase64(type.type.named, key);
+        return own !== undefined && below !== undefined && isEquivalent(value, own, below, { ...valueContext, bytes }, found);
       })
     );
   }
-  const cause = explainScalarNotation(live, sent, type) ?? textSpelling(live, sent, place);
+  const cause = explainScalarNotation(live, sent, type) ?? explainTextNotation(live, sent, valueContext);
   if (cause !== undefined) found.add(cause);
   return cause !== undefined;
 }
 
-function textSpelling(live: Value, sent: Value, { custom, bytes }: ValueContext): SpellingCause | undefined {
+function explainTextNotation(live: Value, sent: Value, { custom, bytes }: ValueContext): SpellingCause | undefined {
   if (typeof live !== "string" || typeof sent !== "string") return undefined;
   if (bytes && live.replace(lineBreaks, "") === sent.replace(lineBreaks, "")) return "bytes";
   const [a, b] = custom ? [parseDuration(live), parseDuration(sent)] : [undefined, undefined];
@@ -87,7 +87,7 @@ function textSpelling(live: Value, sent: Value, { custom, bytes }: ValueContext)
 const lineBreaks = /[\r\n]/g;
 
 /** Whether the field, or the map that it is a key of, holds bytes. */
-function isBytesAt({ kind }: DefaultsOf, path: FieldPath): boolean {
+function isBytesAt({ kind }: DefaultsContext, path: FieldPath): boolean {
   return [1, 2].some((up) => {
     const last = path[path.length - up];
     return last?.kind === "field" && isBase64(typeAtPath(kind.type, path.slice(0, path.length - up))?.type.named, last.name);
@@ -100,10 +100,10 @@ function parseDuration(text: string): bigint | undefined {
   if (at === text.length || text.length > longestDuration) return undefined;
   let sum = 0n;
   while (at < text.length) {
-    splitQuantity.lastIndex = at;
-    const [part = "", whole = "", fraction = "", unit = ""] = splitQuantity.exec(text) ?? [];
-    if (whole === "" && fraction === "") return undefined;
-    sum += (BigInt(`${whole}${fraction}`) * (units[unit] ?? 0n)) / 10n ** BigInt(fraction.length);
+    durationPart.lastIndex = at;
+    const [part = "", integer = "", fraction = "", unit = ""] = durationPart.exec(text) ?? [];
+    if (integer === "" && fraction === "") return undefined;
+    sum += (BigInt(`${integer}${fraction}`) * (units[unit] ?? 0n)) / 10n ** BigInt(fraction.length);
     at += part.length;
   }
   return text.startsWith("-") ? -sum : sum;
@@ -112,7 +112,7 @@ function parseDuration(text: string): bigint | undefined {
 /** Length limit for untrusted input; real durations are far shorter. */
 const longestDuration = 200;
 
-const splitQuantity = /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|ms|s|m|h)/y;
+const durationPart = /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|ms|s|m|h)/y;
 
 const units: Readonly<Record<string, bigint>> = {
   ns: 1n,
@@ -128,8 +128,8 @@ const units: Readonly<Record<string, bigint>> = {
 export function findFirstDifference(path: FieldPath, sent: Value, live: Value, type: SchemaType, inside = false): Difference | undefined {
   if (isMap(sent) && isMap(live)) {
     const atomic = resolve(type)?.map?.relationship === "atomic";
-    const whole = inside || atomic;
-    if (whole && [...live.keys()].some((key) => !sent.has(key) && resolve(type)?.map?.fields.has(key) !== true))
+    const isAtomic = inside || atomic;
+    if (isAtomic && [...live.keys()].some((key) => !sent.has(key) && resolve(type)?.map?.fields.has(key) !== true))
       return { path, sent, live };
     for (const [key, own] of sent) {
       const [other, below] = [live.get(key), fieldType(type, key)];
@@ -138,21 +138,21 @@ export function findFirstDifference(path: FieldPath, sent: Value, live: Value, t
         if (!isEmpty(own)) return { path: [...path, field(key)], sent: own, live: null };
         continue;
       }
-      const difference = findFirstDifference([...path, field(key)], own, other, below, whole);
+      const difference = findFirstDifference([...path, field(key)], own, other, below, isAtomic);
       if (difference !== undefined) return atomic ? { path, sent, live } : difference;
     }
     return undefined;
   }
   if (isList(sent) && isList(live)) {
     const associative = resolve(type)?.list?.relationship === "associative";
-    const whole = inside || !associative;
-    if (whole && sent.length !== live.length) return { path, sent, live };
+    const isAtomic = inside || !associative;
+    if (isAtomic && sent.length !== live.length) return { path, sent, live };
     const all = pairItems(path, sent, live, type);
     if (associative && all.length < sent.length) return { path, sent, live };
     for (const pair of all) {
-      const difference = findFirstDifference(pair.path, pair.sent, pair.live, pair.type, whole);
+      const difference = findFirstDifference(pair.path, pair.sent, pair.live, pair.type, isAtomic);
       // A list of scalars is reported as one value.
-      if (difference !== undefined) return whole && !isMap(pair.sent) ? { path, sent, live } : difference;
+      if (difference !== undefined) return isAtomic && !isMap(pair.sent) ? { path, sent, live } : difference;
     }
     return undefined;
   }

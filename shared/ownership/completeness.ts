@@ -3,14 +3,14 @@ import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { difference, emptySet, type FieldSet, hasAtOrBelow, leaves, pathsOf, union } from "../fieldpath/set.ts";
+import { difference, emptySet, type FieldSet, hasAtOrBelow, iteratePaths, leaves, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import { holdsPlaceholder, touchesPlaceholder } from "../manifest/placeholders.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import { readLastSent } from "./clientSideApply.ts";
 import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
-import { getTrackingManager, isMarkOf } from "./deployers.ts";
+import { getTrackingManager, isAddedByManager } from "./deployers.ts";
 import { findKnownManager, forcesConflicts } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { findOwnEntry, listAppliedLeaves } from "./owners.ts";
@@ -32,15 +32,18 @@ export function findPreviouslySent(snapshot: Snapshot): Pick<ManagedFieldsEntry,
   return sent && { manager: getTrackingManager(applier), fields: listAppliedLeaves([sent], kind) };
 }
 
-/** The leaves of an entry that the manifest lacks. Deployers write empty maps that stand in no file. */
+/**
+ * The leaves of an entry that the manifest lacks. Deployers write empty maps that appear in no file, so those don't
+ * count.
+ */
 export function listDroppedPaths(snapshot: Snapshot, own: Pick<ManagedFieldsEntry, "manager" | "fields">): readonly FieldPath[] {
   const { kind, object } = snapshot;
-  const now = addDataPaths(snapshot, stripMeta(fieldSetOf(object.value, kind.type)));
-  return [...pathsOf(leaves(difference(own.fields, now)))].filter(
+  const inManifest = addDataPaths(snapshot, stripMeta(fieldSetOf(object.value, kind.type)));
+  return [...iteratePaths(leaves(difference(own.fields, inManifest)))].filter(
     (path) =>
-      !isMarkOf(own.manager, path, snapshot.policy) &&
-      !hasAtOrBelow(now, path) &&
-      !isFilledIn(snapshot, path) &&
+      !isAddedByManager(own.manager, path, snapshot.policy) &&
+      !hasAtOrBelow(inManifest, path) &&
+      !isSubstituted(snapshot, path) &&
       !wasSentEmpty(snapshot, path),
   );
 }
@@ -83,7 +86,7 @@ const noTexts: readonly Value[] = [];
 const getCachedLeaves = memoize((texts: readonly Value[]) => memoize((kind: Snapshot["kind"]) => listAppliedLeaves(texts, kind)));
 
 /** Whether the field or an ancestor is a placeholder that is substituted before the apply. */
-function isFilledIn({ object, kind }: Snapshot, path: FieldPath): boolean {
+function isSubstituted({ object, kind }: Snapshot, path: FieldPath): boolean {
   return path.some((_, i) => {
     const at = path.slice(0, i + 1);
     return typeof valueAtPath(object.value, at, kind.type) === "string" && touchesPlaceholder(object, at, kind.type);

@@ -13,7 +13,7 @@ export const findConditionalRemovals: (snapshot: Snapshot) => readonly RemovedFi
   const complete = { ...snapshot, applier: { ...applier, partial: false } };
   const { removed } = findDroppedFields(complete);
   const takenOver = findLeftovers(complete).filter(
-    ({ by, path }) => isAdopted(complete, by) && !removed.some((field) => isAtOrBelow(path, field.path)),
+    ({ owner, path }) => isAdopted(complete, owner) && !removed.some((field) => isAtOrBelow(path, field.path)),
   );
   return [...removed, ...takenOver.map(({ path, live }): RemovedField => ({ path, live, becomes: "none", others: [] }))];
 });

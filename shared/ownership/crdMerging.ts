@@ -17,19 +17,19 @@ export interface DefinedVersion {
 }
 
 /** A list or map of a custom resource: its path in the CRD and its display path in the resource. */
-export interface DefinedPlace {
+export interface SchemaLocation {
   readonly path: FieldPath;
   /** `.spec.servers[].ports` */
   readonly name: string;
 }
 
 /** An atomic list whose items have a required name that could serve as a merge key. */
-export interface UnmergedList extends DefinedPlace {
+export interface UnmergedList extends SchemaLocation {
   readonly nameField: string;
 }
 
 /** A list or map whose merge strategy differs from the live CRD's. */
-export interface MergeChange extends DefinedPlace {
+export interface MergeChange extends SchemaLocation {
   readonly what: "list" | "map";
   /** The strategy as displayed: "atomic", "a set", "merged by name and port", "granular". */
   readonly live: string;
@@ -39,7 +39,7 @@ export interface MergeChange extends DefinedPlace {
 }
 
 /** Whether the object is a CRD. */
-export function isDefinition({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
+export function isCrd({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
   return kind === "CustomResourceDefinition" && apiVersion === "apiextensions.k8s.io/v1";
 }
 
@@ -58,11 +58,11 @@ export function listCrdVersions(crd: Value): readonly DefinedVersion[] {
 /** Finds atomic lists that could merge by name. Lists already in the live CRD are skipped; `mergeChanges` covers those. */
 export function findUnmergedLists(version: DefinedVersion, live: DefinedVersion | undefined): readonly UnmergedList[] {
   const found: UnmergedList[] = [];
-  walk(version, live, (schema, other, place) => {
+  walk(version, live, (schema, other, location) => {
     if (isAtomic(other)) return false;
-    if (typeOf(schema) !== "array" || schema.has(listType)) return !isAtomic(schema);
+    if (getType(schema) !== "array" || schema.has(listType)) return !isAtomic(schema);
     const nameField = findKeyField(schema.get("items"));
-    if (nameField !== undefined && (!isMap(other) || typeOf(other) !== "array")) found.push({ ...place, nameField });
+    if (nameField !== undefined && (!isMap(other) || getType(other) !== "array")) found.push({ ...location, nameField });
     return false;
   });
   return found;
@@ -71,15 +71,15 @@ export function findUnmergedLists(version: DefinedVersion, live: DefinedVersion 
 /** Finds the lists and maps of a version whose merge strategy differs from the live CRD's. */
 export function mergeChanges(version: DefinedVersion, live: DefinedVersion): readonly MergeChange[] {
   const found: MergeChange[] = [];
-  walk(version, live, (schema, other, place) => {
-    if (!isMap(other) || typeOf(schema) !== typeOf(other)) return false;
-    const what = typeOf(schema) === "array" ? "list" : "map";
+  walk(version, live, (schema, other, location) => {
+    if (!isMap(other) || getType(schema) !== getType(other)) return false;
+    const what = getType(schema) === "array" ? "list" : "map";
     const [before, now] = [describeMerging(other), describeMerging(schema)];
     if (before === undefined || now === undefined) return false;
     if (before === now) return !isAtomic(schema);
     const becomes = isAtomic(schema) ? "atomic" : isAtomic(other) ? "granular" : "rekeyed";
     const keyword = what === "map" ? mapType : schema.get(listType) === other.get(listType) ? listKeys : listType;
-    found.push({ ...place, path: [...place.path, field(keyword)], what, live: before, sent: now, becomes });
+    found.push({ ...location, path: [...location.path, field(keyword)], what, live: before, sent: now, becomes });
     return false;
   });
   return found;
@@ -93,27 +93,27 @@ const mapType = "x-kubernetes-map-type";
 function walk(
   version: DefinedVersion,
   live: DefinedVersion | undefined,
-  visit: (schema: ValueMap, other: Value | undefined, place: DefinedPlace) => boolean,
+  visit: (schema: ValueMap, other: Value | undefined, location: SchemaLocation) => boolean,
 ): void {
-  const descend = (schema: Value | undefined, other: Value | undefined, place: DefinedPlace, depth: number): void => {
-    if (!isMap(schema) || depth > maxDepth || !visit(schema, other, place)) return;
+  const descend = (schema: Value | undefined, other: Value | undefined, location: SchemaLocation, depth: number): void => {
+    if (!isMap(schema) || depth > maxDepth || !visit(schema, other, location)) return;
     const properties = schema.get("properties");
     for (const [name, property] of isMap(properties) ? properties : []) {
-      const path = [...place.path, ...fieldPath("properties", name)];
-      descend(property, valueAt(other, "properties", name), { path, name: `${place.name}.${name}` }, depth + 1);
+      const path = [...location.path, ...fieldPath("properties", name)];
+      descend(property, valueAt(other, "properties", name), { path, name: `${location.name}.${name}` }, depth + 1);
     }
     for (const [keyword, sign] of [
       ["items", "[]"],
       ["additionalProperties", "[*]"],
     ] as const) {
-      const path = [...place.path, field(keyword)];
-      descend(schema.get(keyword), valueAt(other, keyword), { path, name: `${place.name}${sign}` }, depth + 1);
+      const path = [...location.path, field(keyword)];
+      descend(schema.get(keyword), valueAt(other, keyword), { path, name: `${location.name}${sign}` }, depth + 1);
     }
   };
   descend(version.schema, live?.schema, { path: [...version.path, ...fieldPath("schema", "openAPIV3Schema")], name: "" }, 0);
 }
 
-function typeOf(schema: Value): string | undefined {
+function getType(schema: Value): string | undefined {
   return stringAt(schema, "type");
 }
 

@@ -20,7 +20,7 @@ import type { Snapshot } from "./snapshot.ts";
 export type Default = { readonly value: Value /** The neighbour that it is a copy of. */; readonly from?: string } | "none" | "unknown";
 
 /** The parts of a snapshot needed to look up defaults. */
-export interface DefaultsOf {
+export interface DefaultsContext {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind"> & Partial<Pick<Snapshot["object"], "name">>;
   readonly kind: Pick<Snapshot["kind"], "type" | "schemaSource">;
 }
@@ -29,47 +29,47 @@ export interface DefaultsOf {
  * The default of the field at a path. `siblings`: the parent map after the apply, since some defaults depend on a sibling (imagePullPolicy
  * on the image's tag, rollingUpdate on the strategy's type).
  */
-export function findDefault(of: DefaultsOf, path: FieldPath, siblings: ValueMap): Default {
+export function findDefault(context: DefaultsContext, path: FieldPath, siblings: ValueMap): Default {
   const last = path.at(-1);
-  const parent = typeAtPath(of.kind.type, path.slice(0, -1));
-  if (last === undefined || parent === undefined || of.kind.schemaSource === "deduced") return "unknown";
+  const parent = typeAtPath(context.kind.type, path.slice(0, -1));
+  if (last === undefined || parent === undefined || context.kind.schemaSource === "deduced") return "unknown";
   // List items are never defaulted.
   if (last.kind !== "field") return "none";
   if (path.length === 1 && last.name === "status") return "unknown";
-  return findFieldDefault(of, getTableKey(parent, path.slice(0, -1), of.kind.type), parent, last.name, siblings);
+  return findFieldDefault(context, getTableKey(parent, path.slice(0, -1), context.kind.type), parent, last.name, siblings);
 }
 
 /**
- * Applies defaults recursively, as the server does; `sure` is true if none was unknown. A subtree equal to `live` is already defaulted. An
- * unknown default inside an atomic value is assumed to keep its live value.
+ * Applies defaults recursively, as the server does; `isCertain` is true if none was unknown. A subtree equal to
+ * `live` is already defaulted. An unknown default inside an atomic value is assumed to keep its live value.
  */
 export function withDefaults(
-  of: DefaultsOf,
+  context: DefaultsContext,
   path: FieldPath,
   value: Value,
   live?: Value,
-): { readonly value: Value; readonly sure: boolean } {
-  const type = typeAtPath(of.kind.type, path);
-  if (type === undefined || of.kind.schemaSource === "deduced") return { value, sure: false };
-  const filler = { of, sure: true };
-  const filled = fill(filler, value, type, getTableKey(type, path, of.kind.type), live);
-  return { value: filled, sure: filler.sure };
+): { readonly value: Value; readonly isCertain: boolean } {
+  const type = typeAtPath(context.kind.type, path);
+  if (type === undefined || context.kind.schemaSource === "deduced") return { value, isCertain: false };
+  const defaulter = { context, isCertain: true };
+  const filled = fill(defaulter, value, type, getTableKey(type, path, context.kind.type), live);
+  return { value: filled, isCertain: defaulter.isCertain };
 }
 
 interface Defaulter {
-  readonly of: DefaultsOf;
-  sure: boolean;
+  readonly context: DefaultsContext;
+  isCertain: boolean;
 }
 
-function fill(filler: Defaulter, value: Value, type: SchemaType, name: string, live?: Value, inside = false): Value {
+function fill(defaulter: Defaulter, value: Value, type: SchemaType, name: string, live?: Value, inside = false): Value {
   if (value === live) return value;
   const atom = resolve(type);
-  const whole = inside || (isList(value) ? atom?.list : atom?.map)?.relationship === "atomic";
+  const isAtomic = inside || (isList(value) ? atom?.list : atom?.map)?.relationship === "atomic";
   if (isList(value)) {
     const element = elementType(type);
     const before = isList(live) ? live : [];
     const items =
-      element === undefined ? value : value.map((item, i) => fill(filler, item, element, element.type.named ?? "", before[i], whole));
+      element === undefined ? value : value.map((item, i) => fill(defaulter, item, element, element.type.named ?? "", before[i], isAtomic));
     return items.length === before.length && items.every((item, i) => item === before[i]) ? before : items;
   }
   if (!isMap(value)) return live !== undefined && equalValues(value, live) ? live : value;
@@ -79,33 +79,33 @@ function fill(filler: Defaulter, value: Value, type: SchemaType, name: string, l
     const [at, was] = [fieldType(type, key), before?.get(key)];
     filled.set(
       key,
-      at === undefined ? below : fill(filler, below, at, below === null ? "" : (at.type.named ?? `${name}.${key}`), was, whole),
+      at === undefined ? below : fill(defaulter, below, at, below === null ? "" : (at.type.named ?? `${name}.${key}`), was, isAtomic),
     );
   }
   const tolerations = filled.get("tolerations");
-  if (filler.of.object.kind === "Pod" && name === podSpec && isList(tolerations)) {
-    filled.set("tolerations", addDefaultTolerations(filler.of, tolerations, before?.get("tolerations")));
+  if (defaulter.context.object.kind === "Pod" && name === podSpec && isList(tolerations)) {
+    filled.set("tolerations", addDefaultTolerations(defaulter.context, tolerations, before?.get("tolerations")));
   }
   if (before !== undefined && isSame(filled, before)) return before;
-  for (const key of listDefaultableFields(filler.of, name, type)) {
+  for (const key of listDefaultableFields(defaulter.context, name, type)) {
     // Go cannot tell an empty string from an absent one unless the field is a pointer.
-    const isZero = value.get(key) === "" && isBuiltIn(filler.of) && getGoFields(type.type).written.get(key) === "";
+    const isZero = value.get(key) === "" && isBuiltIn(defaulter.context) && getGoFields(type.type).written.get(key) === "";
     if (value.has(key) && !isZero) continue;
-    const found = findFieldDefault(filler.of, name, type, key, value);
+    const found = findFieldDefault(defaulter.context, name, type, key, value);
     const was = before?.get(key);
-    if (found === "unknown") filler.sure = false;
-    const filledIn = found === "unknown" ? (whole ? was : undefined) : found === "none" ? undefined : found.value;
+    if (found === "unknown") defaulter.isCertain = false;
+    const filledIn = found === "unknown" ? (isAtomic ? was : undefined) : found === "none" ? undefined : found.value;
     if (filledIn !== undefined) filled.set(key, was !== undefined && equalValues(filledIn, was) ? was : filledIn);
   }
-  if (isBuiltIn(filler.of)) for (const [key, empty] of getGoFields(type.type).written) if (!filled.has(key)) filled.set(key, empty);
+  if (isBuiltIn(defaulter.context)) for (const [key, empty] of getGoFields(type.type).written) if (!filled.has(key)) filled.set(key, empty);
   return before !== undefined && isSame(filled, before) ? before : filled;
 }
 
 const podSpec = "io.k8s.api.core.v1.PodSpec";
 
 /** Adds the default tolerations that a Pod lacks. Counterpart in Go: the admission plugin DefaultTolerationSeconds. */
-function addDefaultTolerations(of: DefaultsOf, own: ValueList, live: Value | undefined): Value {
-  const entry = kindEntry(of, podSpec).tolerations;
+function addDefaultTolerations(context: DefaultsContext, own: ValueList, live: Value | undefined): Value {
+  const entry = getKindEntries(context, podSpec).tolerations;
   const usual = entry !== undefined && entry !== "unknown" && "is" in entry ? plainValue(entry.is) : [];
   if (!isList(usual)) return own;
   const tolerates = (key: Value | undefined): boolean =>
@@ -124,9 +124,9 @@ function isSame(map: ValueMap, other: ValueMap): boolean {
 }
 
 /** The fields that may get a default in a map of this type. */
-function listDefaultableFields(of: DefaultsOf, name: string, type: SchemaType): Iterable<string> {
-  if (isBuiltIn(of)) {
-    const [ofType, ofKind] = [listKeys(getOwnProperty(table.types, name) ?? noEntries), listKeys(kindEntry(of, name))];
+function listDefaultableFields(context: DefaultsContext, name: string, type: SchemaType): Iterable<string> {
+  if (isBuiltIn(context)) {
+    const [ofType, ofKind] = [listKeys(getOwnProperty(table.types, name) ?? noEntries), listKeys(getKindEntries(context, name))];
     return ofKind.length === 0 ? ofType : new Set([...ofType, ...ofKind]);
   }
   return [...(resolve(type)?.map?.fields.values() ?? [])].filter((field) => field.default !== undefined).map((field) => field.name);
@@ -135,11 +135,11 @@ function listDefaultableFields(of: DefaultsOf, name: string, type: SchemaType): 
 const listKeys = memoize((entries: Entries): readonly string[] => Object.keys(entries));
 const noEntries: Entries = {};
 
-function findFieldDefault(of: DefaultsOf, name: string, parent: SchemaType, key: string, siblings: ValueMap): Default {
-  if (!isBuiltIn(of)) return findSchemaDefault(of, parent, key);
-  const label = of.object.kind === "Namespace" ? nameLabel(of, name, key) : undefined;
+function findFieldDefault(context: DefaultsContext, name: string, parent: SchemaType, key: string, siblings: ValueMap): Default {
+  if (!isBuiltIn(context)) return findSchemaDefault(context, parent, key);
+  const label = context.object.kind === "Namespace" ? findNameLabel(context, name, key) : undefined;
   if (label !== undefined) return { value: label };
-  const entry = getOwnProperty(kindEntry(of, name), key) ?? getOwnProperty(getOwnProperty(table.types, name) ?? {}, key);
+  const entry = getOwnProperty(getKindEntries(context, name), key) ?? getOwnProperty(getOwnProperty(table.types, name) ?? {}, key);
   if (entry !== undefined) return evaluateEntry(entry, siblings);
   if (getOwnProperty(table.types, name) !== undefined) return "none";
   // A free-form map has no defaults beyond the table's. For a struct that is not in the table, they are unknown.
@@ -147,7 +147,7 @@ function findFieldDefault(of: DefaultsOf, name: string, parent: SchemaType, key:
 }
 
 /** Every namespace carries its name as a label. */
-function nameLabel({ object: { name: own } }: DefaultsOf, name: string, key: string): Value | undefined {
+function findNameLabel({ object: { name: own } }: DefaultsContext, name: string, key: string): Value | undefined {
   const label = "kubernetes.io/metadata.name";
   if (own === undefined) return undefined;
   if (name.endsWith(".ObjectMeta")) return key === "labels" ? new Map([[label, own]]) : undefined;
@@ -155,10 +155,10 @@ function nameLabel({ object: { name: own } }: DefaultsOf, name: string, key: str
 }
 
 /** A custom resource's defaults come from its CRD. */
-function findSchemaDefault(of: DefaultsOf, parent: SchemaType, key: string): Default {
+function findSchemaDefault(context: DefaultsContext, parent: SchemaType, key: string): Default {
   const declared = resolve(parent)?.map?.fields.get(key);
   if (declared?.default === undefined || declared.default === null) return "none";
-  return { value: fill({ of, sure: true }, declared.default, { schema: parent.schema, type: declared.type }, "") };
+  return { value: fill({ context, isCertain: true }, declared.default, { schema: parent.schema, type: declared.type }, "") };
 }
 
 function evaluateEntry(entry: Entry, siblings: ValueMap): Default {
@@ -199,15 +199,17 @@ function getTableKey(type: SchemaType, path: FieldPath, root: SchemaType): strin
   return last?.kind === "field" && parent?.type.named !== undefined ? `${parent.type.named}.${last.name}` : "";
 }
 
-function isBuiltIn({ object }: DefaultsOf): boolean {
+function isBuiltIn({ object }: DefaultsContext): boolean {
   return findBundledKind(object.apiVersion, object.kind) !== undefined;
 }
 
-function kindEntry({ object }: DefaultsOf, name: string): Entries {
+function getKindEntries({ object }: DefaultsContext, name: string): Entries {
   return getOwnProperty(findKindEntries(object), name) ?? noEntries;
 }
 
-const findKindEntries = memoize((object: DefaultsOf["object"]) => getOwnProperty(table.kinds, `${object.apiVersion} ${object.kind}`) ?? {});
+const findKindEntries = memoize(
+  (object: DefaultsContext["object"]) => getOwnProperty(table.kinds, `${object.apiVersion} ${object.kind}`) ?? {},
+);
 
 /** `is`: this value. `as`: a copy of a sibling. `by`: depends on a sibling's feature. Empty: no default. */
 export type Entry =
@@ -233,7 +235,7 @@ function getOwnProperty<T>(record: Readonly<Record<string, T>>, key: string): T 
 
 /** The default that a live field would get if it were unset, given its current siblings. */
 export function findDefaultOfLiveField(snapshot: Snapshot, path: FieldPath): Default {
-  const siblings = siblingsOf(snapshot, path);
+  const siblings = getLiveSiblings(snapshot, path);
   return siblings === undefined ? "unknown" : findDefault(snapshot, path, siblings);
 }
 
@@ -242,10 +244,10 @@ export function compareWithDefault(snapshot: Snapshot, path: FieldPath): "defaul
   const { live, kind } = snapshot;
   if (live.state !== "live") return "unknown";
   const value = valueAtPath(live.live.object, path, kind.type);
-  if (siblingsOf(snapshot, path) === undefined || value === undefined) return "other";
-  const known = findDefaultOfLiveField(snapshot, path);
-  if (known === "unknown") return "unknown";
-  return known !== "none" && equalValues(known.value, value) ? "default" : "other";
+  if (getLiveSiblings(snapshot, path) === undefined || value === undefined) return "other";
+  const liveDefault = findDefaultOfLiveField(snapshot, path);
+  if (liveDefault === "unknown") return "unknown";
+  return liveDefault !== "none" && equalValues(liveDefault.value, value) ? "default" : "other";
 }
 
 /** Whether a leaf of a managedFields entry was sent as an empty map or list. With owned children it would not be a leaf. */
@@ -257,7 +259,7 @@ export function wasSentEmpty({ live, kind }: Snapshot, path: FieldPath): boolean
   return isMap(value) && (value.size === 0 || (shape?.map !== undefined && shape.map.relationship !== "atomic"));
 }
 
-function siblingsOf({ live, kind }: Snapshot, path: FieldPath): ValueMap | undefined {
+function getLiveSiblings({ live, kind }: Snapshot, path: FieldPath): ValueMap | undefined {
   if (live.state !== "live") return undefined;
   const siblings = path.length === 1 ? live.live.object : valueAtPath(live.live.object, path.slice(0, -1), kind.type);
   return isMap(siblings) ? siblings : undefined;

@@ -30,41 +30,41 @@ export function isAdopted({ applier, policy }: Pick<Snapshot, "applier" | "polic
 /** The live object after the deployer has adopted other managers' fields; unchanged if it adopts none. */
 export function getLiveAfterAdoption(snapshot: Snapshot, live: LiveObject): LiveObject {
   const { applier, object } = snapshot;
-  const taken = live.managedFields.filter((record) => isAdopted(snapshot, record));
+  const taken = live.managedFields.filter((entry) => isAdopted(snapshot, entry));
   const [first] = taken;
   if (!applier.decided || first === undefined) return live;
-  const rest = live.managedFields.filter((record) => !taken.includes(record));
-  const own = rest.find((record) => isApplyOf(applier.manager, record));
-  const fields = taken.reduce((all, record) => union(all, record.fields), own?.fields ?? { members: [], children: [] });
+  const rest = live.managedFields.filter((entry) => !taken.includes(entry));
+  const own = rest.find((entry) => isApplyOf(applier.manager, entry));
+  const fields = taken.reduce((all, entry) => union(all, entry.fields), own?.fields ?? { members: [], children: [] });
   const merged = { ...(own ?? { ...first, apiVersion: object.apiVersion, manager: applier.manager, operation: "Apply" as const }), fields };
-  return { ...live, object: withoutLastApplied(live.object), managedFields: [...rest.filter((record) => record !== own), merged] };
+  return { ...live, object: withoutLastApplied(live.object), managedFields: [...rest.filter((entry) => entry !== own), merged] };
 }
 
 /**
  * Whether the path is a label or annotation that a deployer adds, or the empty annotations map that kubectl writes to the last-applied
  * configuration of a manifest without annotations.
  */
-export function isMark(path: FieldPath): boolean {
+export function isDeployerMetadata(path: FieldPath): boolean {
   const key = metadataKey(path);
   if (key === undefined) return equalPaths(path, fieldPath("metadata", "annotations"));
-  return ambiguousMarks.includes(key) || trackingLabels.some((mark) => mark.test(key));
+  return ambiguousKeys.includes(key) || trackingLabels.some((pattern) => pattern.test(key));
 }
 
 /** Whether this manager adds the label or annotation at the path. The last-applied annotation matches every manager. */
-export function isMarkOf(manager: string, path: FieldPath, policy?: ApplyPolicy): boolean {
+export function isAddedByManager(manager: string, path: FieldPath, policy?: ApplyPolicy): boolean {
   const key = metadataKey(path);
-  if (key === undefined || key === lastAppliedAnnotation) return isMark(path);
+  if (key === undefined || key === lastAppliedAnnotation) return isDeployerMetadata(path);
   if (policy?.trackingLabels !== undefined && equalPaths(path, fieldPath("metadata", "labels", key))) return policy.trackingLabels.has(key);
-  return ownMarks.some(({ by, keys }) => by.test(manager) && keys.test(key));
+  return trackingKeysByManager.some(({ by, keys }) => by.test(manager) && keys.test(key));
 }
 
 /** The manager name for looking up tracking labels. Programs that embed Helm 3 use their own name but Helm's labels. */
-export function getTrackingManager({ manager, with: way }: DecidedApplier): string {
-  return way === "helm3" && !/helm/i.test(manager) ? "helm" : manager;
+export function getTrackingManager({ manager, with: method }: DecidedApplier): string {
+  return method === "helm3" && !/helm/i.test(manager) ? "helm" : manager;
 }
 
 /** The tracking keys that each deployer adds, by manager name. If another manager owns such a key, it came from a manifest. */
-const ownMarks: readonly { readonly by: RegExp; readonly keys: RegExp }[] = [
+const trackingKeysByManager: readonly { readonly by: RegExp; readonly keys: RegExp }[] = [
   { by: /^kustomize-controller$/, keys: /^kustomize\.toolkit\.fluxcd\.io\/(name|namespace|checksum)$/ },
   { by: /^helm-controller$/, keys: /^helm\.toolkit\.fluxcd\.io\/(name|namespace)$/ },
   { by: /helm/i, keys: /^(meta\.helm\.sh\/release-(name|namespace)|app\.kubernetes\.io\/managed-by)$/ },
@@ -75,7 +75,7 @@ const ownMarks: readonly { readonly by: RegExp; readonly keys: RegExp }[] = [
 /** The path is a label or annotation that only a deployer adds. */
 export function isTrackingLabel(path: FieldPath): boolean {
   const key = metadataKey(path);
-  return key !== undefined && trackingLabels.some((mark) => mark.test(key));
+  return key !== undefined && trackingLabels.some((pattern) => pattern.test(key));
 }
 
 /** Label and annotation keys that identify a deployer. */
@@ -88,12 +88,12 @@ const trackingLabels: readonly RegExp[] = [
 ];
 
 /** Keys that deployers add too, but that people write as well. */
-const ambiguousMarks: readonly string[] = ["app.kubernetes.io/instance", "app.kubernetes.io/managed-by", lastAppliedAnnotation];
+const ambiguousKeys: readonly string[] = ["app.kubernetes.io/instance", "app.kubernetes.io/managed-by", lastAppliedAnnotation];
 
 /** The path is a label or annotation of Helm or of Flux for Helm. */
 export function isHelmTrackingLabel(path: FieldPath): boolean {
   const key = metadataKey(path);
-  return key !== undefined && helmTrackingLabels.some((mark) => mark.test(key));
+  return key !== undefined && helmTrackingLabels.some((pattern) => pattern.test(key));
 }
 
 const helmTrackingLabels: readonly RegExp[] = [/^helm\.toolkit\.fluxcd\.io\//, /^meta\.helm\.sh\//];

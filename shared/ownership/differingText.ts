@@ -35,10 +35,10 @@ function cutToDifference(first: string, second: string, max: number, escapes: bo
   while (end > 0 && !border.test(first.at(-end) ?? "")) end--;
   const isTooLong = Math.max(first.length, second.length) - end - start > max;
   if (isTooLong && difference - start > max / 2) start = Math.max(start, difference - contextLength);
-  const partOf = (text: string): string => text.slice(start, text.length - end);
-  const differsInSpace = partOf(first).trim().slice(0, max) === partOf(second).trim().slice(0, max);
+  const sliceDifference = (text: string): string => text.slice(start, text.length - end);
+  const differsInSpace = sliceDifference(first).trim().slice(0, max) === sliceDifference(second).trim().slice(0, max);
   const show = (text: string): string => {
-    const part = differsInSpace ? partOf(text) : partOf(text).trim();
+    const part = differsInSpace ? sliceDifference(text) : sliceDifference(text).trim();
     const [before, after] = [start > 0 ? "…" : "", end > 0 || part.length > max ? "…" : ""];
     if (!escapes) return `${before}${part.slice(0, max)}${after}`;
     const quoted = JSON.stringify(part.slice(0, max));

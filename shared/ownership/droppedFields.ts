@@ -1,8 +1,8 @@
 /**
- * What becomes of fields that we applied before and the manifest no longer has: gone, reset to a default, or kept by others. A list item whose
- * merge key changed is one of them too: for the API server that is one item less and another one more.
- * Invariant: only what the applier owns, or takes over first, can go. Nothing is said where the manifest is not all that its manager sends, be it
- * that the file names the object once more, where the schema is a guess, or of what a deployer adds by itself.
+ * What becomes of fields that the applier sent before and the manifest no longer has: they are removed, reset to a
+ * default, or kept by other managers. A list item whose merge key changed counts too, since the API server sees one
+ * item removed and another added. Invariant: only what the applier owns or adopts can be removed. Nothing is reported
+ * for a partial manifest, a duplicate object or a deduced schema, nor for what a deployer adds by itself.
  */
 import { lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
@@ -13,7 +13,7 @@ import { has, hasAtOrBelow } from "../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
 import { resolve } from "../schema/resolve.ts";
-import { existingPart, partsOf, typeAtPath, valueAtPath } from "../typed/atPath.ts";
+import { existingPart, listParts, typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { findPreviouslySent, getCompleteness, listDroppedPaths } from "./completeness.ts";
 import { compareWithDefault, type Default, findDefault } from "./defaults.ts";
 import { isAdopted } from "./deployers.ts";
@@ -62,22 +62,22 @@ export interface CopiedField {
   readonly from: string;
 }
 
-const nothing: DroppedFields = { removed: [], kept: [], copied: [] };
+const noneDropped: DroppedFields = { removed: [], kept: [], copied: [] };
 
 function findDropped(snapshot: Snapshot): DroppedFields {
   const { applier, kind, live, object } = snapshot;
-  if (snapshot.duplicates !== undefined) return nothing;
-  if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return nothing;
+  if (snapshot.duplicates !== undefined) return noneDropped;
+  if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return noneDropped;
   const own = findPreviouslySent(snapshot);
   const dropped = [...(own === undefined ? [] : listDroppedPaths(snapshot, own)), ...findTakenOverPaths(snapshot)];
   // A misspelled or duplicated field does not count as removed.
   const repeated = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
   const present = [...listMisspelledFields(snapshot), ...repeated.map(getValidationErrorPath)];
   const paths = dropped.filter((path) => !present.some((field) => isAtOrBelow(path, field)));
-  if (paths.length === 0 || isPartial(snapshot)) return nothing;
+  if (paths.length === 0 || isPartial(snapshot)) return noneDropped;
   const accepted = predictObjectAfter(snapshot);
-  if (accepted === undefined) return nothing;
-  const [after, record] = [withStringData(accepted), findOwnEntry(snapshot)];
+  if (accepted === undefined) return noneDropped;
+  const [after, ownEntry] = [withStringData(accepted), findOwnEntry(snapshot)];
 
   const removed = new Map<string, RemovedField>();
   const kept = new Map<string, KeptField>();
@@ -90,8 +90,8 @@ function findDropped(snapshot: Snapshot): DroppedFields {
     const value = valueAtPath(live.live.object, at, kind.type);
     // A null value leaves nothing to remove.
     if (value === undefined || value === null || removed.has(printPath(at))) continue;
-    const othersAt = (place: FieldPath): readonly ManagedFieldsEntry[] =>
-      live.live.managedFields.filter((entry) => entry !== record && hasAtOrBelow(entry.fields, place) && !isAdopted(snapshot, entry));
+    const othersAt = (fieldAt: FieldPath): readonly ManagedFieldsEntry[] =>
+      live.live.managedFields.filter((entry) => entry !== ownEntry && hasAtOrBelow(entry.fields, fieldAt) && !isAdopted(snapshot, entry));
     const others = othersAt(at);
     if (gone !== undefined) {
       const becomes = findReplacingDefault(snapshot, after, at);
@@ -100,8 +100,8 @@ function findDropped(snapshot: Snapshot): DroppedFields {
       const lost = typeof becomes === "string" ? undefined : listKeysBeyondDefault(becomes.value, value);
       if (lost !== undefined) {
         for (const [key, was] of lost) {
-          const place = [...at, field(key)];
-          removed.set(printPath(place), { path: place, live: was, becomes: "none", others: othersAt(place) });
+          const fieldAt = [...at, field(key)];
+          removed.set(printPath(fieldAt), { path: fieldAt, live: was, becomes: "none", others: othersAt(fieldAt) });
         }
       } else if (typeof becomes === "string" || !equalValues(becomes.value, value))
         removed.set(printPath(at), { path: at, live: value, becomes, others });
@@ -214,12 +214,12 @@ export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedFie
   });
   const emptied = fields.flatMap(({ path, live, becomes, others }) => {
     if (becomes !== "none" || others.length === 0) return [];
-    const who = nameOwners(snapshot, others);
-    const isWhole = !isMap(live) && !isList(live);
+    const owners = nameOwners(snapshot, others);
+    const isScalar = !isMap(live) && !isList(live);
     return [
-      isWhole
-        ? `delete${ending} ${describeFieldGroup([{ path }], live)}, which ${who} set`
-        : `delete${ending} ${shortenPath(path)}, including fields owned by ${who}`,
+      isScalar
+        ? `delete${ending} ${describeFieldGroup([{ path }], live)}, which ${owners} set`
+        : `delete${ending} ${shortenPath(path)}, including fields owned by ${owners}`,
     ];
   });
   const deleted = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
@@ -289,7 +289,7 @@ function listNewItems(
   const type = typeAtPath(kind.type, at);
   const before = live.state === "live" ? live.live.object : undefined;
   const keys = (type && resolve(type)?.list?.keys) ?? [];
-  return partsOf(valueAtPath(object.value, at, kind.type), type).flatMap(({ element, value }) => {
+  return listParts(valueAtPath(object.value, at, kind.type), type).flatMap(({ element, value }) => {
     const path = [...at, element];
     return element.kind === "index" || valueAtPath(before, path, kind.type) !== undefined ? [] : [{ path, value, keys }];
   });

@@ -1,7 +1,8 @@
 /**
- * Fields of built-in kinds that exclude each other, where an apply brings both together: one that the manifest sets, and one that it leaves
- * out and that stays, because somebody else or nobody owns it. No schema tells of these; the API server refuses the merged object.
- * Invariant: only what was tried on a real server; a pair that stands in the manifest itself is an invalid field.
+ * Finds mutually exclusive fields of built-in kinds that an apply brings together: one that the manifest sets, and
+ * one that it leaves out and that stays because another manager or nobody owns it. No schema declares these pairs;
+ * the API server refuses the merged object. Invariant: only pairs that were tried on a real server are known. A pair
+ * within the manifest itself is an invalid field.
  */
 
 import type { ManagedFieldsEntry } from "../apply/model.ts";

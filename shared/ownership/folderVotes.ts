@@ -3,25 +3,25 @@ import type { Applier, ApplyWith } from "./snapshot.ts";
 
 /** Counts the appliers of a folder's objects, as a fallback for objects whose applier cannot be inferred. */
 export function createFolderVotes(): FolderVotes {
-  const opinions = new Map<string, Pick<Vote, "manager" | "with" | "agreeing">>();
+  const tallies = new Map<string, Pick<Vote, "manager" | "with" | "agreeing">>();
   let decided = 0;
 
-  function count(applier: Applier, by: number): void {
+  function count(applier: Applier, delta: number): void {
     if (!applier.decided || applier.isMethodAssumed) return;
-    const { manager, with: way } = applier;
-    const id = `${manager} ${way}`;
-    const agreeing = (opinions.get(id)?.agreeing ?? 0) + by;
-    if (agreeing === 0) opinions.delete(id);
-    else opinions.set(id, { manager, with: way, agreeing });
-    decided += by;
+    const { manager, with: method } = applier;
+    const id = `${manager} ${method}`;
+    const agreeing = (tallies.get(id)?.agreeing ?? 0) + delta;
+    if (agreeing === 0) tallies.delete(id);
+    else tallies.set(id, { manager, with: method, agreeing });
+    decided += delta;
   }
 
   return {
     add: (applier) => count(applier, 1),
     remove: (applier) => count(applier, -1),
     result() {
-      const winner = [...opinions.values()].find(({ agreeing }) => agreeing / decided > 0.5);
-      return winner && { ...winner, of: decided, isClear: decided >= 3 && winner.agreeing / decided >= 0.8 };
+      const winner = [...tallies.values()].find(({ agreeing }) => agreeing / decided > 0.5);
+      return winner && { ...winner, total: decided, isClear: decided >= 3 && winner.agreeing / decided >= 0.8 };
     },
   };
 }
@@ -39,7 +39,7 @@ export interface Vote {
   readonly manager: string;
   readonly with: ApplyWith;
   readonly agreeing: number;
-  readonly of: number;
+  readonly total: number;
   /** True with at least three votes and 80% agreement. The vote is then used if an object's managedFields are inconclusive. */
   readonly isClear: boolean;
 }

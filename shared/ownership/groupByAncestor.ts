@@ -1,4 +1,7 @@
-/** A field that the text lacks is marked at its nearest ancestor there. Fields with the same ancestor share one finding. */
+/**
+ * A finding for a field that the text lacks is shown at its nearest ancestor. Fields with the same ancestor share one
+ * finding.
+ */
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";

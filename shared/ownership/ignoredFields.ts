@@ -4,10 +4,10 @@ import { mergesInPatch } from "../clientside/mergesInPatch.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { elementText, type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { childAt, type FieldSet, hasMember, isEmpty, leaves, pathsOf, setOfAll } from "../fieldpath/set.ts";
+import { childAt, type FieldSet, hasMember, isEmpty, iteratePaths, leaves, setOfAll } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { type Part, partsOf, valueAtPath } from "../typed/atPath.ts";
+import { listParts, type Part, valueAtPath } from "../typed/atPath.ts";
 import type { FieldSelector, IgnoreRule } from "./applyPolicy.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -85,7 +85,7 @@ function findPaths({ object, live, kind }: Snapshot, { selectors, managers }: Ig
   );
   const owned = live.live.managedFields
     .filter(({ manager }) => managers.includes(manager))
-    .flatMap(({ fields }) => [...pathsOf(leaves(fields))])
+    .flatMap(({ fields }) => [...iteratePaths(leaves(fields))])
     .filter((path) => valueAtPath(object.value, path, kind.type) !== undefined);
   return [...selected, ...owned];
 }
@@ -96,7 +96,7 @@ function* selectPaths(value: Value, type: SchemaType | undefined, steps: FieldSe
   else if (typeof step === "object" && "where" in step) {
     if (step.values.some((text) => text === valueAt(value, ...step.where)) !== step.isNegated) yield* selectPaths(value, type, rest);
   } else {
-    for (const [index, { element, value: part, type: below }] of partsOf(value, type).entries()) {
+    for (const [index, { element, value: part, type: below }] of listParts(value, type).entries()) {
       const name = isMap(value) && element.kind === "field" ? element.name : String(index);
       if (typeof step === "object" || step === name) for (const path of selectPaths(part, below, rest)) yield [element, ...path];
     }
@@ -106,8 +106,8 @@ function* selectPaths(value: Value, type: SchemaType | undefined, steps: FieldSe
 /** Copies the fields in `set` from the live value into `value`. */
 export function copyFields(value: Value, live: Value | undefined, set: FieldSet, type: SchemaType | undefined): Value {
   if (isEmpty(set) || !(isMap(value) || isList(value))) return value;
-  const before = new Map(partsOf(live, type).map((part) => [elementText(part.element), part]));
-  const parts = partsOf(value, type).flatMap((part): Part[] => {
+  const before = new Map(listParts(live, type).map((part) => [elementText(part.element), part]));
+  const parts = listParts(value, type).flatMap((part): Part[] => {
     const old = before.get(elementText(part.element));
     before.delete(elementText(part.element));
     if (hasMember(set, part.element)) return old === undefined ? [] : [old];
@@ -119,8 +119,8 @@ export function copyFields(value: Value, live: Value | undefined, set: FieldSet,
     const below = childAt(set, part.element);
     if (hasMember(set, part.element)) parts.push(part);
     else if (below !== undefined && isMap(value) && isMap(part.value)) {
-      const begun = copyFields(new Map(), part.value, below, part.type);
-      if (isMap(begun) && begun.size > 0) parts.push({ ...part, value: begun });
+      const created = copyFields(new Map(), part.value, below, part.type);
+      if (isMap(created) && created.size > 0) parts.push({ ...part, value: created });
     }
   }
   if (isList(value)) return parts.map((part) => part.value);

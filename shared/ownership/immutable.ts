@@ -9,7 +9,7 @@ import { normalizeAsStored } from "../apply/asStored.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { has, pathsOf } from "../fieldpath/set.ts";
+import { has, iteratePaths } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
 import { findBundledKind } from "../schema/bundled.ts";
@@ -20,7 +20,7 @@ import { typeBelow, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { indexItems } from "../typed/listItem.ts";
 import { type Difference, findFirstDifference, isEmpty, pairItems } from "./compareValues.ts";
-import { type DefaultsOf, withDefaults } from "./defaults.ts";
+import { type DefaultsContext, withDefaults } from "./defaults.ts";
 import { findDroppedFields, isPartial, predictObjectAfter } from "./droppedFields.ts";
 import { restoreIgnoredValues } from "./ignoredFields.ts";
 import { findLostValues } from "./lostValues.ts";
@@ -64,7 +64,10 @@ function findLostImmutables(snapshot: Snapshot, written: WriteComparison): reado
   });
 }
 
-/** Saves comparing whole objects where the parts that hold immutable fields stay as they are. A CRD's rules may stand anywhere. */
+/**
+ * Avoids comparing whole objects if the parts that hold immutable fields are unchanged. A CRD's rules may be
+ * anywhere.
+ */
 function mayChangeImmutables({ object, live }: WriteComparison, after: Value): boolean {
   if (findBundledKind(object.apiVersion, object.kind) === undefined) return true;
   return listTableEntries(object, live).some(({ steps }) => {
@@ -74,7 +77,7 @@ function mayChangeImmutables({ object, live }: WriteComparison, after: Value): b
 }
 
 /** Filters out changes that the server drops or overwrites before storing the object. */
-function keepEffectiveChanges(written: WriteComparison & DefaultsOf, changes: readonly ImmutableChange[]): readonly ImmutableChange[] {
+function keepEffectiveChanges(written: WriteComparison & DefaultsContext, changes: readonly ImmutableChange[]): readonly ImmutableChange[] {
   const { object, kind } = written;
   if (changes.length === 0) return [];
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
@@ -117,7 +120,7 @@ export interface WriteComparison {
 export function findImmutableInAtomic(written: WriteComparison): ImmutableChange | undefined {
   const [changed] = [...findTableViolations(written), ...findRuleViolations(written)];
   if (changed !== undefined) return changed;
-  for (const path of pathsOf(compare(written.live, written.object.value, written.kind.type).removed)) {
+  for (const path of iteratePaths(compare(written.live, written.object.value, written.kind.type).removed)) {
     const constraint = findTableConstraint(written, path) ?? findRuleConstraint(written, path);
     if (constraint !== undefined)
       return { ...constraint, path, live: valueAtPath(written.live, path, written.kind.type) ?? null, sent: undefined };
@@ -219,7 +222,7 @@ function findAddedItems(at: FieldPath, sent: Value, live: Value, type: SchemaTyp
   const list = resolve(type)?.list;
   if (!isList(sent) || !isList(live) || list === undefined) return [];
   if (list.relationship !== "associative") return sent.length === live.length ? [] : [{ path: at, sent, live }];
-  const known = indexItems(live, list, type.schema);
+  const liveItems = indexItems(live, list, type.schema);
   return [...indexItems(sent, list, type.schema)].flatMap(
     ([
       text,
@@ -227,7 +230,7 @@ function findAddedItems(at: FieldPath, sent: Value, live: Value, type: SchemaTyp
         element,
         items: [item],
       },
-    ]) => (known.has(text) || item === undefined ? [] : [{ path: [...at, element], sent: item, live: null }]),
+    ]) => (liveItems.has(text) || item === undefined ? [] : [{ path: [...at, element], sent: item, live: null }]),
   );
 }
 

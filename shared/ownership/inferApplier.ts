@@ -6,7 +6,7 @@
 import { kubectlManager } from "../apply/lastApplied.ts";
 import { difference, type FieldSet, isEmpty, size } from "../fieldpath/set.ts";
 import {
-  type ApplierQuestion,
+  type ApplierQuery,
   type Candidate,
   type Evidence,
   gatherEvidence,
@@ -21,22 +21,20 @@ import { forcesConflicts, kubectlClientSide, mayApply, nameManager } from "./man
 import type { Applier, ApplyWith, DecidedApplier, LiveObject } from "./snapshot.ts";
 import { formatCount } from "./words.ts";
 
-/** Who applies, as far as the live object's entry proves it. */
-export function inferApplier(
-  question: ApplierQuestion & { readonly live: LiveObject | undefined; readonly vote: Vote | undefined },
-): Applier {
-  if (question.objects.length === 0) return createUndecided("nothing to compare");
-  if (question.live === undefined) return findVotedApplier(question.vote) ?? createUndecided("there is no live object that could tell");
-  const facts = gatherEvidence(question, question.live);
-  const { object } = question.live;
-  const isDoubtful = question.isNamespaceAssumed === true && question.live.managedFields.length > 0 && hasLittleOverlap(facts);
-  if (isDoubtful && !question.objects.some((one) => resemblesLive(one, object))) {
+/** Infers the applier, as far as the live object's managedFields prove it. */
+export function inferApplier(query: ApplierQuery & { readonly live: LiveObject | undefined; readonly vote: Vote | undefined }): Applier {
+  if (query.objects.length === 0) return createUndecided("nothing to compare");
+  if (query.live === undefined) return findVotedApplier(query.vote) ?? createUndecided("there is no live object that could tell");
+  const facts = gatherEvidence(query, query.live);
+  const { object } = query.live;
+  const isDoubtful = query.isNamespaceAssumed === true && query.live.managedFields.length > 0 && hasLittleOverlap(facts);
+  if (isDoubtful && !query.objects.some((one) => resemblesLive(one, object))) {
     return createUndecided(
       "the file names no namespace, and the live object of this name has almost nothing in common with it: set the namespace",
       facts,
     );
   }
-  return inferFromOverlap(facts) ?? inferFromTools(facts, question.vote);
+  return inferFromOverlap(facts) ?? inferFromTools(facts, query.vote);
 }
 
 function hasLittleOverlap({ total, seen, candidates, creator, lastApplied }: Evidence): boolean {
@@ -60,11 +58,11 @@ function inferFromOverlap(facts: Evidence): Applier | undefined {
   }
   // An export has more than was sent: the server's defaults, which the Update entry owns too.
   const updates = candidates.filter(({ entry }) => entry.operation === "Update");
-  const exported = updates.find(({ entry, cover }) => entry.manager === facts.lastAppliedOwner && cover >= 0.8);
+  const exported = updates.find(({ entry, coverage }) => entry.manager === facts.lastAppliedOwner && coverage >= 0.8);
   if (lastApplied !== undefined && lastApplied.knownToFile >= 0.8 && exported !== undefined) {
     return createDecided(facts.lastAppliedOwner, "client-side", `it set ${ofFile(exported.inFile)} in the cluster`);
   }
-  const helm = pickCandidate(updates.filter((candidate) => candidate.helm && candidate.cover >= 0.5));
+  const helm = pickCandidate(updates.filter((candidate) => candidate.helm && candidate.coverage >= 0.5));
   return helm && createDecided(helm.entry.manager, "helm3", `it set ${ofFile(helm.inFile)} in the cluster, with Helm's labels`);
 }
 
@@ -103,8 +101,8 @@ function listTools(facts: Evidence): readonly DecidedApplier[] {
 
 /** Whether an Apply entry could come from this file: it has most of the file's owned fields, or few fields outside the file. */
 function matchesFile(candidate: Candidate): boolean {
-  const { cover, knownToFile } = candidate;
-  return isRecognized(candidate) && (cover >= 0.8 || (cover >= 0.5 && knownToFile >= 0.8));
+  const { coverage, knownToFile } = candidate;
+  return isRecognized(candidate) && (coverage >= 0.8 || (coverage >= 0.5 && knownToFile >= 0.8));
 }
 
 /**
@@ -121,8 +119,8 @@ function chooseApply(fitting: readonly Candidate[]): Candidate | undefined {
   if (first === undefined) return undefined;
   const others = fitting.filter((candidate) => candidate !== first);
   if (!isEmpty(difference(first.inFile, uniteOverlaps(others)))) return first;
-  const equal = fitting.filter((candidate) => candidate.cover === first.cover);
-  const marked = equal.filter((candidate) => candidate.marks.some(isTrackingLabel));
+  const equal = fitting.filter((candidate) => candidate.coverage === first.coverage);
+  const marked = equal.filter((candidate) => candidate.trackingFields.some(isTrackingLabel));
   if (marked.length === 1) return marked[0];
   return equal.reduce((newest, candidate) => (getEntryTime(candidate.entry) > getEntryTime(newest.entry) ? candidate : newest));
 }
@@ -154,7 +152,7 @@ function switchedToHelm3(applier: Candidate, facts: Evidence): boolean {
 }
 
 function pickCandidate(candidates: readonly Candidate[]): Candidate | undefined {
-  return [...candidates].sort((a, b) => b.cover - a.cover)[0];
+  return [...candidates].sort((a, b) => b.coverage - a.coverage)[0];
 }
 
 function createDecided(manager: string, method: ApplyWith, evidence: string): DecidedApplier {
@@ -166,7 +164,7 @@ function findVotedApplier(vote: Vote | undefined): Applier | undefined {
 }
 
 function inferFromVote(vote: Vote): Applier {
-  return createDecided(vote.manager, vote.with, `it applies ${vote.agreeing} of the ${formatCount(vote.of, "object")} in this folder`);
+  return createDecided(vote.manager, vote.with, `it applies ${vote.agreeing} of the ${formatCount(vote.total, "object")} in this folder`);
 }
 
 /**
@@ -181,5 +179,5 @@ export function inferFirstApplier(vote: Vote | undefined, createdBy?: string): A
 }
 
 function createUndecided(evidence: string, facts?: Evidence, ask = false): Applier {
-  return { decided: false, ask, candidates: facts?.holders ?? [], evidence };
+  return { decided: false, ask, candidates: facts?.owners ?? [], evidence };
 }

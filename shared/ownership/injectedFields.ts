@@ -7,7 +7,7 @@ import type { ManagerIdentity } from "../apply/model.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isMap, type Value, valueAt } from "../fieldpath/value.ts";
-import { partsOf, typeAtPath } from "../typed/atPath.ts";
+import { listParts, typeAtPath } from "../typed/atPath.ts";
 import { findKnownManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -23,7 +23,7 @@ interface FilledField extends InjectedField {
   /** The value is equivalent to omitting the field. */
   readonly empty: boolean;
   /** The manifest requests the injection. */
-  readonly asked: boolean;
+  readonly isRequested: boolean;
   /** The value is a placeholder. Unless injection is requested, only an obvious dummy value counts as one. */
   readonly placeholder: boolean;
 }
@@ -39,7 +39,7 @@ export function findInjectedPlaceholders(snapshot: Snapshot): readonly InjectedF
  */
 export function isFilledAnyway(snapshot: Snapshot, path: FieldPath, owners: readonly ManagerIdentity[]): boolean {
   const found = filledFields(snapshot).get(printPath(path));
-  return found !== undefined && (found.empty || found.asked || owners.some((owner) => findKnownManager(owner)?.kind === "injector"));
+  return found !== undefined && (found.empty || found.isRequested || owners.some((owner) => findKnownManager(owner)?.kind === "injector"));
 }
 
 /** The injected fields, keyed by printed path. */
@@ -52,19 +52,19 @@ function findFilled(snapshot: Snapshot): readonly FilledField[] {
   switch (kind) {
     case "ClusterRole":
       if (!isMap(valueAt(value, "aggregationRule")) || valueAt(value, "rules") === undefined) return [];
-      return [{ path: fieldPath("rules"), filledBy: aggregation, empty: false, asked: true, placeholder: true }];
+      return [{ path: fieldPath("rules"), filledBy: aggregation, empty: false, isRequested: true, placeholder: true }];
     case "Service":
       return [
-        ...(valueAt(value, "spec", "clusterIP") === "" ? [allocated(fieldPath("spec", "clusterIP"))] : []),
-        ...emptyNodePorts(snapshot),
+        ...(valueAt(value, "spec", "clusterIP") === "" ? [createAllocatedField(fieldPath("spec", "clusterIP"))] : []),
+        ...findEmptyNodePorts(snapshot),
       ];
     case "ValidatingWebhookConfiguration":
     case "MutatingWebhookConfiguration":
-      return itemsOf(snapshot, "webhooks").flatMap(({ path, item }) => bundleIn(value, item, path, ["clientConfig"]));
+      return listKeyedItems(snapshot, "webhooks").flatMap(({ path, item }) => findCaBundle(value, item, path, ["clientConfig"]));
     case "CustomResourceDefinition":
-      return bundleIn(value, value, [], ["spec", "conversion", "webhook", "clientConfig"]);
+      return findCaBundle(value, value, [], ["spec", "conversion", "webhook", "clientConfig"]);
     case "APIService":
-      return bundleIn(value, value, [], ["spec"]);
+      return findCaBundle(value, value, [], ["spec"]);
     default:
       return [];
   }
@@ -72,28 +72,28 @@ function findFilled(snapshot: Snapshot): readonly FilledField[] {
 
 const aggregation = "Kubernetes' role aggregation";
 
-function allocated(path: FieldPath): FilledField {
-  return { path, filledBy: "the API server", empty: true, asked: false, placeholder: true };
+function createAllocatedField(path: FieldPath): FilledField {
+  return { path, filledBy: "the API server", empty: true, isRequested: false, placeholder: true };
 }
 
-function emptyNodePorts(snapshot: Pick<Snapshot, "object" | "kind">): FilledField[] {
-  return itemsOf(snapshot, "spec", "ports").flatMap(({ path, item }) =>
-    valueAt(item, "nodePort") === 0 ? [allocated([...path, field("nodePort")])] : [],
+function findEmptyNodePorts(snapshot: Pick<Snapshot, "object" | "kind">): FilledField[] {
+  return listKeyedItems(snapshot, "spec", "ports").flatMap(({ path, item }) =>
+    valueAt(item, "nodePort") === 0 ? [createAllocatedField([...path, field("nodePort")])] : [],
   );
 }
 
-function bundleIn(object: Value, holder: Value, at: FieldPath, below: readonly string[]): FilledField[] {
+function findCaBundle(object: Value, holder: Value, at: FieldPath, below: readonly string[]): FilledField[] {
   const bundle = valueAt(holder, ...below, "caBundle");
   if (typeof bundle !== "string") return [];
   const annotations = valueAt(object, "metadata", "annotations");
-  const asked = isMap(annotations) ? [...annotations.keys()].find((key) => injectors.test(key)) : undefined;
-  const isAsked = asked !== undefined;
+  const annotation = isMap(annotations) ? [...annotations.keys()].find((key) => injectors.test(key)) : undefined;
+  const isAsked = annotation !== undefined;
   return [
     {
       path: [...at, ...fieldPath(...below, "caBundle")],
-      filledBy: !isAsked ? "an injector" : asked.startsWith("cert-manager") ? "cert-manager" : "OpenShift",
+      filledBy: !isAsked ? "an injector" : annotation.startsWith("cert-manager") ? "cert-manager" : "OpenShift",
       empty: bundle === "",
-      asked: isAsked,
+      isRequested: isAsked,
       placeholder: isAsked || bundle.length <= longestDummy,
     },
   ];
@@ -105,9 +105,12 @@ const injectors = /^cert-manager\.io\/inject-|^service\.(?:beta|alpha)\.openshif
 const longestDummy = 40;
 
 /** The items of a keyed list that have a path of their own. */
-function itemsOf({ object, kind }: Pick<Snapshot, "object" | "kind">, ...names: readonly string[]): { path: FieldPath; item: Value }[] {
+function listKeyedItems(
+  { object, kind }: Pick<Snapshot, "object" | "kind">,
+  ...names: readonly string[]
+): { path: FieldPath; item: Value }[] {
   const list = fieldPath(...names);
-  return partsOf(valueAt(object.value, ...names), typeAtPath(kind.type, list)).flatMap(({ element, value }) =>
+  return listParts(valueAt(object.value, ...names), typeAtPath(kind.type, list)).flatMap(({ element, value }) =>
     element.kind === "index" ? [] : [{ path: [...list, element], item: value }],
   );
 }

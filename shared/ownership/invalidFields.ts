@@ -28,28 +28,28 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
   const before = live.state === "live" ? live.live.object : undefined;
   const custom = findBundledKind(object.apiVersion, object.kind) === undefined;
   const stored = withDefaults(snapshot, [], after, before).value;
-  const whole = { path: [], name: "", type: kind.type };
+  const root = { path: [], name: "", type: kind.type };
   const all = [
     ...(live.state === "absent" ? validateObjectName(object) : []),
-    ...walkInvalidFields({ ...whole, value: stored, live: before }, custom),
+    ...walkInvalidFields({ ...root, value: stored, live: before }, custom),
   ];
   const found = all.filter((one) => isCausedByManifest(snapshot, one));
   if (found.length === 0) return [];
   // A violation that the live object also has is evidently allowed. A new object may be a fragment, as in a tutorial.
-  const allowed =
-    before === undefined ? [] : [...walkInvalidFields({ ...whole, value: before, live: undefined }, custom)].map(stripIndexes);
+  const allowed = before === undefined ? [] : [...walkInvalidFields({ ...root, value: before, live: undefined }, custom)].map(stripIndexes);
   const isAllowed = (one: InvalidField): boolean =>
     before === undefined
       ? ["missing", "noneOf", "unnamedPort"].includes(one.problem.kind)
       : allowed.some((name) => stripIndexes(one).startsWith(name));
   // Fields of the wrong type were stripped from the object validated here, so do not report them as missing.
-  const unfit = predict(snapshot).verdict === "refused" ? listRefusedPaths(snapshot).map(widenToItem) : [];
-  const isUnfit = ({ path }: InvalidField): boolean => unfit.some((place) => isAtOrBelow(place, path) || isAtOrBelow(path, place));
+  const refusedPaths = predict(snapshot).verdict === "refused" ? listRefusedPaths(snapshot).map(widenToItem) : [];
+  const isRefused = ({ path }: InvalidField): boolean =>
+    refusedPaths.some((refused) => isAtOrBelow(refused, path) || isAtOrBelow(path, refused));
   const first = new Map(found.toReversed().map((one) => [printPath(one.path), one]));
   return found
     .filter(
       (one) =>
-        first.get(printPath(one.path)) === one && !isAllowed(one) && !isUnfit(one) && !touchesPlaceholder(object, one.path, kind.type),
+        first.get(printPath(one.path)) === one && !isAllowed(one) && !isRefused(one) && !touchesPlaceholder(object, one.path, kind.type),
     )
     .map((one) => preferItemInFile(snapshot, one));
 });
@@ -81,11 +81,12 @@ function stripIndexes({ name }: InvalidField): string {
 /** The server's error message for these fields, or undefined if its exact text is unknown. */
 export function formatValidationError({ object, kind }: Snapshot, found: readonly InvalidField[]): string | undefined {
   const [first] = found;
-  if (first === undefined || found.some(({ answer, problem }) => answer === "" || problem.kind !== first.problem.kind)) return undefined;
-  const all = [...new Set(found.map(({ name, answer }) => `${name}: ${answer}`))];
+  if (first === undefined || found.some(({ serverError, problem }) => serverError === "" || problem.kind !== first.problem.kind))
+    return undefined;
+  const all = [...new Set(found.map(({ name, serverError }) => `${name}: ${serverError}`))];
   if (kind.type.type.ruled === true) {
     // CEL rules may add errors, unless the server skips them because of structural errors.
-    if (found.every(({ answer }) => answer.startsWith("Invalid value"))) return undefined;
+    if (found.every(({ serverError }) => serverError.startsWith("Invalid value"))) return undefined;
     all.push(rulesNotRun);
   }
   return formatInvalidObjectError(object.value, all.length === 1 ? all.join("") : `[${all.join(", ")}]`);
@@ -94,34 +95,34 @@ export function formatValidationError({ object, kind }: Snapshot, found: readonl
 /** When two items clash, reports the one that is in the file. */
 function preferItemInFile({ object, kind }: Snapshot, found: InvalidField): InvalidField {
   const { path, problem } = found;
-  const isThere = (at: FieldPath): boolean => valueAtPath(object.value, at.slice(0, -1), kind.type) !== undefined;
-  if (!("other" in problem) || isThere(path) || !isThere(problem.other)) return found;
+  const isInFile = (at: FieldPath): boolean => valueAtPath(object.value, at.slice(0, -1), kind.type) !== undefined;
+  if (!("other" in problem) || isInFile(path) || !isInFile(problem.other)) return found;
   return { ...found, path: problem.other, problem: { ...problem, other: path } };
 }
 
-function* walkInvalidFields(place: Node, custom: boolean): Generator<InvalidField> {
-  const { path, name, type, value, live } = place;
+function* walkInvalidFields(node: Node, custom: boolean): Generator<InvalidField> {
+  const { path, name, type, value, live } = node;
   if (value === live) return;
   const broken = type.type.bounds && findViolatedBound(value, type.type.bounds, name);
   // For built-in kinds, the order in which the server lists the allowed values is unknown.
-  if (broken !== undefined) yield { path, name, problem: { kind: "notAllowed", ...broken }, answer: custom ? broken.answer : "" };
-  if (isList(value)) for (const item of listItemNodes(place, value)) yield* walkInvalidFields(item, custom);
+  if (broken !== undefined) yield { path, name, problem: { kind: "notAllowed", ...broken }, serverError: custom ? broken.serverError : "" };
+  if (isList(value)) for (const item of listItemNodes(node, value)) yield* walkInvalidFields(item, custom);
   if (!isMap(value)) return;
-  if (!custom) yield* validateStruct(place, value);
-  for (const [field, answer] of custom ? listRequiredByCrd(type) : listRequiredFields(type)) {
+  if (!custom) yield* validateStruct(node, value);
+  for (const [field, serverError] of custom ? listRequiredByCrd(type) : listRequiredFields(type)) {
     // A field that the live object also lacks is only conditionally required. Built-in kinds treat 0 as unset.
     const lacks = (map: ValueMap): boolean => (custom ? !map.has(field) : isUnset(map.get(field)) || map.get(field) === 0);
-    if (lacks(value) && !(isMap(live) && lacks(live))) yield reportMissing(place, field, answer);
+    if (lacks(value) && !(isMap(live) && lacks(live))) yield reportMissing(node, field, serverError);
   }
   for (const [key, child] of value) {
     const below = fieldType(type, key);
     if (below === undefined || (path.length === 0 && key === "status")) continue;
-    if (path.length > 0 || key !== "metadata") yield* walkInvalidFields(getChild(place, key, child, below), custom);
-    else if (isMap(child)) yield* validateMetadata(getChild(place, key, child, below), child);
+    if (path.length > 0 || key !== "metadata") yield* walkInvalidFields(getChild(node, key, child, below), custom);
+    else if (isMap(child)) yield* validateMetadata(getChild(node, key, child, below), child);
   }
 }
 
-function listRequiredByCrd(type: SchemaType): Iterable<readonly [field: string, answer: string]> {
+function listRequiredByCrd(type: SchemaType): Iterable<readonly [field: string, serverError: string]> {
   const fields = [...(resolve(type)?.map?.fields.values() ?? [])];
   return fields.filter((one) => one.required === true && one.default === undefined).map((one) => [one.name, "Required value"]);
 }

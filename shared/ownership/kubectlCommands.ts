@@ -23,7 +23,7 @@ export interface LiveTarget extends CommandTarget {
 /** Returns undefined if no command is safe: the object's current state is unknown, or it was saved without its uid. */
 export function toLiveTarget({ live }: Pick<Snapshot, "live">): LiveTarget | undefined {
   if (live.state !== "live" || live.stale !== undefined || live.live.problems.length > 0) return undefined;
-  if (live.source.from === "file" && uidOf(live.live) === undefined) return undefined;
+  if (live.source.from === "file" && getUid(live.live) === undefined) return undefined;
   return { live: live.live, source: live.source, namespace: stringAt(live.live.object, "metadata", "namespace") };
 }
 
@@ -44,12 +44,12 @@ export function toFileTarget(objects: readonly Pick<Snapshot, "live">[]): Comman
 /** Builds a kubectl command line, or returns undefined if it contains unsafe characters. */
 export function composeKubectl({ source, namespace }: CommandTarget, args: readonly string[]): string | undefined {
   const { kubeconfig, context } = source.from === "cluster" ? source : {};
-  const place = [
+  const targetFlags = [
     ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
     ...(context === undefined ? [] : [`--context=${context}`]),
     ...(namespace === undefined ? [] : [`--namespace=${namespace}`]),
   ];
-  return composeCommandLine(["kubectl", ...args, ...place]);
+  return composeCommandLine(["kubectl", ...args, ...targetFlags]);
 }
 
 /** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
@@ -63,18 +63,18 @@ export function applyCommand(
 
 /** Any program's command line. */
 export function composeCommandLine(words: readonly string[]): string | undefined {
-  const line = words.map(quoted).join(" ");
+  const line = words.map(quoteWord).join(" ");
   return unsafe.test(line) ? undefined : `${line}\n`;
 }
 
 /** The command that patches the live object, where each operation of the JSON patch succeeds. */
 export function composePatchCommand(target: LiveTarget, operations: readonly Value[]): string | undefined {
-  const uid = target.source.from === "file" ? uidOf(target.live) : undefined;
+  const uid = target.source.from === "file" ? getUid(target.live) : undefined;
   const patch = uid === undefined ? operations : [createPatchOperation("test", ["metadata", "uid"], uid), ...operations];
   return composeKubectl(target, ["patch", formatResourceArgument(target), "--type=json", "-p", printJson(patch)]);
 }
 
-function uidOf({ object }: LiveObject): string | undefined {
+function getUid({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "uid");
 }
 
@@ -93,7 +93,7 @@ export function formatResourceArgument({ live }: Pick<LiveTarget, "live">): stri
   return `${version === undefined ? kind.toLowerCase() : `${kind}.${version}.${group}`}/${name}`;
 }
 
-function quoted(word: string): string {
+function quoteWord(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`;
 }
 

@@ -9,13 +9,13 @@ import { lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { has, hasAtOrBelow, leaves, pathsOf, recursiveDifference } from "../fieldpath/set.ts";
+import { has, hasAtOrBelow, iteratePaths, leaves, recursiveDifference } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { readLastSent } from "./clientSideApply.ts";
 import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
-import { isAdopted, isMarkOf } from "./deployers.ts";
+import { isAddedByManager, isAdopted } from "./deployers.ts";
 import { isPartial } from "./droppedFields.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
@@ -27,7 +27,7 @@ import type { Snapshot } from "./snapshot.ts";
 export interface Leftover {
   readonly path: FieldPath;
   readonly live: Value;
-  readonly by: ManagedFieldsEntry;
+  readonly owner: ManagedFieldsEntry;
   /** True if a client-side apply left the field. kubectl migrates that entry, which removes the field. */
   readonly clientSide: boolean;
 }
@@ -54,21 +54,22 @@ function find(snapshot: Snapshot): readonly Leftover[] {
   // The server converts stringData to data.
   const manifest = withStringData(object.value);
   const sent = [manifest, ...(applier.with === "server-side" ? [] : [readLastSent(snapshot) ?? null])];
-  const now = listAppliedLeaves(sent, kind);
+  const sentLeaves = listAppliedLeaves(sent, kind);
   const sentBefore = readLastAppliedObject(live.live);
   const own = findOwnEntry(snapshot);
   const found = new Map<string, Leftover>();
-  for (const by of former) {
-    for (const leaf of pathsOf(leaves(recursiveDifference(by.fields, kind.resetFields)))) {
-      if (isMarkOf(by.manager, leaf, snapshot.policy) || hasAtOrBelow(now, leaf) || wasSentEmpty(snapshot, leaf)) continue;
-      const isClientSide = clientSide(by);
+  for (const owner of former) {
+    for (const leaf of iteratePaths(leaves(recursiveDifference(owner.fields, kind.resetFields)))) {
+      if (isAddedByManager(owner.manager, leaf, snapshot.policy) || hasAtOrBelow(sentLeaves, leaf) || wasSentEmpty(snapshot, leaf))
+        continue;
+      const isClientSide = clientSide(owner);
       if (isClientSide && (sentBefore === undefined || valueAtPath(sentBefore, leaf, kind.type) === undefined)) continue;
       const others = entries.filter((entry) => !former.includes(entry) && entry !== own && !isApplyOf(applier.manager, entry));
       // A possible server default is not a leftover.
       if (others.some((entry) => has(entry.fields, leaf)) || compareWithDefault(snapshot, leaf) !== "other") continue;
       const path = findOmittedAncestor(manifest, leaf, kind.type, others);
       const value = valueAtPath(live.live.object, path, kind.type);
-      if (value !== undefined) found.set(printPath(path), { path, live: value, by, clientSide: isClientSide });
+      if (value !== undefined) found.set(printPath(path), { path, live: value, owner, clientSide: isClientSide });
     }
   }
   return found.size === 0 || isPartial(snapshot) ? [] : [...found.values()];

@@ -4,7 +4,7 @@ import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts"
 import type { SchemaType } from "../schema/model.ts";
 import { fieldType } from "../schema/resolve.ts";
 import { findFirstDifference, isEmpty, pairItems } from "./compareValues.ts";
-import { type DefaultsOf, findDefault, withDefaults } from "./defaults.ts";
+import { type DefaultsContext, findDefault, withDefaults } from "./defaults.ts";
 
 export interface LostValue {
   readonly path: FieldPath;
@@ -14,25 +14,25 @@ export interface LostValue {
 }
 
 /** Compares after defaulting. A field whose default only the server knows is assumed to keep its value. */
-export function findLostValues(of: DefaultsOf, after: Value, live: Value): readonly LostValue[] {
-  return [...compareValue(of, [], withDefaults(of, [], after, live).value, live, of.kind.type)];
+export function findLostValues(context: DefaultsContext, after: Value, live: Value): readonly LostValue[] {
+  return [...compareValue(context, [], withDefaults(context, [], after, live).value, live, context.kind.type)];
 }
 
-function* compareValue(of: DefaultsOf, path: FieldPath, after: Value, live: Value, type: SchemaType): Generator<LostValue> {
+function* compareValue(context: DefaultsContext, path: FieldPath, after: Value, live: Value, type: SchemaType): Generator<LostValue> {
   if (after === live) return;
-  if (isMap(after) && isMap(live)) yield* compareMap(of, path, after, live, type);
+  if (isMap(after) && isMap(live)) yield* compareMap(context, path, after, live, type);
   else if (isList(after) && isList(live)) {
     if (after.length < live.length) yield { path, live, sent: after };
-    else for (const pair of pairItems(path, after, live, type)) yield* compareValue(of, pair.path, pair.sent, pair.live, pair.type);
+    else for (const pair of pairItems(path, after, live, type)) yield* compareValue(context, pair.path, pair.sent, pair.live, pair.type);
   } else if (findFirstDifference(path, after, live, type) !== undefined) yield { path, live, sent: after };
 }
 
-function* compareMap(of: DefaultsOf, path: FieldPath, after: ValueMap, live: ValueMap, type: SchemaType): Generator<LostValue> {
+function* compareMap(context: DefaultsContext, path: FieldPath, after: ValueMap, live: ValueMap, type: SchemaType): Generator<LostValue> {
   for (const [key, before] of live) {
     const [at, now, below] = [[...path, field(key)], after.get(key) ?? null, fieldType(type, key)];
     if (isBlank(before) || below === undefined) continue;
-    if (now !== null) yield* compareValue(of, at, now, before, below);
-    else if (findDefault(of, at, after) === "none") yield { path: at, live: before, sent: undefined };
+    if (now !== null) yield* compareValue(context, at, now, before, below);
+    else if (findDefault(context, at, after) === "none") yield { path: at, live: before, sent: undefined };
   }
 }
 

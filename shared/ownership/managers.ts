@@ -10,22 +10,22 @@ import type { ApplyWith, Names } from "./snapshot.ts";
 /** The behaviour of a known field manager. */
 export interface KnownManager {
   /** Whether the manager reverts changes to its fields; `maybe`: not automatically, or unknown. */
-  readonly returns: "yes" | "no" | "maybe";
+  readonly reverts: "yes" | "no" | "maybe";
   readonly kind: ManagerKind;
 }
 
 /** Looks up a field manager; returns undefined if it is unknown. */
 export function findKnownManager(owner: ManagerIdentity): KnownManager | undefined {
   const row = findRow(owner);
-  return row?.is === undefined ? undefined : { returns: kinds[row.kind].returns, kind: row.kind };
+  return row?.is === undefined ? undefined : { reverts: kinds[row.kind].reverts, kind: row.kind };
 }
 
 /** A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are quoted. */
 export function nameManager(owner: ManagerIdentity, { aliases }: Pick<Names, "aliases">): string {
   const alias = Object.keys(aliases).find((name) => createMatcher(name)(owner.manager));
   const row = findRow(owner);
-  const known = alias === undefined ? row?.is : aliases[alias];
-  return known?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
+  const displayName = alias === undefined ? row?.is : aliases[alias];
+  return displayName?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
 }
 
 /** Whether the user configured this manager name as one of their own. */
@@ -61,20 +61,20 @@ export function getApplyMethod(manager: string): Exclude<ApplyWith, "replace"> {
 }
 
 /** Whether the manager forces conflicts. Null for apply methods that have no conflicts. */
-export function forcesConflicts(manager: string, way: ApplyWith): boolean | null {
-  return way === "server-side" ? findApplierRow(manager)?.forces === true : null;
+export function forcesConflicts(manager: string, method: ApplyWith): boolean | null {
+  return method === "server-side" ? findApplierRow(manager)?.forces === true : null;
 }
 
 /**
  * How to make a tool force conflicts under its own manager name. kubectl uses apply flags; for other tools, `text` is the setting or flag
  * to add.
  */
-export type ForceMethod = { readonly by: "kubectl" } | { readonly by: "helm" | "pulumi" | "terraform"; readonly text: string };
+export type ForceMethod = { readonly tool: "kubectl" } | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string };
 
 /** How to force conflicts with this manager. Undefined if it always forces (Flux, Argo CD) or the option is unknown. */
 export function getForceMethod(manager: string): ForceMethod | undefined {
   const row = findApplierRow(manager);
-  return row?.is === undefined ? { by: "kubectl" } : row.forcing;
+  return row?.is === undefined ? { tool: "kubectl" } : row.forceMethod;
 }
 
 /** The field manager of Flux Kustomizations. */
@@ -93,16 +93,16 @@ export const kubectlClientSide = "kubectl-client-side-apply";
 export type ManagerKind = keyof typeof kinds;
 
 const kinds = {
-  hand: { applies: false, returns: "no" },
-  library: { applies: false, returns: "maybe" },
-  program: { applies: true, returns: "maybe" },
-  clientSide: { applies: true, returns: "no" },
-  deployer: { applies: true, returns: "yes" },
-  release: { applies: true, returns: "maybe" },
-  autoscaler: { applies: false, returns: "yes" },
-  controller: { applies: false, returns: "yes" },
-  injector: { applies: false, returns: "yes" },
-  nobody: { applies: false, returns: "no" },
+  hand: { applies: false, reverts: "no" },
+  library: { applies: false, reverts: "maybe" },
+  program: { applies: true, reverts: "maybe" },
+  clientSide: { applies: true, reverts: "no" },
+  deployer: { applies: true, reverts: "yes" },
+  release: { applies: true, reverts: "maybe" },
+  autoscaler: { applies: false, reverts: "yes" },
+  controller: { applies: false, reverts: "yes" },
+  injector: { applies: false, reverts: "yes" },
+  nobody: { applies: false, reverts: "no" },
 } as const;
 
 interface ManagerRow {
@@ -120,16 +120,16 @@ interface ManagerRow {
   /** Overrides conflicts by itself. */
   readonly forces?: true;
   /** The option that makes it force conflicts. */
-  readonly forcing?: ForceMethod;
+  readonly forceMethod?: ForceMethod;
   /** Writes whole objects, so it edits no field. */
   readonly writesWhole?: true;
   /** Recreates objects from a backup. */
   readonly restores?: true;
 }
 
-const terraform: ForceMethod = { by: "terraform", text: "field_manager {\n  force_conflicts = true\n}" };
+const terraform: ForceMethod = { tool: "terraform", text: "field_manager {\n  force_conflicts = true\n}" };
 /** If the release was last applied client-side, Helm accepts --force-conflicts only with --server-side=true. */
-const helm: ForceMethod = { by: "helm", text: "--server-side=true --force-conflicts" };
+const helm: ForceMethod = { tool: "helm", text: "--server-side=true --force-conflicts" };
 
 const autoscaler = "the autoscaler";
 const script = 'some "*" script or UI';
@@ -139,7 +139,7 @@ const recorded = '"*"';
 /** The first matching row wins. */
 const table: readonly ManagerRow[] = [
   { name: "kubectl", subresource: "scale", kind: "hand", is: "kubectl scale" },
-  { name: "kubectl", operation: "Apply", kind: "release", is: "kubectl apply", forcing: { by: "kubectl" } },
+  { name: "kubectl", operation: "Apply", kind: "release", is: "kubectl apply", forceMethod: { tool: "kubectl" } },
   { name: "kubectl", kind: "hand", is: "kubectl" },
   // Old versions applied client-side under the program's name.
   { name: "kubectl.exe", kind: "hand", is: "kubectl", applies: true },
@@ -169,11 +169,11 @@ const table: readonly ManagerRow[] = [
   { name: "configsync", kind: "deployer", is: "Config Sync", forces: true },
   { name: "flux", kind: "release", is: "the flux command" },
   { name: "kapp-server-side-fieldmanager", kind: "release", is: "kapp" },
-  { name: "helm", kind: "release", is: "Helm", forcing: helm },
-  { name: "Terraform", kind: "release", is: "Terraform", forcing: terraform },
-  { name: "terraform-*", kind: "release", is: "Terraform", forcing: terraform },
-  { name: "HashiCorp", kind: "release", is: "Terraform", forcing: terraform },
-  { name: "pulumi-*", kind: "release", is: "Pulumi", forcing: { by: "pulumi", text: 'pulumi.com/patchForce: "true"' } },
+  { name: "helm", kind: "release", is: "Helm", forceMethod: helm },
+  { name: "Terraform", kind: "release", is: "Terraform", forceMethod: terraform },
+  { name: "terraform-*", kind: "release", is: "Terraform", forceMethod: terraform },
+  { name: "HashiCorp", kind: "release", is: "Terraform", forceMethod: terraform },
+  { name: "pulumi-*", kind: "release", is: "Pulumi", forceMethod: { tool: "pulumi", text: 'pulumi.com/patchForce: "true"' } },
 
   { name: "kube-controller-manager", subresource: "scale", kind: "autoscaler", is: autoscaler },
   { name: "kube-controller-manager", kind: "controller", is: "a Kubernetes controller" },
@@ -225,9 +225,11 @@ for (const row of table) if (!row.name.includes("*")) exactRows.set(row.name, [.
 const patternRows = table.filter(({ name }) => name.includes("*")).map((row) => ({ row, fits: createMatcher(row.name) }));
 
 function findRow({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): ManagerRow | undefined {
-  const isMeant = (row: ManagerRow): boolean =>
+  const isApplicable = (row: ManagerRow): boolean =>
     (row.subresource === undefined || row.subresource === subresource) && (row.operation === undefined || row.operation === operation);
-  return exactRows.get(manager)?.find(isMeant) ?? patternRows.find(({ row, fits }) => fits(manager) && isMeant(row))?.row;
+  return (
+    exactRows.get(manager)?.find(isApplicable) ?? patternRows.find(({ row, fits: matches }) => matches(manager) && isApplicable(row))?.row
+  );
 }
 
 /** The row for a manager's Apply operations. */

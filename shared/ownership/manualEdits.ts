@@ -8,41 +8,41 @@ import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { has, hasAtOrBelow, leaves, pathsOf } from "../fieldpath/set.ts";
+import { has, hasAtOrBelow, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { mayBecomeLive } from "../manifest/placeholders.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { explainNotation } from "./compareValues.ts";
 import { compareWithDefault } from "./defaults.ts";
-import { isAdopted, isMark } from "./deployers.ts";
+import { isAdopted, isDeployerMetadata } from "./deployers.ts";
 import { restoreIgnoredValues } from "./ignoredFields.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** One field that was edited by hand. */
-export interface HandEdit {
+export interface ManualEdit {
   readonly path: FieldPath;
-  readonly by: ManagedFieldsEntry;
+  readonly owner: ManagedFieldsEntry;
   readonly live: Value;
   /** Undefined where the manifest lacks the field. */
   readonly sent: Value | undefined;
   /** True if the manifest lacks the field and Flux adopts it, so the next apply deletes it. */
-  readonly goes: boolean;
+  readonly isDeleted: boolean;
 }
 
 /** All manual edits; empty if the live object or the applier is unknown. */
-export const findManualEdits: (snapshot: Snapshot) => readonly HandEdit[] = memoize(find);
+export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = memoize(find);
 
-function find(snapshot: Snapshot): readonly HandEdit[] {
+function find(snapshot: Snapshot): readonly ManualEdit[] {
   const { applier, live } = snapshot;
   if (!applier.decided || live.state !== "live" || live.stale !== undefined) return [];
   const others = live.live.managedFields.filter((entry) => !isManualClient(entry.manager));
-  const found = new Map<string, HandEdit>();
-  for (const by of live.live.managedFields) {
-    if (!editsFields(by) || by.apiVersion !== snapshot.object.apiVersion) continue;
-    for (const leaf of pathsOf(leaves(by.fields))) {
-      const edit = editAt(snapshot, others, by, leaf);
+  const found = new Map<string, ManualEdit>();
+  for (const owner of live.live.managedFields) {
+    if (!editsFields(owner) || owner.apiVersion !== snapshot.object.apiVersion) continue;
+    for (const leaf of iteratePaths(leaves(owner.fields))) {
+      const edit = findEditAt(snapshot, others, owner, leaf);
       if (edit !== undefined) found.set(printPath(edit.path), edit);
     }
   }
@@ -56,21 +56,26 @@ function editsFields({ manager, subresource }: ManagedFieldsEntry): boolean {
 }
 
 /** `others`: the entries that are not manual edits. */
-function editAt(snapshot: Snapshot, others: readonly ManagedFieldsEntry[], by: ManagedFieldsEntry, leaf: FieldPath): HandEdit | undefined {
+function findEditAt(
+  snapshot: Snapshot,
+  others: readonly ManagedFieldsEntry[],
+  owner: ManagedFieldsEntry,
+  leaf: FieldPath,
+): ManualEdit | undefined {
   const { object, kind, live } = snapshot;
-  if (live.state !== "live" || isMark(leaf) || isOrdinary(leaf)) return undefined;
+  if (live.state !== "live" || isDeployerMetadata(leaf) || isRoutine(leaf)) return undefined;
   const current = valueAtPath(live.live.object, leaf, kind.type);
   if (current === undefined || mayBecomeLive(object, leaf, kind.type, current)) return undefined;
   const sent = findSentValue(snapshot, leaf);
   if (sent !== undefined) {
     const same = equalValues(current, sent) || explainNotation(snapshot, leaf, current, sent) !== undefined;
-    return same || isMap(sent) !== isMap(current) ? undefined : { path: leaf, by, live: current, sent, goes: false };
+    return same || isMap(sent) !== isMap(current) ? undefined : { path: leaf, owner, live: current, sent, isDeleted: false };
   }
   // A replace removes every field that the file lacks, regardless of its owner.
   if (snapshot.applier.decided && snapshot.applier.with === "replace") return undefined;
   // Replicas that the file leaves out are meant to be scaled by others.
-  if (by.subresource === "scale") return undefined;
-  if (others.some((entry) => has(entry.fields, leaf)) || isFilledIn(snapshot, leaf)) return undefined;
+  if (owner.subresource === "scale") return undefined;
+  if (others.some((entry) => has(entry.fields, leaf)) || mayBeServerDefault(snapshot, leaf)) return undefined;
   for (let length = 1; length <= leaf.length; length++) {
     const path = leaf.slice(0, length);
     const written = findSentValue(snapshot, path);
@@ -78,7 +83,7 @@ function editAt(snapshot: Snapshot, others: readonly ManagedFieldsEntry[], by: M
     if (written !== undefined && !isMap(written) && !isList(written)) return undefined;
     if (written !== undefined || others.some((entry) => hasAtOrBelow(entry.fields, path))) continue;
     const value = valueAtPath(live.live.object, path, kind.type);
-    return value === undefined ? undefined : { path, by, live: value, sent: undefined, goes: isAdopted(snapshot, by) };
+    return value === undefined ? undefined : { path, owner, live: value, sent: undefined, isDeleted: isAdopted(snapshot, owner) };
   }
   return undefined;
 }
@@ -94,19 +99,19 @@ function findSentValue(snapshot: Snapshot, path: FieldPath): Value | undefined {
 }
 
 /** Whether the server may have written the value itself. */
-function isFilledIn(snapshot: Snapshot, path: FieldPath): boolean {
+function mayBeServerDefault(snapshot: Snapshot, path: FieldPath): boolean {
   const compared = compareWithDefault(snapshot, path);
   // An object's creator owns everything the server fills in: an address, a node, a Namespace's name label.
   return compared === "default" || (compared === "unknown" && snapshot.kind.schemaSource !== "deduced");
 }
 
 /** Whether the field comes from routine operations: a restart timestamp, or a control plane or kubectl annotation. */
-function isOrdinary(path: FieldPath): boolean {
+function isRoutine(path: FieldPath): boolean {
   const key = path.at(-1);
-  return key?.kind === "field" && ordinary.includes(key.name);
+  return key?.kind === "field" && routineKeys.includes(key.name);
 }
 
-const ordinary: readonly string[] = [
+const routineKeys: readonly string[] = [
   "kubectl.kubernetes.io/restartedAt",
   "deployment.kubernetes.io/revision",
   "kubernetes.io/change-cause",

@@ -2,8 +2,8 @@
 export function memoize<Key extends object, Answer>(compute: (key: Key) => Answer): (key: Key) => Answer {
   const answers = new WeakMap<Key, { readonly answer: Answer }>();
   return (key) => {
-    const known = answers.get(key);
-    if (known !== undefined) return known.answer;
+    const cached = answers.get(key);
+    if (cached !== undefined) return cached.answer;
     const answer = compute(key);
     answers.set(key, { answer });
     return answer;

@@ -12,7 +12,7 @@ import { decodeManagedFields, encodeManagedFields } from "../apply/managedFields
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { compareNames } from "../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
-import { has, leaves, pathsOf, setOf, setOfAll, union } from "../fieldpath/set.ts";
+import { has, iteratePaths, leaves, setOf, setOfAll, union } from "../fieldpath/set.ts";
 import { stringAt, type Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
@@ -79,8 +79,8 @@ export const predictMigration: (snapshot: Snapshot) => Migration | NoMigration |
  * managedFields have only the annotation.
  */
 export function isAppliedClientSide({ object, managedFields }: LiveObject): boolean {
-  if (managedFields.length === 0) return lastAppliedIn(object) !== undefined;
-  return managedFields.some((record) => isAnnotator(record) || (record.operation === "Update" && helm.includes(record.manager)));
+  if (managedFields.length === 0) return getLastApplied(object) !== undefined;
+  return managedFields.some((entry) => ownsLastApplied(entry) || (entry.operation === "Update" && helm.includes(entry.manager)));
 }
 
 /** The field managers of Helm and of Flux's HelmReleases. */
@@ -90,7 +90,7 @@ const helm: readonly string[] = ["helm", "helm-controller"];
 function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveObject): DecidedApplier | undefined {
   if (!applier.decided) {
     const { evidence, ask } = applier;
-    const isKubectls = ask && (managedFields.length === 0 || managedFields.some(isAnnotator));
+    const isKubectls = ask && (managedFields.length === 0 || managedFields.some(ownsLastApplied));
     return isKubectls ? { decided: true, manager: kubectlManager, with: "server-side", force: false, inferred: true, evidence } : undefined;
   }
   if (applier.with === "server-side") return applier;
@@ -121,15 +121,13 @@ function simulateMigration(
     if (step === "apply") applies.push(at);
     else
       taken.push(
-        ...live.managedFields.filter(
-          (record) => !next.managedFields.some((other) => serializeIdentity(other) === serializeIdentity(record)),
-        ),
+        ...live.managedFields.filter((entry) => !next.managedFields.some((other) => serializeIdentity(other) === serializeIdentity(entry))),
       );
     live = next;
   }
   const { kind, object } = snapshot;
-  const gone = applies.flatMap((at) => findDroppedFields(at).removed);
-  const refilled = gone.filter((field) => isFilledInAgain(answer.live, field, kind.type));
+  const removed = applies.flatMap((at) => findDroppedFields(at).removed);
+  const refilled = removed.filter((field) => isDefaultedAgain(answer.live, field, kind.type));
   const after = restoreLiveValues(live.object, answer.live.object, refilled, kind.type);
   const sent = listAppliedLeaves([withStringData(object.value)], kind);
   const { modified, added } = compare(withoutManagedFields(answer.live.object), after, kind.type);
@@ -137,14 +135,14 @@ function simulateMigration(
     applier,
     conflicts: applies.slice(0, 1).flatMap((at) => predict(at).conflicts),
     taken,
-    removed: gone.filter((field) => !refilled.includes(field)),
-    changed: [...pathsOf(leaves(union(modified, added)))].filter((path) => has(sent, path)),
+    removed: removed.filter((field) => !refilled.includes(field)),
+    changed: [...iteratePaths(leaves(union(modified, added)))].filter((path) => has(sent, path)),
     after: { object: after, managedFields: live.managedFields },
   };
 }
 
 /** Whether the field looks like a server default of unknown value: no known apply sent it, so the server will set it again. */
-function isFilledInAgain(live: LiveObject, { path, becomes }: RemovedField, type: SchemaType): boolean {
+function isDefaultedAgain(live: LiveObject, { path, becomes }: RemovedField, type: SchemaType): boolean {
   const sentBefore = becomes === "unknown" ? readLastAppliedObject(live) : null;
   return becomes === "unknown" && (sentBefore === undefined || valueAtPath(sentBefore, path, type) === undefined);
 }
@@ -152,7 +150,7 @@ function isFilledInAgain(live: LiveObject, { path, becomes }: RemovedField, type
 /** Restores these fields to their live values. */
 function restoreLiveValues(object: Value, live: Value, fields: readonly RemovedField[], type: SchemaType): Value {
   if (fields.length === 0) return object;
-  const kept = [...pathsOf(fieldSetOf(live, type))].filter((path) => fields.some((field) => isAtOrBelow(path, field.path)));
+  const kept = [...iteratePaths(fieldSetOf(live, type))].filter((path) => fields.some((field) => isAtOrBelow(path, field.path)));
   return mergeValid(extractItems(live, setOfAll(kept), type, true), object, type);
 }
 
@@ -174,7 +172,7 @@ function listSteps({ manager }: DecidedApplier): readonly Step[] | undefined {
   if (manager === flux) return [(live, at) => getLiveAfterAdoption(at, live), "apply"];
   if (helm.includes(manager)) return [takeOver(() => [manager]), "apply"];
   if (manager === argo) return [takeOver(() => [kubectlClientSide]), ...byKubectl];
-  return getForceMethod(manager)?.by === "kubectl" ? byKubectl : undefined;
+  return getForceMethod(manager)?.tool === "kubectl" ? byKubectl : undefined;
 }
 
 /** Merges the client-side managers' Update entries into the server-side manager's Apply entry. */
@@ -186,10 +184,10 @@ function mergeUpdateEntries(live: LiveObject, clientSideManagers: readonly strin
 
 /** The managers whose Update entries own the last-applied annotation. */
 function listAnnotationOwners({ managedFields }: LiveObject): readonly string[] {
-  return [...new Set(managedFields.filter(isAnnotator).map(({ manager }) => manager))].sort(compareNames);
+  return [...new Set(managedFields.filter(ownsLastApplied).map(({ manager }) => manager))].sort(compareNames);
 }
 
-function isAnnotator({ operation, fields }: ManagedFieldsEntry): boolean {
+function ownsLastApplied({ operation, fields }: ManagedFieldsEntry): boolean {
   return operation === "Update" && has(fields, lastAppliedPath);
 }
 
@@ -197,8 +195,8 @@ function isAnnotator({ operation, fields }: ManagedFieldsEntry): boolean {
 function keepAnnotation(live: LiveObject): LiveObject {
   const isKept = live.managedFields.some(({ operation, fields }) => operation === "Apply" && has(fields, lastAppliedPath));
   const apiVersion = stringAt(live.object, "apiVersion");
-  if (isKept || apiVersion === undefined || lastAppliedIn(live.object) === undefined) return live;
-  const record: ManagedFieldsEntry = {
+  if (isKept || apiVersion === undefined || getLastApplied(live.object) === undefined) return live;
+  const entry: ManagedFieldsEntry = {
     manager: "kubectl-last-applied",
     operation: "Apply",
     apiVersion,
@@ -206,10 +204,10 @@ function keepAnnotation(live: LiveObject): LiveObject {
     time: undefined,
     fields: setOf(lastAppliedPath),
   };
-  return { ...live, managedFields: [...live.managedFields, record] };
+  return { ...live, managedFields: [...live.managedFields, entry] };
 }
 
-function lastAppliedIn(object: Value): string | undefined {
+function getLastApplied(object: Value): string | undefined {
   return stringAt(object, "metadata", "annotations", lastAppliedAnnotation);
 }
 

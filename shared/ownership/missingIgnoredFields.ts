@@ -14,22 +14,22 @@ import { findAtomicAncestor } from "./owners.ts";
 import { predict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-export interface UnkeptField {
+export interface MissingIgnoredField {
   readonly path: FieldPath;
   readonly live: Value;
   /** The enclosing atomic list or map, if any. Values that other managers write into it do not belong in a manifest. */
-  readonly whole: FieldPath | undefined;
+  readonly atomicAncestor: FieldPath | undefined;
 }
 
-export const findMissingIgnoredFields: (snapshot: Snapshot) => readonly UnkeptField[] = memoize((snapshot) => {
+export const findMissingIgnoredFields: (snapshot: Snapshot) => readonly MissingIgnoredField[] = memoize((snapshot) => {
   const { policy, live, kind, object } = snapshot;
   if (policy?.ignore?.preservedBy !== "json-patch" || live.state !== "live" || kind.schemaSource === "deduced") return [];
   const before = withoutManagedFields(live.live.object);
-  const missing = listIgnoredPaths(snapshot).flatMap((path): UnkeptField[] => {
+  const missing = listIgnoredPaths(snapshot).flatMap((path): MissingIgnoredField[] => {
     const value = valueAtPath(before, path, kind.type);
     return value === undefined || valueAtPath(object.value, path, kind.type) !== undefined
       ? []
-      : [{ path, live: value, whole: findAtomicAncestor(kind.type, path) }];
+      : [{ path, live: value, atomicAncestor: findAtomicAncestor(kind.type, path) }];
   });
   if (missing.length === 0) return [];
   const plain = { ...snapshot, policy: { ...policy, ignore: undefined } };

@@ -28,7 +28,7 @@ export const getOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) =>
   return qualifyOutcome(snapshot, computeOutcome(snapshot), () => [...listRefusedFields(snapshot), ...listRefusedPaths(snapshot)]);
 });
 
-/** Says so where the apply fails only with some versions of the deployer. */
+/** Returns a caveat if the apply fails only with some versions of the deployer. */
 export const findVersionCaveat: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { applier, policy } = snapshot;
   if (!applier.decided || policy?.clientSideVersions === undefined || computeOutcome(snapshot).verdict !== "refused") return undefined;
@@ -97,7 +97,7 @@ function isRefusedAnyway(snapshot: Snapshot): boolean {
   if (isServerSide(snapshot) && isList(valueAt(object.value, "metadata", "managedFields"))) return true;
   if (clearsResourceVersion(snapshot)) return true;
   if (findRemovedStoredVersions(snapshot).length > 0 || findLateFinalizers(snapshot).length > 0) return true;
-  if (isOfOtherNamespace(snapshot) || isOfNoKind(snapshot) || checkMetadata(snapshot.object.value) !== undefined) return true;
+  if (isOfOtherNamespace(snapshot) || isKindUnknown(snapshot) || checkMetadata(snapshot.object.value) !== undefined) return true;
   return findFatalValidationErrors(snapshot).some(
     (validationError) => getSchemaCertainty(snapshot, validationError.kind).severity === "error",
   );
@@ -111,7 +111,7 @@ export function isOfOtherNamespace({ object, kind, namespaceFlag }: Snapshot): b
 }
 
 /** Whether the cluster lacks the kind and no CRD in the same apply defines it. */
-export function isOfNoKind({ live, definesKind = false }: Snapshot): boolean {
+export function isKindUnknown({ live, definesKind = false }: Snapshot): boolean {
   return live.state === "noSuchKind" && live.source.from === "cluster" && !definesKind;
 }
 

@@ -21,8 +21,8 @@ import type { KindInfo, LiveObject, Snapshot } from "./snapshot.ts";
 /** The owners of a path of the live object, according to managedFields. */
 export function findOwners(live: LiveObject, path: FieldPath, type: SchemaType): Owners {
   const version = stringAt(live.object, "apiVersion");
-  const asOwner = (entry: ManagedFieldsEntry): Owner => ({ entry, sure: entry.apiVersion === version });
-  const holders = (at: FieldPath) => live.managedFields.filter((entry) => has(entry.fields, at)).map(asOwner);
+  const asOwner = (entry: ManagedFieldsEntry): Owner => ({ entry, isSameVersion: entry.apiVersion === version });
+  const findOwnersAt = (at: FieldPath) => live.managedFields.filter((entry) => has(entry.fields, at)).map(asOwner);
 
   const below = live.managedFields
     .map((entry) => ({ owner: asOwner(entry), fields: countBelow(entry.fields, path) }))
@@ -30,10 +30,10 @@ export function findOwners(live: LiveObject, path: FieldPath, type: SchemaType):
     .sort((a, b) => b.fields - a.fields);
   const atomic = findAtomicAncestor(type, path);
   if (atomic !== undefined) {
-    const owners = holders(atomic);
+    const owners = findOwnersAt(atomic);
     return { kind: owners.length === 0 ? "none" : "inherited", at: atomic, owners, below };
   }
-  const owners = holders(path);
+  const owners = findOwnersAt(path);
   return { kind: owners.length === 0 ? "none" : "field", at: path, owners, below };
 }
 
@@ -48,10 +48,13 @@ export interface Owners {
   readonly below: readonly { readonly owner: Owner; readonly fields: number }[];
 }
 
-/** An owner. `sure`: its entry has the object's apiVersion; in other versions the same path may mean a different field. */
+/**
+ * An owner. `isSameVersion`: its entry has the object's apiVersion; in other versions the same path may mean a
+ * different field.
+ */
 export interface Owner {
   readonly entry: ManagedFieldsEntry;
-  readonly sure: boolean;
+  readonly isSameVersion: boolean;
 }
 
 function countBelow(fields: FieldSet, path: FieldPath): number {
@@ -71,7 +74,7 @@ export function findAtomicAncestor(root: SchemaType, path: FieldPath): FieldPath
 }
 
 /** The merge strategy of a list or map, in Kubernetes terms; undefined for scalars and plain granular maps. */
-export function mergeKind(type: SchemaType | undefined, value: Value | undefined): string | undefined {
+export function describeMergeStrategy(type: SchemaType | undefined, value: Value | undefined): string | undefined {
   if (type === undefined) return undefined;
   if (isList(value)) {
     const list = resolve(type)?.list;

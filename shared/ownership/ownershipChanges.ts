@@ -6,24 +6,24 @@
 import { serializeIdentity } from "../apply/identity.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { difference, emptySet, type FieldSet, intersection, isEmpty, leaves, pathsOf } from "../fieldpath/set.ts";
+import { difference, emptySet, type FieldSet, intersection, isEmpty, iteratePaths, leaves } from "../fieldpath/set.ts";
 import type { LiveObject, OwnershipChange } from "./snapshot.ts";
 
 /** Updates the ownership history with a newer version of the object. */
 export function updateOwnershipHistory(
-  known: readonly OwnershipChange[],
+  history: readonly OwnershipChange[],
   before: LiveObject,
   after: LiveObject,
 ): readonly OwnershipChange[] {
-  const changes = changesOf(before.managedFields, after.managedFields);
+  const changes = diffOwnership(before.managedFields, after.managedFields);
   const lost = changes.filter((change) => !isEmpty(change.lost));
   const gained = changes.filter((change) => !isEmpty(change.gained));
-  if (lost.length === 0 || gained.length === 0) return known;
-  const found = new Map(known.map((one) => [printPath(one.path), one]));
+  if (lost.length === 0 || gained.length === 0) return history;
+  const found = new Map(history.map((one) => [printPath(one.path), one]));
   for (const from of lost) {
     for (const to of gained) {
       if (from === to) continue;
-      for (const path of pathsOf(leaves(intersection(from.lost, to.gained)))) {
+      for (const path of iteratePaths(leaves(intersection(from.lost, to.gained)))) {
         const text = printPath(path);
         const earlier = found.get(text);
         const between = [...(earlier?.between ?? []).filter((one) => !isSame(one, from.who) && !isSame(one, to.who)), from.who, to.who];
@@ -46,7 +46,7 @@ interface Gain {
 }
 
 /** The fields that each owner lost and gained. */
-function changesOf(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): readonly Gain[] {
+function diffOwnership(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): readonly Gain[] {
   const owners = new Map<string, { who: ManagedFieldsEntry; was: FieldSet; is: FieldSet }>();
   for (const who of before) owners.set(serializeIdentity(who), { who, was: who.fields, is: emptySet });
   for (const who of after)

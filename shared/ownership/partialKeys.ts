@@ -4,8 +4,8 @@ import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { isList, type Value } from "../fieldpath/value.ts";
 import type { ListType, SchemaType } from "../schema/model.ts";
 import { resolve } from "../schema/resolve.ts";
-import { type Part, partsOf, valueAtPath } from "../typed/atPath.ts";
-import { currentObject, type Snapshot } from "./snapshot.ts";
+import { listParts, type Part, valueAtPath } from "../typed/atPath.ts";
+import { getCurrentObject, type Snapshot } from "./snapshot.ts";
 
 type KeyElement = Extract<PathElement, { kind: "key" }>;
 
@@ -21,14 +21,14 @@ export interface PartialKey {
 /** Finds the manifest's list items that have an incomplete merge key. */
 export function findPartialKeys({ object, kind, live }: Pick<Snapshot, "object" | "kind" | "live">): readonly PartialKey[] {
   const found: PartialKey[] = [];
-  const current = currentObject(live);
+  const current = getCurrentObject(live);
   const visit = (value: Value, type: SchemaType | undefined, path: FieldPath): void => {
     if (type === undefined) return;
-    const parts = partsOf(value, type);
+    const parts = listParts(value, type);
     const list = isList(value) ? resolve(type)?.list : undefined;
-    const own = keysOf(parts);
+    const own = listKeyElements(parts);
     if (list !== undefined && own.some((element) => element.keys.length < list.keys.length)) {
-      found.push(...partialIn(path, list, own, keysOf(partsOf(valueAtPath(current, path, kind.type), type))));
+      found.push(...findPartialInList(path, list, own, listKeyElements(listParts(valueAtPath(current, path, kind.type), type))));
     }
     for (const part of parts) if (part.element.kind !== "index") visit(part.value, part.type, [...path, part.element]);
   };
@@ -37,11 +37,11 @@ export function findPartialKeys({ object, kind, live }: Pick<Snapshot, "object" 
 }
 
 /** Limits the quadratic comparison of items. */
-const max = 50;
+const maxComparedItems = 50;
 
-function partialIn(path: FieldPath, list: ListType, own: readonly KeyElement[], live: readonly KeyElement[]): PartialKey[] {
+function findPartialInList(path: FieldPath, list: ListType, own: readonly KeyElement[], live: readonly KeyElement[]): PartialKey[] {
   const partial = own.filter((element) => element.keys.length < list.keys.length);
-  return partial.slice(0, max).flatMap((element) => {
+  return partial.slice(0, maxComparedItems).flatMap((element) => {
     if (live.some((other) => isSame(element, other))) return [];
     const inLive = live.find((other) => extendsKeys(other, element));
     const other = inLive ?? own.find((candidate) => extendsKeys(candidate, element));
@@ -52,17 +52,17 @@ function partialIn(path: FieldPath, list: ListType, own: readonly KeyElement[], 
 }
 
 function isSame(a: KeyElement, b: KeyElement): boolean {
-  return a.keys.length === b.keys.length && holds(b, a);
+  return a.keys.length === b.keys.length && containsKeys(b, a);
 }
 
 function extendsKeys(longer: KeyElement, shorter: KeyElement): boolean {
-  return longer.keys.length > shorter.keys.length && holds(longer, shorter);
+  return longer.keys.length > shorter.keys.length && containsKeys(longer, shorter);
 }
 
-function holds(longer: KeyElement, shorter: KeyElement): boolean {
+function containsKeys(longer: KeyElement, shorter: KeyElement): boolean {
   return shorter.keys.every(({ name, value }) => longer.keys.some((key) => key.name === name && equalValues(key.value, value)));
 }
 
-function keysOf(parts: readonly Part[]): readonly KeyElement[] {
+function listKeyElements(parts: readonly Part[]): readonly KeyElement[] {
   return parts.flatMap(({ element }) => (element.kind === "key" ? [element] : []));
 }

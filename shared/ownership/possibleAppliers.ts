@@ -1,7 +1,7 @@
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** One snapshot for each applier that comes into question. Empty where the applier is known, or could be anybody. */
+/** One snapshot for each possible applier. Empty where the applier is known, or could be anybody. */
 export const listSnapshotsPerApplier: (snapshot: Snapshot) => readonly Snapshot[] = memoize((snapshot) =>
   snapshot.applier.decided
     ? []

@@ -12,7 +12,7 @@ import { mergesInPatch } from "../clientside/mergesInPatch.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow, isMergeKey } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { has, leaves, pathsOf, setOfAll } from "../fieldpath/set.ts";
+import { has, iteratePaths, leaves, setOfAll } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { holdsPlaceholder, mayBecomeLive, touchesPlaceholder } from "../manifest/placeholders.ts";
 import { findBundledKind } from "../schema/bundled.ts";
@@ -66,8 +66,8 @@ export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
   const prediction = predictAsDeployed(snapshot);
   if (prediction.verdict === "refused")
     return { ...prediction, conflicts: findRemainingConflicts(dropRefusedFields(snapshot), listRefusedPaths(snapshot)) };
-  const unfit = prediction.verdict === "undecided" ? findMistypedPlaceholders(snapshot) : [];
-  const conflicts = findRemainingConflicts(dropFromSnapshot(snapshot, unfit), unfit);
+  const invalidPaths = prediction.verdict === "undecided" ? findMistypedPlaceholders(snapshot) : [];
+  const conflicts = findRemainingConflicts(dropFromSnapshot(snapshot, invalidPaths), invalidPaths);
   return conflicts.length === 0 ? prediction : { ...prediction, verdict: "conflict", conflicts };
 });
 
@@ -117,10 +117,10 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
   switch (outcome.verdict) {
     case "accepted": {
       const result = { ...outcome, object: convertMaskedStringData(outcome.object) };
-      const uncertain = unknownSchema(snapshot);
+      const uncertain = listSchemaCaveats(snapshot);
       if (outcome.created) return predictCreation(snapshot, { ...createPrediction("creates"), result, uncertain });
-      if (outcome.unchanged || isFilledInAgain(snapshot, result)) return { ...createPrediction("unchanged"), result, uncertain };
-      if (!isFilledInLater(snapshot, result)) return { ...createPrediction("changes"), result, uncertain };
+      if (outcome.unchanged || isUnchangedAfterDefaulting(snapshot, result)) return { ...createPrediction("unchanged"), result, uncertain };
+      if (!differsOnlyInPlaceholders(snapshot, result)) return { ...createPrediction("changes"), result, uncertain };
       return {
         ...createPrediction("undecided"),
         result,
@@ -135,7 +135,7 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
         ...createPrediction("refused"),
         serverMessage: outcome.message,
         forbiddenNull: outcome.isNull && outcome.path,
-        uncertain: unknownSchema(snapshot),
+        uncertain: listSchemaCaveats(snapshot),
       };
     case "conflict":
       return { ...predictConflict(snapshot, outcome.conflicts, outcome.message, []), forced: outcome.forced };
@@ -146,15 +146,15 @@ function compute(snapshot: Snapshot, config: Value, liveBefore: (snapshot: Snaps
 
 /** Admission comes last: nothing is created in a namespace that is missing or terminating. Counterpart in Go: NamespaceLifecycle. */
 function predictCreation(snapshot: Snapshot, prediction: Prediction): Prediction {
-  const { namespaceTrouble, live, object } = snapshot;
+  const { namespaceProblem, live, object } = snapshot;
   const namespace = live.state === "absent" ? resolveNamespace(live.source) : undefined;
-  if (namespaceTrouble === undefined || namespace === undefined) return prediction;
+  if (namespaceProblem === undefined || namespace === undefined) return prediction;
   const group = object.apiVersion.includes("/") ? `.${object.apiVersion.split("/")[0]}` : "";
   const resource = findBundledKind(object.apiVersion, object.kind)?.resource;
-  const going =
+  const terminatingMessage =
     resource &&
     `${resource}${group} "${object.name}" is forbidden: unable to create new content in namespace ${namespace} because it is being terminated`;
-  const serverMessage = namespaceTrouble === "missing" ? `namespaces "${namespace}" not found` : going;
+  const serverMessage = namespaceProblem === "missing" ? `namespaces "${namespace}" not found` : terminatingMessage;
   return { ...createPrediction("refused"), serverMessage };
 }
 
@@ -162,35 +162,35 @@ function predictCreation(snapshot: Snapshot, prediction: Prediction): Prediction
  * Whether the object is unchanged apart from managedFields. Defaults dropped by replacing an atomic list or map are restored, so they are
  * not a change.
  */
-function isFilledInAgain(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
+function isUnchangedAfterDefaulting(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
   const { live } = snapshot;
   if (live.state !== "live") return false;
   const before = withoutManagedFields(live.live.object);
   const after = withDefaults(snapshot, [], object, before).value;
   // Ignore the last-applied annotation: a client-side apply always writes it, and a replace or a deployer's adoption may remove it.
-  const isNoted =
+  const ignoresLastApplied =
     snapshot.policy?.adoption?.includesLastAppliedOwners === true ||
     (snapshot.applier.decided && ["client-side", "replace"].includes(snapshot.applier.with));
-  return isNoted ? equalValues(withoutLastApplied(after), withoutLastApplied(before)) : equalValues(after, before);
+  return ignoresLastApplied ? equalValues(withoutLastApplied(after), withoutLastApplied(before)) : equalValues(after, before);
 }
 
 /** Whether every change is at a placeholder that is substituted later. */
-function isFilledInLater(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
+function differsOnlyInPlaceholders(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
   const { live, kind, object: manifest } = snapshot;
   if (live.state !== "live" || !holdsPlaceholder(manifest)) return false;
   const before = withoutManagedFields(live.live.object);
   const { added, modified, removed } = compare(before, withDefaults(snapshot, [], object, before).value, kind.type);
   return [added, modified, removed].every((set) =>
-    [...pathsOf(leaves(set))].every((path) => mayBecomeLive(manifest, path, kind.type, valueAtPath(before, path, kind.type))),
+    [...iteratePaths(leaves(set))].every((path) => mayBecomeLive(manifest, path, kind.type, valueAtPath(before, path, kind.type))),
   );
 }
 
 /** The conflicts that appear once these fields are fixed or substituted. Until then the server fails before it checks ownership. */
-function findRemainingConflicts(next: Snapshot | undefined, unfit: readonly FieldPath[]): readonly FieldConflict[] {
+function findRemainingConflicts(next: Snapshot | undefined, invalidPaths: readonly FieldPath[]): readonly FieldConflict[] {
   if (next === undefined) return [];
   const { conflicts } = predictAsDeployed(next);
   // An atomic list or map cannot be compared until all of it is valid.
-  return conflicts.filter(({ path }) => !unfit.some((place) => isAtOrBelow(place, path)));
+  return conflicts.filter(({ path }) => !invalidPaths.some((invalid) => isAtOrBelow(invalid, path)));
 }
 
 /**
@@ -201,8 +201,8 @@ export const dropRefusedFields: (snapshot: Snapshot) => Snapshot | undefined = m
   dropFromSnapshot(snapshot, listRefusedPaths(snapshot)),
 );
 
-function dropFromSnapshot(snapshot: Snapshot, places: readonly FieldPath[]): Snapshot | undefined {
-  const value = places.length === 0 ? null : withoutFields(snapshot.object.value, places.map(widenToItem), snapshot.kind.type);
+function dropFromSnapshot(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot | undefined {
+  const value = paths.length === 0 ? null : withoutFields(snapshot.object.value, paths.map(widenToItem), snapshot.kind.type);
   return value === null ? undefined : { ...snapshot, object: { ...snapshot.object, value } };
 }
 
@@ -236,15 +236,15 @@ function predictConflict(
 ): Prediction {
   const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
   // If entries have the same identity, use the first.
-  const records = new Map(entries.toReversed().map((entry) => [recordId(entry), entry]));
+  const entriesById = new Map(entries.toReversed().map((entry) => [getEntryId(entry), entry]));
   const byPath = new Map<string, { path: FieldPath; managers: ManagedFieldsEntry[] }>();
   for (const { path, manager } of found) {
     const at = byPath.get(printPath(path)) ?? { path, managers: [] };
-    at.managers.push(records.get(recordId(manager)) ?? { ...manager, time: undefined, fields: { members: [], children: [] } });
+    at.managers.push(entriesById.get(getEntryId(manager)) ?? { ...manager, time: undefined, fields: { members: [], children: [] } });
     byPath.set(printPath(path), at);
   }
   const conflicts: FieldConflict[] = [];
-  const uncertain = [...reasons, ...unknownSchema(snapshot)];
+  const uncertain = [...reasons, ...listSchemaCaveats(snapshot)];
   let guessed = false;
   for (const { path, managers } of byPath.values()) {
     const conflict = buildConflict(snapshot, path, managers);
@@ -271,19 +271,19 @@ function buildConflict(snapshot: Snapshot, path: FieldPath, managers: readonly M
   // Without a schema, list merging and status resets are unknown. Only ownership of a scalar in plain maps is reliable.
   const guess = path.some((element) => element.kind !== "field") || isAtOrBelow(path, fieldPath("status"));
   if (guess || [sent, current].some((value) => isList(value) || isMap(value))) return undefined;
-  return { path, managers, live: current, sent, certainty: { kind: "serverDecides", reason: noSchema(snapshot) } };
+  return { path, managers, live: current, sent, certainty: { kind: "serverDecides", reason: describeMissingSchema(snapshot) } };
 }
 
 /** The identity of a managedFields entry. A manager's applies share one entry across API versions. */
-function recordId({ manager, operation, subresource, apiVersion }: ManagerIdentity): string {
+function getEntryId({ manager, operation, subresource, apiVersion }: ManagerIdentity): string {
   return JSON.stringify([manager, operation, subresource, operation === "Apply" ? "" : apiVersion]);
 }
 
-function unknownSchema(snapshot: Snapshot): readonly string[] {
-  return snapshot.kind.schemaSource === "deduced" ? [noSchema(snapshot)] : [];
+function listSchemaCaveats(snapshot: Snapshot): readonly string[] {
+  return snapshot.kind.schemaSource === "deduced" ? [describeMissingSchema(snapshot)] : [];
 }
 
-function noSchema({ object }: Snapshot): string {
+function describeMissingSchema({ object }: Snapshot): string {
   return `no schema is known for ${object.apiVersion} ${object.kind}`;
 }
 
@@ -319,7 +319,7 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
   );
   const { modified, removed } = compare(withoutManagedFields(live.live.object), result.object, kind.type);
   const found = new Map<string, FieldConflict & { managers: ManagedFieldsEntry[] }>();
-  for (const leaf of others.length === 0 ? [] : [...pathsOf(leaves(modified)), ...pathsOf(leaves(removed))]) {
+  for (const leaf of others.length === 0 ? [] : [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
     const managers = others.filter((entry) => has(entry.fields, leaf));
     const path = existingPart(object.value, leaf, kind.type);
     const [before, stored] = [live.live.object, result.object].map((value) => valueAtPath(value, path, kind.type));
@@ -329,9 +329,9 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     const isReplaced = path.length === leaf.length || (isList(sent) && !mergesInPatch(kind.type, path));
     if (managers.length === 0 || !isReplaced || mayBecomeLive(object, path, kind.type, before)) continue;
     if (before === undefined || sent === undefined || isWithin(before, sent) || explainNotation(snapshot, path, before, sent)) continue;
-    const known = found.get(printPath(path));
-    if (known === undefined) found.set(printPath(path), { path, managers, live: before, sent, certainty: { kind: "certain" } });
-    else known.managers.push(...managers.filter((entry) => !known.managers.includes(entry)));
+    const existing = found.get(printPath(path));
+    if (existing === undefined) found.set(printPath(path), { path, managers, live: before, sent, certainty: { kind: "certain" } });
+    else existing.managers.push(...managers.filter((entry) => !existing.managers.includes(entry)));
   }
   return [...found.values()];
 }

@@ -141,15 +141,15 @@ function writeObject(target: WriteTarget, write: WriteRequest, addressed = targe
   const written = (custom ? normalizeStoredMetadata : normalizeAsStored)(sent.object, before, kind.type);
   const filled = withDefaults(target, [], written, before ?? undefined).value;
   // Keep managedFields as sent, because an empty list differs from an absent one.
-  const whole = restoreResetFields(filled, sent.object, setOf(fieldPath("metadata", "managedFields")));
-  const stale = refuseStaleWrite(addressed, write.how, whole);
+  const fullObject = restoreResetFields(filled, sent.object, setOf(fieldPath("metadata", "managedFields")));
+  const stale = refuseStaleWrite(addressed, write.how, fullObject);
   if (stale !== undefined) return stale;
-  const managedFields = predictUpdate({ ...write, live, object: whole, type: kind.type, resetFields });
+  const managedFields = predictUpdate({ ...write, live, object: fullObject, type: kind.type, resetFields });
   // A custom resource's status endpoint writes only status, even if there are top-level fields besides spec and metadata.
   const after =
     custom && write.subresource === "status" && before !== null
-      ? restoreResetFields(before, whole, setOf(fieldPath("status")))
-      : withServerFields(restoreResetFields(withoutManagedFields(whole), before, union(setByServer, resetFields)), before);
+      ? restoreResetFields(before, fullObject, setOf(fieldPath("status")))
+      : withServerFields(restoreResetFields(withoutManagedFields(fullObject), before, union(setByServer, resetFields)), before);
   const invalid = (custom ? refuseForbiddenNull(after, before, kind.type) : undefined) ?? refuseImmutableChange(target, after, before);
   if (invalid !== undefined) return invalid;
   const unchanged = live !== undefined && equalValues(after, before) && equalManagedFields(managedFields, live.managedFields);
@@ -167,12 +167,12 @@ function buildRequestedObject(
   if ("verdict" in patched) return patched;
   if (!isMap(patched.value)) return createRefusal(how === "replace" ? 400 : 422, "an object is a map");
   const named = new Map<string, Value>([["apiVersion", object.apiVersion], ["kind", object.kind], ...patched.value]);
-  const whole = convertMaskedStringData(dropUndeclared(named, kind.type));
-  const other = refuseOtherObject(whole, target);
+  const fullObject = convertMaskedStringData(dropUndeclared(named, kind.type));
+  const other = refuseOtherObject(fullObject, target);
   if (other !== undefined) return other;
-  const problems = validate(whole, kind.type, { allowDuplicates: !isCustom(object) });
+  const problems = validate(fullObject, kind.type, { allowDuplicates: !isCustom(object) });
   // Do not blame the write if the live object is already invalid.
-  if (problems.length === 0 || (live !== undefined && validateLiveObject(live.object, kind.type).length > 0)) return { object: whole };
+  if (problems.length === 0 || (live !== undefined && validateLiveObject(live.object, kind.type).length > 0)) return { object: fullObject };
   return createRefusal(how === "replace" && !isCustom(object) ? 400 : 422, printProblems(problems));
 }
 
@@ -224,10 +224,10 @@ function refuseOtherObject(body: Value, { object, live }: WriteTarget): Refusal 
 }
 
 /** Rejects a write with a stale resourceVersion, or without a required one. A saved live object may have none. */
-function refuseStaleWrite({ object, live }: WriteTarget, how: WriteRequest["how"], whole: Value): Refusal | undefined {
+function refuseStaleWrite({ object, live }: WriteTarget, how: WriteRequest["how"], fullObject: Value): Refusal | undefined {
   if (live === undefined) return undefined;
-  const [uid, ownUid] = [whole, live.object].map((one) => stringAt(one, "metadata", "uid") ?? "");
-  const [version, ownVersion] = [whole, live.object].map((one) => stringAt(one, "metadata", "resourceVersion") ?? "");
+  const [uid, ownUid] = [fullObject, live.object].map((one) => stringAt(one, "metadata", "uid") ?? "");
+  const [version, ownVersion] = [fullObject, live.object].map((one) => stringAt(one, "metadata", "resourceVersion") ?? "");
   const isOther = uid !== "" && ownUid !== "" && uid !== ownUid;
   if (isOther && how === "replace")
     return createRefusal(

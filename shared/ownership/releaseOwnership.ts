@@ -1,7 +1,7 @@
 /** Helm refuses to add an existing object to a release unless it carries that release's metadata. Counterpart in Go: `checkOwnership`. */
 import { stringAt } from "../fieldpath/value.ts";
 import { isHelmManager, managedByLabel, releaseNameAnnotation, releaseNamespaceAnnotation } from "../manifest/helmMetadata.ts";
-import { currentObject, type Snapshot } from "./snapshot.ts";
+import { getCurrentObject, type Snapshot } from "./snapshot.ts";
 
 export interface MetadataEntry {
   readonly map: "labels" | "annotations";
@@ -11,7 +11,7 @@ export interface MetadataEntry {
 
 /** The label and annotations that Helm sets on an existing object of the unit's release. */
 export function listReleaseMetadata({ policy, live }: Snapshot): readonly MetadataEntry[] {
-  const [release, object] = [policy?.release, currentObject(live)];
+  const [release, object] = [policy?.release, getCurrentObject(live)];
   if (release === undefined || object === undefined) return [];
   const assumed = stringAt(object, "metadata", "annotations", releaseNamespaceAnnotation) ?? stringAt(object, "metadata", "namespace");
   return [

@@ -15,7 +15,7 @@ export interface UnknownInput {
   readonly name: string;
   /** The JSON pointers of the fields that depend on it, with everything below them. */
   readonly fields: readonly string[];
-  /** Those of the maps and lists to which it may add keys or items. */
+  /** The JSON pointers of the maps and lists to which it may add keys or items. */
   readonly incomplete: readonly string[];
   /** The real apply may leave the object out. */
   readonly decidesExistence?: true;
@@ -24,7 +24,7 @@ export interface UnknownInput {
 }
 
 export interface Rejection {
-  /** Of the chart value. */
+  /** The keys of the rejected chart value. */
   readonly keys: readonly string[];
   readonly message: string;
 }

@@ -23,17 +23,17 @@ export type SchemaProblem = ValidationError | (Problem & { readonly kind: "unrea
 
 /** All schema violations up to a limit, including those after the one at which the server stops. Memoized. */
 export const findValidationErrors: (snapshot: Snapshot) => readonly SchemaProblem[] = memoize((snapshot) =>
-  validateAsWritten(snapshot).filter((validationError) => !isFilledIn(snapshot, validationError)),
+  validateAsWritten(snapshot).filter((validationError) => !isAtPlaceholder(snapshot, validationError)),
 );
 
 /** The fields that fit their type only once they are substituted, like `replicas: ${COUNT}`. */
 export function findMistypedPlaceholders(snapshot: Snapshot): readonly FieldPath[] {
   return validateAsWritten(snapshot)
-    .filter((validationError) => isFilledIn(snapshot, validationError))
+    .filter((validationError) => isAtPlaceholder(snapshot, validationError))
     .map(getValidationErrorPath);
 }
 
-function isFilledIn({ object, kind }: Snapshot, validationError: SchemaProblem): boolean {
+function isAtPlaceholder({ object, kind }: Snapshot, validationError: SchemaProblem): boolean {
   return touchesPlaceholder(object, getValidationErrorPath(validationError), kind.type);
 }
 
@@ -48,7 +48,7 @@ const validateAsWritten = memoize((snapshot: Snapshot): readonly SchemaProblem[]
     ...validationErrors(sent, kind.type),
     ...unreadable.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
   ];
-  return all.slice(0, maxValidationErrors).filter((validationError) => !isNoField(validationError.path));
+  return all.slice(0, maxValidationErrors).filter((validationError) => !isDirectiveKey(validationError.path));
 });
 
 /** The violations that make the apply fail. A patch may contain duplicate items, and unknown fields from Helm 3 are dropped. */
@@ -60,7 +60,10 @@ export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaPr
   );
 }
 
-/** Whether the server leaves out what it doesn't know, with a warning: Helm 3 and some deployers ask for no more. */
+/**
+ * Whether the server drops unknown fields with a warning, because Helm 3 and some deployers don't request strict
+ * validation.
+ */
 export function dropsUnknownFields({ applier, policy }: Pick<Snapshot, "applier" | "policy">): boolean {
   return applier.decided && (applier.with === "helm3" || (applier.with !== "server-side" && policy?.dropsUnknownFields === true));
 }
@@ -68,7 +71,7 @@ export function dropsUnknownFields({ applier, policy }: Pick<Snapshot, "applier"
 /** Limited because locating each error takes time linear in the size of its map or list. */
 const maxValidationErrors = 100;
 
-function isNoField(path: FieldPath): boolean {
+function isDirectiveKey(path: FieldPath): boolean {
   return path.some((element) => element.kind === "field" && /^[$(]/.test(element.name));
 }
 
@@ -85,12 +88,12 @@ export function getSchemaCertainty(
   { kind }: Snapshot,
   validationError: SchemaProblem["kind"] = "undeclared",
 ): Pick<Finding, "severity" | "certainty"> {
-  const by = schemaName(kind.schemaSource);
-  if (by === undefined || (validationError !== "undeclared" && kind.schemaSource === "bundled"))
+  const source = nameSchemaSource(kind.schemaSource);
+  if (source === undefined || (validationError !== "undeclared" && kind.schemaSource === "bundled"))
     return { severity: "error", certainty: { kind: "certain" } };
   return {
     severity: validationError === "undeclared" ? "warning" : "error",
-    certainty: { kind: "serverDecides", reason: `judged by ${by}` },
+    certainty: { kind: "serverDecides", reason: `judged by ${source}` },
   };
 }
 
@@ -98,10 +101,10 @@ export function getSchemaCertainty(
 export function describeSchemaSource(snapshot: Snapshot, validationError?: SchemaProblem["kind"]): string {
   return getSchemaCertainty(snapshot, validationError).certainty.kind === "certain"
     ? ""
-    : ` (by ${schemaName(snapshot.kind.schemaSource)})`;
+    : ` (by ${nameSchemaSource(snapshot.kind.schemaSource)})`;
 }
 
-function schemaName(source: Snapshot["kind"]["schemaSource"]): string | undefined {
+function nameSchemaSource(source: Snapshot["kind"]["schemaSource"]): string | undefined {
   if (source === "server") return undefined;
   return source === "workspace" ? "the CRD in this workspace" : `Kubernetes ${bundledVersion}`;
 }

@@ -8,9 +8,9 @@
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import { parseJson, printJson } from "../fieldpath/json.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
-import { childAt, type FieldSet, pathsOf, recursiveDifference, setOf, setOfAll, union } from "../fieldpath/set.ts";
+import { childAt, type FieldSet, iteratePaths, recursiveDifference, setOf, setOfAll, union } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { type MapNode, targetOf } from "../yaml/node.ts";
+import { type MapNode, resolveAlias } from "../yaml/node.ts";
 import { bytesOfBase64 } from "../yaml/resolveScalar.ts";
 
 /** A keyed digest of bytes, printable. Its key must not outlive the process. */
@@ -27,7 +27,7 @@ export function maskSecret(value: Value, digest: Digest, isSecret = false): Valu
 /** Whether any `kind` key, in any spelling, has the value Secret. kubectl uses only the last one, but masking must consider all. */
 export function mentionsSecretKind({ entries }: MapNode): boolean {
   return entries.some(({ key, value }) => {
-    const [name, kind] = [key && targetOf(key), targetOf(value)];
+    const [name, kind] = [key && resolveAlias(key), resolveAlias(value)];
     return name?.kind === "scalar" && kind.kind === "scalar" && /^kind$/i.test(name.text) && isSecretKind(kind.text);
   });
 }
@@ -37,7 +37,7 @@ function isSecretKind(kind: Value | undefined): boolean {
 }
 
 /** Whether objects of this kind hold a template from which a Secret is made: ExternalSecret, SealedSecret. */
-function makesSecrets(kind: Value | undefined): boolean {
+function generatesSecrets(kind: Value | undefined): boolean {
   return typeof kind === "string" && kind.endsWith("Secret");
 }
 
@@ -58,7 +58,7 @@ const publicMetadata: ReadonlyMap<string, number> = new Map([
 /** Annotations in these domains are plain metadata. Others may hold a JSON or encoded copy of the secret values. */
 const knownTools = /(?:^|\.)(?:kubernetes\.io|k8s\.io|helm\.sh|fluxcd\.io|argoproj\.io|cert-manager\.io)\//;
 
-const plainMark = /^[\w./:,=@ -]{0,100}$/;
+const plainAnnotationValue = /^[\w./:,=@ -]{0,100}$/;
 
 /** A valid Secret key. Anything else may be a misplaced secret value. */
 const secretKey = /^[\w.-]{1,253}$/;
@@ -75,18 +75,18 @@ export function isPlainText(text: string): boolean {
 }
 
 /** Changes nothing, and copies nothing, where there is no Secret. */
-function maskWithin(value: Value, digest: Digest, inMaker: boolean): Value {
+function maskWithin(value: Value, digest: Digest, inSecretGenerator: boolean): Value {
   if (isList(value)) {
-    const items = value.map((item) => maskWithin(item, digest, inMaker));
+    const items = value.map((item) => maskWithin(item, digest, inSecretGenerator));
     return items.some((item, index) => item !== value[index]) ? items : value;
   }
   if (!isMap(value)) return value;
   const kind = value.get("kind");
   if (isSecretKind(kind)) return isReference(value) ? value : maskObject(value, digest);
-  const makes = inMaker || makesSecrets(kind);
+  const isGenerator = inSecretGenerator || generatesSecrets(kind);
   let masked: Map<string, Value> | undefined;
   for (const [key, item] of value) {
-    const shown = maskChild(key, item, digest, makes);
+    const shown = maskChild(key, item, digest, isGenerator);
     if (shown !== item) masked = (masked ?? new Map(value)).set(key, shown);
   }
   return masked ?? value;
@@ -104,20 +104,20 @@ const referenceFields: ReadonlySet<string> = new Set([
   ...["version", "status", "hook", "syncWave", "requiresPruning", "requiresDeletionConfirmation"],
 ]);
 
-function maskChild(key: string, value: Value, digest: Digest, inMaker: boolean): Value {
+function maskChild(key: string, value: Value, digest: Digest, inSecretGenerator: boolean): Value {
   if (key === lastAppliedAnnotation && typeof value === "string") return maskLastApplied(value, digest);
-  if (isMap(value) && inMaker && key === "template") return maskObject(value, digest, tokenOfText);
+  if (isMap(value) && inSecretGenerator && key === "template") return maskObject(value, digest, maskText);
   // Nothing but a Secret has this field, however its kind is written.
-  if (isMap(value) && /^stringdata$/i.test(key)) return maskValues(value, (text) => tokenOfText(text, digest));
-  return maskWithin(value, digest, inMaker);
+  if (isMap(value) && /^stringdata$/i.test(key)) return maskValues(value, (text) => maskText(text, digest));
+  return maskWithin(value, digest, inSecretGenerator);
 }
 
 /** `hideData` masks the values of `data`, which are base64 in a Secret and plain text in a template. */
-function maskObject(secret: ValueMap, digest: Digest, hideData: typeof tokenOfText = tokenOfBase64): Value {
+function maskObject(secret: ValueMap, digest: Digest, hideData: typeof maskText = maskBase64): Value {
   return new Map(
     [...secret].map(([key, value]) => {
       if (key === "metadata" && isMap(value)) return [key, maskMetadata(value, digest)];
-      const hide = key === "data" ? hideData : tokenOfText;
+      const hide = key === "data" ? hideData : maskText;
       return [key, maskField(value, publicFields.get(key), (text) => hide(text, digest))];
     }),
   );
@@ -128,7 +128,7 @@ function maskMetadata(metadata: ValueMap, digest: Digest): Value {
     [...metadata].map(([key, value]) => {
       if (key === "annotations" && isMap(value))
         return [key, new Map([...value].map(([name, text]) => [name, maskAnnotation(name, text, digest)]))];
-      return [key, maskField(value, publicMetadata.get(key), (text) => tokenOfText(text, digest))];
+      return [key, maskField(value, publicMetadata.get(key), (text) => maskText(text, digest))];
     }),
   );
 }
@@ -161,7 +161,7 @@ function maskValue(value: Value, hide: (text: string) => string): Value {
 function maskLastApplied(text: string, digest: Digest): string {
   if (!/"kind":\s*"[^"]*secret/i.test(text)) return text;
   const { value, problem } = parseJson(text);
-  if (problem !== undefined) return tokenOfText(text, digest);
+  if (problem !== undefined) return maskText(text, digest);
   const masked = maskSecret(value, digest);
   return masked === value ? text : printJson(masked);
 }
@@ -169,20 +169,20 @@ function maskLastApplied(text: string, digest: Digest): string {
 function maskAnnotation(name: string, text: Value, digest: Digest): Value {
   if (name === lastAppliedAnnotation && typeof text === "string") {
     const masked = maskLastApplied(text, digest);
-    return masked === text ? tokenOfText(text, digest) : masked;
+    return masked === text ? maskText(text, digest) : masked;
   }
-  const isPublic = typeof text === "string" && plainMark.test(text) && knownTools.test(name);
-  return isPublic ? text : maskValue(text, (hidden) => tokenOfText(hidden, digest));
+  const isPublic = typeof text === "string" && plainAnnotationValue.test(text) && knownTools.test(name);
+  return isPublic ? text : maskValue(text, (hidden) => maskText(hidden, digest));
 }
 
-function tokenOfText(text: string, digest: Digest): string {
-  return token(bytesOfText(text), digest);
+function maskText(text: string, digest: Digest): string {
+  return token(encodeUtf8(text), digest);
 }
 
 /** Invalid base64 is masked as plain text, with a suffix that flags it. */
-function tokenOfBase64(text: string, digest: Digest): string {
+function maskBase64(text: string, digest: Digest): string {
   const bytes = bytesOfBase64(text);
-  if (bytes === undefined) return `${tokenOfText(text, digest)}${isPlainText(text) ? plain : ""}`;
+  if (bytes === undefined) return `${maskText(text, digest)}${isPlainText(text) ? plain : ""}`;
   return `${token(Uint8Array.from(bytes), digest)}${/[\r\n]/.test(text) ? "\n" : ""}`;
 }
 
@@ -191,7 +191,7 @@ function token(bytes: Uint8Array, digest: Digest): string {
 }
 
 /** UTF-8, as the server turns stringData into data. */
-function bytesOfText(text: string): Uint8Array {
+function encodeUtf8(text: string): Uint8Array {
   const bytes: number[] = [];
   for (const character of text) {
     const code = character.codePointAt(0) ?? 0;
@@ -218,7 +218,7 @@ const tokens = new RegExp(`(?:${prefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${plai
 export function renameStringData(set: FieldSet): FieldSet {
   const strings = childAt(set, stringData);
   if (strings === undefined) return set;
-  const moved = [...pathsOf(strings)].map((path): FieldPath => [...fieldPath("data"), ...path]);
+  const moved = [...iteratePaths(strings)].map((path): FieldPath => [...fieldPath("data"), ...path]);
   return union(recursiveDifference(set, setOf(fieldPath("stringData"))), setOfAll(moved));
 }
 

@@ -9,7 +9,7 @@ import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
-import { childAt, difference, hasAtOrBelow, isEmpty, leaves, pathsOf, setOfAll } from "../fieldpath/set.ts";
+import { childAt, difference, hasAtOrBelow, isEmpty, iteratePaths, leaves, setOfAll } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
@@ -19,7 +19,7 @@ import { extractItems } from "../typed/remove.ts";
 import { fieldSetOf } from "../typed/toFieldSet.ts";
 import type { ApplyPolicy } from "./applyPolicy.ts";
 import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
-import { isAdopted, isMarkOf } from "./deployers.ts";
+import { isAddedByManager, isAdopted } from "./deployers.ts";
 import { restoreIgnoredValues } from "./ignoredFields.ts";
 import { memoize } from "./memoize.ts";
 import { findOwnEntry } from "./owners.ts";
@@ -30,7 +30,10 @@ import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 /** The manifest object plus the fields that the deployer adds. Memoized. */
 export const getSentObject: (snapshot: Snapshot) => Value = memoize(compute);
 
-/** `sentObject` after the deployer's normalization: Flux converts stringData to data and omits what its Go types omit. */
+/**
+ * `getSentObject` after the deployer's normalization: Flux converts stringData to data and omits what its Go types
+ * omit.
+ */
 export const getDeployedObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
   const sent = getSentObject(snapshot);
   return isRewritten(snapshot) ? normalizeAsStored(convertMaskedStringData(sent), null, snapshot.kind.type) : sent;
@@ -43,19 +46,19 @@ export function isRewritten({ policy, object }: Snapshot): boolean {
 
 function compute(snapshot: Snapshot): Value {
   const { applier, live, policy } = snapshot;
-  let placed = setNamespace(snapshot);
-  for (const [key, value] of policy?.trackingLabels ?? []) placed = setNested(placed, ["metadata", "labels", key], value);
-  for (const [key, value] of policy?.newAnnotations ?? []) placed = setNested(placed, ["metadata", "annotations", key], value);
-  for (const { map, key, value } of listReleaseMetadata(snapshot)) placed = setNested(placed, ["metadata", map, key], value);
-  if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return placed;
+  let sent = setNamespace(snapshot);
+  for (const [key, value] of policy?.trackingLabels ?? []) sent = setNested(sent, ["metadata", "labels", key], value);
+  for (const [key, value] of policy?.newAnnotations ?? []) sent = setNested(sent, ["metadata", "annotations", key], value);
+  for (const { map, key, value } of listReleaseMetadata(snapshot)) sent = setNested(sent, ["metadata", map, key], value);
+  if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return sent;
   const migrated = live.live.managedFields.find((entry) => entry.manager === applier.manager && isAdopted(snapshot, entry));
-  if (migrated !== undefined) placed = addTrackingMetadata(placed, migrated, live.live.object, policy);
+  if (migrated !== undefined) sent = addTrackingMetadata(sent, migrated, live.live.object, policy);
   const own = findOwnEntry(snapshot);
   // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
-  const marked = live.live.managedFields
+  const tracked = live.live.managedFields
     .filter(({ manager }) => manager === applier.manager)
-    .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), placed);
-  return own !== undefined && isRewritten(snapshot) ? addOwnedDefaults(snapshot, marked, own, live.live) : marked;
+    .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), sent);
+  return own !== undefined && isRewritten(snapshot) ? addOwnedDefaults(snapshot, tracked, own, live.live) : tracked;
 }
 
 /** The namespace of the context that an object is, or would be, in; undefined where that is not known. */
@@ -84,23 +87,23 @@ export function addTrackingMetadata(
   before: Value,
   policy?: ApplyPolicy,
 ): Value {
-  let marked = object;
+  let tracked = object;
   for (const map of ["labels", "annotations"]) {
-    const held = childAt(own.fields, field("metadata"));
-    const names = held && childAt(held, field(map))?.members;
+    const ownedMetadata = childAt(own.fields, field("metadata"));
+    const names = ownedMetadata && childAt(ownedMetadata, field(map))?.members;
     for (const name of names ?? []) {
       if (
         name.kind !== "field" ||
         name.name === lastAppliedAnnotation ||
-        !isMarkOf(own.manager, fieldPath("metadata", map, name.name), policy)
+        !isAddedByManager(own.manager, fieldPath("metadata", map, name.name), policy)
       )
         continue;
       const value = valueAt(before, "metadata", map, name.name);
-      if (value === undefined || valueAt(marked, "metadata", map, name.name) !== undefined) continue;
-      marked = setNested(marked, ["metadata", map, name.name], value);
+      if (value === undefined || valueAt(tracked, "metadata", map, name.name) !== undefined) continue;
+      tracked = setNested(tracked, ["metadata", map, name.name], value);
     }
   }
-  return marked;
+  return tracked;
 }
 
 /** Sets a value at a path of map keys. Returns the object unchanged if an ancestor is not a map. */
@@ -115,7 +118,7 @@ function setNested(object: Value, [key, ...rest]: readonly string[], value: Valu
 function addOwnedDefaults(snapshot: Snapshot, object: Value, own: ManagedFieldsEntry, { object: live }: LiveObject): Value {
   const { type } = snapshot.kind;
   const now = stripMeta(fieldSetOf(object, type));
-  const added = [...pathsOf(leaves(difference(own.fields, now)))].filter(
+  const added = [...iteratePaths(leaves(difference(own.fields, now)))].filter(
     (path) => !hasAtOrBelow(now, path) && (path.length === 1 || hasAtOrBelow(now, path.slice(0, -1))),
   );
   const empty = added.filter((path) => wasSentEmpty(snapshot, path));

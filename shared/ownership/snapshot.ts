@@ -34,7 +34,7 @@ export interface Snapshot {
   /** Another unit that applies the same object: "Application shop". */
   readonly sharedWith?: string | undefined;
   /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
-  readonly namespaceTrouble?: "missing" | "terminating";
+  readonly namespaceProblem?: "missing" | "terminating";
   /** The namespace from a flag such as `kubectl apply -n`. An object in a different namespace is rejected. */
   readonly namespaceFlag?: string;
   /** Whether this file, or one checked with it, has the CRD for the kind. */
@@ -193,7 +193,7 @@ export type Applier =
       readonly isExempt?: true;
       /** The kubectl command that created the object, if nobody has applied it since: "kubectl create". */
       readonly createdBy?: string;
-      /** The appliers that come into question. What holds for all of them is reported. */
+      /** The possible appliers. What holds for all of them is reported. */
       readonly possible?: readonly Applier[];
       readonly evidence: string;
     };
@@ -214,7 +214,7 @@ export interface Cause {
 }
 
 /** The live object where it is known to be the newest, whether or not its owners are known. */
-export function currentObject(live: LiveAnswer): Value | undefined {
+export function getCurrentObject(live: LiveAnswer): Value | undefined {
   return live.state === "ownersUnknown" || (live.state === "live" && live.stale === undefined) ? live.live.object : undefined;
 }
 

@@ -3,21 +3,21 @@ import { requiresResourceVersion } from "../apply/unconditionalUpdate.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { stringAt, textsAt } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
-import { isDefinition, listCrdVersions } from "./crdMerging.ts";
+import { isCrd, listCrdVersions } from "./crdMerging.ts";
 import { readLastAppliedObject } from "./owners.ts";
-import { currentObject, type Snapshot } from "./snapshot.ts";
+import { getCurrentObject, type Snapshot } from "./snapshot.ts";
 
 /** The versions that a CRD manifest drops although objects may still be stored at them. */
 export function findRemovedStoredVersions({ object, live, kind, applier }: Snapshot): readonly string[] {
-  if (!isDefinition(object) || live.state !== "live" || (!applier.decided && !applier.ask)) return [];
+  if (!isCrd(object) || live.state !== "live" || (!applier.decided && !applier.ask)) return [];
   const sent = listCrdVersions(object.value);
   if (sent.length === 0 || sent.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return [];
-  return textsAt(currentObject(live), "status", "storedVersions").filter((stored) => !sent.some(({ name }) => name === stored));
+  return textsAt(getCurrentObject(live), "status", "storedVersions").filter((stored) => !sent.some(({ name }) => name === stored));
 }
 
 /** The finalizers that the manifest adds to an object that is being deleted. */
 export function findLateFinalizers({ object, live, kind }: Snapshot): readonly { readonly name: string; readonly path: FieldPath }[] {
-  const current = currentObject(live);
+  const current = getCurrentObject(live);
   if (stringAt(current, "metadata", "deletionTimestamp") === undefined) return [];
   const present = textsAt(current, "metadata", "finalizers");
   return textsAt(object.value, "metadata", "finalizers").flatMap((name) => {

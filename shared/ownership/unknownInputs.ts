@@ -1,11 +1,11 @@
 /** Nothing is certain about a field that the real apply may render differently, because it depends on an input that we do not have. */
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import { comparePathElements, equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
-import { leaves, pathsOf } from "../fieldpath/set.ts";
+import { iteratePaths, leaves } from "../fieldpath/set.ts";
 import { valueAt } from "../fieldpath/value.ts";
 import { mayBecomeLive } from "../manifest/placeholders.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { partsOf, valueAtPath } from "../typed/atPath.ts";
+import { listParts, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { withDefaults } from "./defaults.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
@@ -50,7 +50,7 @@ function findPointer({ object, kind }: Snapshot, livePath: FieldPath): { readonl
   let value = object.value;
   let type: SchemaType | undefined = kind.type;
   for (const element of path) {
-    const parts = partsOf(value, type);
+    const parts = listParts(value, type);
     const index = parts.findIndex((one) => comparePathElements(one.element, element) === 0);
     const part = parts[index];
     if (part === undefined) return { at, exists: false };
@@ -118,7 +118,7 @@ export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefused
   return undecided(`${shortenPath(first)} depends on ${inputs[0]}`);
 }
 
-/** Without placeholders, which need not change anything. */
+/** Lists the changed fields, except placeholders, which need not change anything. */
 function listChanges(snapshot: Snapshot): readonly FieldPath[] {
   const { live, kind, object } = snapshot;
   const { result } = predict(snapshot);
@@ -126,7 +126,7 @@ function listChanges(snapshot: Snapshot): readonly FieldPath[] {
   const before = withoutManagedFields(live.live.object);
   const { added, modified, removed } = compare(before, withDefaults(snapshot, [], result.object, before).value, kind.type);
   return [added, modified, removed]
-    .flatMap((set) => [...pathsOf(leaves(set))])
+    .flatMap((set) => [...iteratePaths(leaves(set))])
     .filter((path) => !mayBecomeLive(object, path, kind.type, valueAtPath(before, path, kind.type)));
 }
 

@@ -1,7 +1,7 @@
 /** Helm 3 patches a custom resource with the difference between two releases only, so it never corrects what others have changed. */
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
-import { pathsOf } from "../fieldpath/set.ts";
+import { iteratePaths } from "../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
 import { findBundledKind } from "../schema/bundled.ts";
@@ -33,7 +33,7 @@ export const findUnpatchedFields: (snapshot: Snapshot) => readonly UnpatchedFiel
   const after = predict(snapshot).result?.object;
   if (after === undefined) return [];
   const invalid = findValidationErrors(snapshot).map(getValidationErrorPath);
-  return [...pathsOf(listAppliedLeaves([object.value], kind))].flatMap((path) => {
+  return [...iteratePaths(listAppliedLeaves([object.value], kind))].flatMap((path) => {
     const [sent = null, live] = [object.value, after].map((value) => valueAtPath(value, path, kind.type));
     if (isContained(sent, live) || touchesPlaceholder(object, path, kind.type)) return [];
     return invalid.some((at) => isAtOrBelow(path, at) || isAtOrBelow(at, path)) ? [] : { path, live, sent };

@@ -8,7 +8,7 @@ import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { difference, emptySet, highest, pathsOf, union } from "../fieldpath/set.ts";
+import { difference, emptySet, highest, iteratePaths, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
@@ -90,7 +90,7 @@ function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction
     ...values.map((path): Difference => {
       const predicted = valueAtPath(result.object, path, type);
       const server = valueAtPath(object, path, type);
-      const reset = server === undefined && [...pathsOf(resetFields)].some((root) => isAtOrBelow(path, root));
+      const reset = server === undefined && [...iteratePaths(resetFields)].some((root) => isAtOrBelow(path, root));
       const same = explainScalarNotation(predicted, server, typeAtPath(type, path)) !== undefined;
       const cause = reset
         ? "reset"
@@ -107,14 +107,14 @@ function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction
 
 /** Classifies a value that the server added. */
 function classifyAddition(
-  { value, sure }: ReturnType<typeof withDefaults>,
+  { value, isCertain }: ReturnType<typeof withDefaults>,
   path: FieldPath,
   server: Value | undefined,
   type: SchemaType,
 ): "defaulted" | "admitted" | "filledIn" {
   const expected = valueAtPath(value, path, type);
   if (expected !== undefined && server !== undefined && equalValues(expected, server)) return "defaulted";
-  return sure ? "admitted" : "filledIn";
+  return isCertain ? "admitted" : "filledIn";
 }
 
 /** Metadata that every write sets, even in a dry run. */
@@ -133,7 +133,7 @@ function compareOwners(predicted: readonly ManagedFieldsEntry[], server: readonl
   const theirs = new Map(server.map((entry) => [serializeIdentity(entry), entry]));
   return [...new Map([...ours, ...theirs])].flatMap(([id, manager]): readonly Difference[] => {
     const [a, b] = [ours.get(id)?.fields ?? emptySet, theirs.get(id)?.fields ?? emptySet];
-    const paths = [...pathsOf(union(difference(a, b), difference(b, a)))];
+    const paths = [...iteratePaths(union(difference(a, b), difference(b, a)))];
     return paths.length === 0 ? [] : [{ cause: "owners", manager, paths }];
   });
 }

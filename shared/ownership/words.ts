@@ -42,7 +42,8 @@ function getClusterSource({ live }: Pick<Snapshot, "live">) {
 }
 
 /**
- * Lists owners for a sentence: "the autoscaler", "Flux and kubectl edit". The file's applier is always "this file". `max` as in `listed`.
+ * Lists owners for a sentence: "the autoscaler", "Flux and kubectl edit". The file's applier is always "this file".
+ * `max` as in `formatList`.
  */
 export function nameOwners(snapshot: Pick<Snapshot, "applier" | "names">, owners: readonly ManagerIdentity[], max?: number): string {
   return formatList(

@@ -19,15 +19,15 @@ export interface BrokenBound {
   readonly keyword: string;
   readonly bound: Value;
   /** The server's error text after the field path. */
-  readonly answer: string;
+  readonly serverError: string;
 }
 
 /** The first bound that a value breaks; `name`: the server's name for the field. */
 export function findViolatedBound(value: Value, bounds: ValueMap, name: string): BrokenBound | undefined {
   if (value === null) return undefined;
   for (const [keyword, bound] of bounds) {
-    const answer = breaks(value, keyword, bound, bounds, name);
-    if (answer !== undefined) return { value, keyword, bound, answer };
+    const serverError = breaks(value, keyword, bound, bounds, name);
+    if (serverError !== undefined) return { value, keyword, bound, serverError };
   }
   return undefined;
 }

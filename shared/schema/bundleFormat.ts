@@ -87,7 +87,7 @@ function decodeMap(encoded: EncodedAtom, m: NonNullable<EncodedAtom["m"]>, names
     fields.set(name, {
       name,
       type,
-      ...(text !== "" && { default: defaultOf(text) }),
+      ...(text !== "" && { default: parseDefault(text) }),
       ...(required === 1 && { required: true }),
       ...(patch !== undefined && { patch }),
     });
@@ -147,6 +147,6 @@ function patchFromText(text: string): PatchMeta | undefined {
   return text === "" ? undefined : { strategy, mergeKey };
 }
 
-function defaultOf(text: string): Value {
+function parseDefault(text: string): Value {
   return parseJson(text).value;
 }

@@ -23,8 +23,8 @@ export const bundledVersion: string = bundle.version;
 
 /** A built-in kind; undefined for all others and for versions that are no longer served. */
 export function findBundledKind(apiVersion: string, kind: string): BundledKind | undefined {
-  const known = decodedKinds.get(apiVersion)?.get(kind);
-  if (known !== undefined) return known;
+  const cached = decodedKinds.get(apiVersion)?.get(kind);
+  if (cached !== undefined) return cached;
   const entry = ownEntry(ownEntry(bundle.kinds, apiVersion) ?? {}, kind);
   if (entry === undefined) return undefined;
   const [index, resource, namespaced, subresources] = entry;
@@ -71,12 +71,12 @@ function indexByName(): ReadonlyMap<string, number> {
 }
 
 function* namesIn({ list, map }: Atom): Generator<string, void, undefined> {
-  if (list !== undefined) yield* namesOf(list.element);
-  if (map?.element !== undefined) yield* namesOf(map.element);
-  for (const { type } of map?.fields.values() ?? []) yield* namesOf(type);
+  if (list !== undefined) yield* listReferencedNames(list.element);
+  if (map?.element !== undefined) yield* listReferencedNames(map.element);
+  for (const { type } of map?.fields.values() ?? []) yield* listReferencedNames(type);
 }
 
-function* namesOf(ref: TypeRef): Generator<string, void, undefined> {
+function* listReferencedNames(ref: TypeRef): Generator<string, void, undefined> {
   if (ref.named !== undefined) yield ref.named;
   else if (ref.inlined !== undefined) yield* namesIn(ref.inlined);
 }

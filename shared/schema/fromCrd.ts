@@ -30,7 +30,7 @@ export function readCrdKinds(crd: Value): readonly CustomKind[] {
     type: typeOfVersion(valueAt(version, "schema", "openAPIV3Schema"), preserveUnknown),
     namespaced: stringAt(crd, "spec", "scope") !== "Cluster",
     resource: stringAt(crd, "spec", "names", "plural") ?? "",
-    subresources: subresourcesOf(version),
+    subresources: listSubresources(version),
   }));
 }
 
@@ -97,6 +97,6 @@ function asServed(schema: Value, depth: number): Value {
   return served.set("properties", new Map([...(isMap(own) ? own : []), ...objectProperties]));
 }
 
-function subresourcesOf(version: Value): readonly string[] {
+function listSubresources(version: Value): readonly string[] {
   return ["scale", "status"].filter((name) => isMap(valueAt(version, "subresources", name)));
 }

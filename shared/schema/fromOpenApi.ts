@@ -37,7 +37,7 @@ export function schemaFromDefinitions(definitions: Value, preserveUnknown: boole
     const malformed = reportMalformed(definition, report);
     if (isReference(definition)) continue;
     types.set(name, malformed ? { scalar: "untyped" } : (wellKnown.get(name) ?? new Converter(report).atom(definition, preserveUnknown)));
-    for (const kind of kindsOf(definition))
+    for (const kind of listKindKeys(definition))
       kinds.set(kind, { schema, type: { named: name, ...readImmutabilityRules(definition), ...hasCelRules(definition) } });
   }
   for (const [name, atom] of commonTypes) types.set(name, atom);
@@ -116,13 +116,13 @@ class Converter {
     const required: ReadonlySet<Value> = new Set(isList(names) ? names : []);
     for (const [name, property] of isMap(properties) ? properties : []) {
       const fallback = valueAt(property, "default");
-      const known = fallback !== undefined && fallback !== null;
+      const hasDefault = fallback !== undefined && fallback !== null;
       const type = this.#refAt(`properties.${name}`, property, preserve);
       const patch = patchMeta(property);
       fields.set(name, {
         name,
         type,
-        ...(known && { default: fallback }),
+        ...(hasDefault && { default: fallback }),
         ...(required.has(name) && { required: true }),
         ...(patch !== undefined && { patch }),
       });
@@ -183,7 +183,7 @@ function isPlainText(format: string | undefined): boolean {
   return format === undefined || format === "" || format === "byte";
 }
 
-function* kindsOf(definition: Value): Generator<string, void, undefined> {
+function* listKindKeys(definition: Value): Generator<string, void, undefined> {
   const kinds = valueAt(definition, "x-kubernetes-group-version-kind");
   for (const entry of isList(kinds) ? kinds : []) {
     const group = stringAt(entry, "group") ?? "";

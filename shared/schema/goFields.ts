@@ -17,8 +17,8 @@ export interface GoFields {
 /** The serialization rules for the fields of a named type. */
 export function getGoFields({ named }: TypeRef): GoFields {
   if (named === undefined) return nothing;
-  const known = decoded.get(named);
-  if (known !== undefined) return known;
+  const cached = decoded.get(named);
+  if (cached !== undefined) return cached;
   const entry = Object.hasOwn(table, named) ? table[named] : undefined;
   const fields: GoFields = {
     written: new Map(Object.entries(entry?.written ?? {}).map(([name, zero]) => [name, plainValue(zero)])),

@@ -23,12 +23,12 @@ export function hasCelRules(definition: Value, depth = 0): Pick<TypeRef, "ruled"
 function readRule(rule: Value): readonly ImmutableRule[] {
   if (valueAt(rule, "optionalOldSelf") === true) return [];
   const message = valueAt(rule, "messageExpression") === undefined ? stringAt(rule, "message") : undefined;
-  const parts = (stringAt(rule, "rule") ?? "").split("&&").map(fieldOf);
+  const parts = (stringAt(rule, "rule") ?? "").split("&&").map(parseComparedField);
   return parts.every((at) => at !== undefined) ? parts.map((at) => ({ at, message })) : [];
 }
 
 /** The field that one comparison is about. */
-function fieldOf(text: string): readonly string[] | undefined {
+function parseComparedField(text: string): readonly string[] | undefined {
   const comparison =
     /^\(?\s*(?:!\s*has\(\s*oldSelf((?:\.\w+)+)\s*\)\s*\|\|\s*)?(self|oldSelf)((?:\.\w+)*)\s*==\s*(self|oldSelf)((?:\.\w+)*)\s*\)?$/;
   const [, set, left, at, right, same] = comparison.exec(text.trim()) ?? [];

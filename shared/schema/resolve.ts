@@ -16,8 +16,8 @@ export function resolve(at: SchemaType): Atom | undefined {
 export function resolveRef(schema: Schema, ref: TypeRef): Atom | undefined {
   if (ref.relationship === undefined) return ref.named === undefined ? (ref.inlined ?? noAtom) : schema.types.get(ref.named);
   const memo = overridden.get(schema) ?? new WeakMap<TypeRef, { readonly atom: Atom | undefined }>();
-  const known = memo.get(ref);
-  if (known !== undefined) return known.atom;
+  const cached = memo.get(ref);
+  if (cached !== undefined) return cached.atom;
   const atom = override(schema, ref);
   overridden.set(schema, memo.set(ref, { atom }));
   return atom;
@@ -51,7 +51,7 @@ export type Shape =
  * Selects the alternative that matches the value. For null or a mismatch, prefers map, then scalar, then list. Undefined if the atom allows
  * nothing.
  */
-export function shapeOf(atom: Atom, value: Value | undefined): Shape | undefined {
+export function selectShape(atom: Atom, value: Value | undefined): Shape | undefined {
   const { map, scalar, list } = atom;
   if (value !== null && value !== undefined) {
     if (value instanceof Map) {

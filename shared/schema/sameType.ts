@@ -19,7 +19,7 @@ export function equalTypes(a: SchemaType, b: SchemaType): boolean {
       if (compared.has(pair)) return true;
       compared.add(pair);
     }
-    const [left, right] = [atomOf(a, x), atomOf(b, y)];
+    const [left, right] = [findAtom(a, x), findAtom(b, y)];
     if (left === undefined || right === undefined) return left === right;
     return left === right || sameAtom(left, right);
   }
@@ -54,7 +54,7 @@ function sameRules(x: readonly ImmutableRule[], y: readonly ImmutableRule[]): bo
   return JSON.stringify(x) === JSON.stringify(y);
 }
 
-function atomOf({ schema }: SchemaType, { named, inlined }: TypeRef): Atom | undefined {
+function findAtom({ schema }: SchemaType, { named, inlined }: TypeRef): Atom | undefined {
   return named === undefined ? inlined : schema.types.get(named);
 }
 

@@ -7,7 +7,7 @@ import { elementText, type FieldPath, field, type PathElement } from "../fieldpa
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import type { ListType, SchemaType } from "../schema/model.ts";
 import { elementType, fieldType, resolve } from "../schema/resolve.ts";
-import { elementsOf, indexItems } from "./listItem.ts";
+import { indexItems, listItemElements } from "./listItem.ts";
 
 /** The type at a path, undefined where the schema does not reach. */
 export function typeAtPath(root: SchemaType, path: FieldPath): SchemaType | undefined {
@@ -48,10 +48,10 @@ export interface Part {
 }
 
 /** The children of a map or list; none for scalars. Items without a key are addressed by index. */
-export function partsOf(value: Value | undefined, type: SchemaType | undefined): readonly Part[] {
+export function listParts(value: Value | undefined, type: SchemaType | undefined): readonly Part[] {
   if (isMap(value)) return [...value].map(([name, child]) => ({ element: field(name), value: child, type: type && fieldType(type, name) }));
   if (!isList(value)) return [];
-  const elements = elementsOf(value, type);
+  const elements = listItemElements(value, type);
   const below = type && elementType(type);
   return value.map((item, index) => ({ element: elements[index] as PathElement, value: item, type: below }));
 }
@@ -62,13 +62,13 @@ export function valueBelow(value: Value, element: PathElement, type: SchemaType 
   if (!isList(value)) return undefined;
   if (element.kind === "index") return value[Number(element.index)];
   const list = type && resolve(type)?.list;
-  return type === undefined || list === undefined ? undefined : itemsOf(value, list, type).get(elementText(element))?.items[0];
+  return type === undefined || list === undefined ? undefined : getItemIndex(value, list, type).get(elementText(element))?.items[0];
 }
 
 /** Indexes a list's items by path element. Cached, because many paths are looked up in the same list. */
-function itemsOf(value: ValueList, list: ListType, { schema }: SchemaType): ReturnType<typeof indexItems> {
-  const known = indexes.get(value);
-  if (known?.list === list) return known.items;
+function getItemIndex(value: ValueList, list: ListType, { schema }: SchemaType): ReturnType<typeof indexItems> {
+  const cached = indexes.get(value);
+  if (cached?.list === list) return cached.items;
   const items = indexItems(value, list, schema);
   indexes.set(value, { list, items });
   return items;

@@ -11,7 +11,7 @@ import type { FieldSet } from "../fieldpath/set.ts";
 import { SetBuilder } from "../fieldpath/setBuilder.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, type Shape, shapeOf } from "../schema/resolve.ts";
+import { keyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
 import { indexItems } from "./listItem.ts";
 import { holdsUnmergeable, mayHoldUnmergeable } from "./unmergeable.ts";
 
@@ -73,8 +73,8 @@ function compareContent(
 ): void {
   const atom = resolveRef(context.schema, ref);
   if (lhs === rhs || atom === undefined) return;
-  const left = shapeOf(atom, lhs);
-  const right = shapeOf(atom, rhs);
+  const left = selectShape(atom, lhs);
+  const right = selectShape(atom, rhs);
   if (lhs !== undefined && rhs !== undefined && left?.kind !== right?.kind) {
     const leaf = left === undefined || compareShape(left, lhs, rhs, context, below);
     if (leaf) markLeaf(element, lhs, rhs, out);

@@ -8,7 +8,7 @@ import { field, type PathElement } from "../fieldpath/pathElement.ts";
 import { childAt, emptySet, type FieldSet, hasMember, isEmpty } from "../fieldpath/set.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, shapeOf } from "../schema/resolve.ts";
+import { keyType, resolveRef, selectShape } from "../schema/resolve.ts";
 import { isProblem, itemElements } from "./listItem.ts";
 
 /** `applied`: the field set of the current manifest, all of which is present in `value`. */
@@ -38,7 +38,7 @@ class Parts {
   /** The part of a value that is still applied; a container without a field that surely stays may vanish, so it is taken whole. */
   of(value: Value, sets: Below, ref: TypeRef, mergeKeys: readonly string[]): Part {
     const atom = resolveRef(this.#schema, ref);
-    const shape = atom && shapeOf(atom, value);
+    const shape = atom && selectShape(atom, value);
     let part: Part = { value, lasting: true };
     if (shape?.kind === "map" && shape.map.relationship !== "atomic" && value instanceof Map && value.size > 0) {
       part = this.#map(value, sets, shape.map, mergeKeys);

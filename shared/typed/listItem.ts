@@ -28,14 +28,14 @@ export function itemElement(item: Value, list: ListType, schema: Schema): ItemEl
 }
 
 /** Whether `itemElement` found none. */
-export function isProblem(answer: ItemElement | NoElement): answer is NoElement {
-  return "problem" in answer;
+export function isProblem(result: ItemElement | NoElement): result is NoElement {
+  return "problem" in result;
 }
 
 /** `itemElement` for each item. Cached per list, because every pass of an apply needs them. */
 export function itemElements(items: ValueList, list: ListType, schema: Schema): readonly (ItemElement | NoElement)[] {
-  const known = remembered.get(items);
-  if (known?.list === list && known.schema === schema) return known.elements;
+  const existing = remembered.get(items);
+  if (existing?.list === list && existing.schema === schema) return existing.elements;
   const elements = items.map((item) => itemElement(item, list, schema));
   remembered.set(items, { list, schema, elements });
   return elements;
@@ -61,28 +61,28 @@ interface IndexedItems {
  */
 export function indexItems(list: ValueList, type: ListType, schema: Schema, onInvalid?: () => void): ReadonlyMap<string, IndexedItems> {
   const index = new Map<string, IndexedItems>();
-  for (const [at, answer] of itemElements(list, type, schema).entries()) {
+  for (const [at, result] of itemElements(list, type, schema).entries()) {
     const item = list[at] ?? null;
-    if (isProblem(answer)) {
+    if (isProblem(result)) {
       onInvalid?.();
       continue;
     }
-    const known = index.get(answer.id);
-    if (known === undefined) index.set(answer.id, { element: answer.element, items: [item] });
-    else known.items.push(item);
+    const existing = index.get(result.id);
+    if (existing === undefined) index.set(result.id, { element: result.element, items: [item] });
+    else existing.items.push(item);
   }
   return index;
 }
 
 /** The path elements of a list's items: by merge keys or value in an associative list, else by index. Cached per list. */
-export function elementsOf(items: ValueList, type: SchemaType | undefined): readonly PathElement[] {
+export function listItemElements(items: ValueList, type: SchemaType | undefined): readonly PathElement[] {
   const list = type && resolve(type)?.list;
-  const known = pathElements.get(items);
-  if (known !== undefined && known.list === list) return known.elements;
+  const existing = pathElements.get(items);
+  if (existing !== undefined && existing.list === list) return existing.elements;
   const answers = type !== undefined && list?.relationship === "associative" ? itemElements(items, list, type.schema) : [];
   const elements = items.map((_, index): PathElement => {
-    const answer = answers[index];
-    return answer === undefined || isProblem(answer) ? { kind: "index", index } : answer.element;
+    const result = answers[index];
+    return result === undefined || isProblem(result) ? { kind: "index", index } : result.element;
   });
   pathElements.set(items, { list, elements });
   return elements;

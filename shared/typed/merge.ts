@@ -8,7 +8,7 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, type Shape, shapeOf } from "../schema/resolve.ts";
+import { keyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
 import { isProblem, itemElements } from "./listItem.ts";
 import type { Problem } from "./problem.ts";
 import { mayHoldUnmergeable } from "./unmergeable.ts";
@@ -57,9 +57,9 @@ class Merge {
   at(live: Side, config: Side, ref: TypeRef): Side {
     if ((config === undefined || config === live) && !(this.#walksLive && live !== undefined)) return live;
     const atom = resolveRef(this.#schema, ref);
-    const shape = atom && shapeOf(atom, config === undefined ? live : config);
+    const shape = atom && selectShape(atom, config === undefined ? live : config);
     // Live content of a different shape is discarded, but Go still visits it and may fail.
-    const lost = this.#walksLive && atom && live !== undefined && config !== undefined ? shapeOf(atom, live) : undefined;
+    const lost = this.#walksLive && atom && live !== undefined && config !== undefined ? selectShape(atom, live) : undefined;
     if (lost !== undefined && lost.kind !== shape?.kind) this.#shape(lost, live, undefined);
     return shape && this.#shape(shape, live, config);
   }

@@ -5,10 +5,10 @@
  * Counterpart in Go: typed `removingWalker` (remove.go) of structured-merge-diff v6.4.2.
  */
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
-import { childAt, type FieldSet, has, hasMember, pathsOf, setOfAll, union } from "../fieldpath/set.ts";
+import { childAt, type FieldSet, has, hasMember, iteratePaths, setOfAll, union } from "../fieldpath/set.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, shapeOf } from "../schema/resolve.ts";
+import { keyType, resolveRef, selectShape } from "../schema/resolve.ts";
 import { isProblem, itemElements } from "./listItem.ts";
 import { fieldSetOf } from "./toFieldSet.ts";
 
@@ -19,7 +19,7 @@ export function removeItems(value: Value, set: FieldSet, { schema, type }: Schem
 
 /** The value reduced to the set. With `withKeys` items also keep the merge keys by which they are known. */
 export function extractItems(value: Value, set: FieldSet, type: SchemaType, withKeys: boolean): Value {
-  const wanted = withKeys ? union(set, keysOf(set, fieldSetOf(value, type))) : set;
+  const wanted = withKeys ? union(set, collectMergeKeyFields(set, fieldSetOf(value, type))) : set;
   return walk(value, wanted, type.type, type.schema, extraction);
 }
 
@@ -46,7 +46,7 @@ const extraction: RemovalMode = {
 
 function walk(value: Value, set: FieldSet, ref: TypeRef, schema: Schema, way: RemovalMode): Value {
   const atom = resolveRef(schema, ref);
-  const shape = atom && shapeOf(atom, value);
+  const shape = atom && selectShape(atom, value);
   switch (shape?.kind) {
     case "scalar":
       return value;
@@ -92,9 +92,9 @@ function walkList(value: ValueList, set: FieldSet, list: ListType, schema: Schem
 }
 
 /** The merge key fields of every list item along the set's existing paths. */
-function keysOf(set: FieldSet, existing: FieldSet): FieldSet {
+function collectMergeKeyFields(set: FieldSet, existing: FieldSet): FieldSet {
   const keys: FieldPath[] = [];
-  for (const path of pathsOf(set)) {
+  for (const path of iteratePaths(set)) {
     if (!has(existing, path)) continue;
     for (const [at, element] of path.entries()) {
       if (element.kind === "key") for (const { name } of element.keys) keys.push([...path.slice(0, at + 1), field(name)]);

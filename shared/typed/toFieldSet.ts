@@ -10,7 +10,7 @@ import { emptySet, type FieldSet } from "../fieldpath/set.ts";
 import { SetBuilder } from "../fieldpath/setBuilder.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, shapeOf } from "../schema/resolve.ts";
+import { keyType, resolveRef, selectShape } from "../schema/resolve.ts";
 import { isProblem, itemElements } from "./listItem.ts";
 import type { Problem } from "./problem.ts";
 import { validate } from "./validate.ts";
@@ -29,7 +29,7 @@ export function fieldSetOf(value: Value, { schema, type }: SchemaType): FieldSet
 /** The field set of a value's descendants; undefined for a leaf. */
 function below(value: Value, ref: TypeRef, schema: Schema): FieldSet | undefined {
   const atom = resolveRef(schema, ref);
-  const shape = atom && shapeOf(atom, value);
+  const shape = atom && selectShape(atom, value);
   if (shape?.kind === "map" && shape.map.relationship !== "atomic") {
     return value instanceof Map ? belowMap(value, shape.map, schema) : emptySet;
   }
@@ -62,9 +62,9 @@ function belowList(value: ValueList, list: ListType, schema: Schema): FieldSet {
       if (list.relationship === "associative") builder.member(nameless);
       continue;
     }
-    const known = first.get(answer.id);
-    if (known === undefined) first.set(answer.id, { element: answer.element, item: value[index] ?? null, repeated: false });
-    else if (!known.repeated) first.set(answer.id, { ...known, element: answer.element, repeated: true });
+    const existing = first.get(answer.id);
+    if (existing === undefined) first.set(answer.id, { element: answer.element, item: value[index] ?? null, repeated: false });
+    else if (!existing.repeated) first.set(answer.id, { ...existing, element: answer.element, repeated: true });
   }
   for (const { element, item, repeated } of first.values()) {
     builder.member(element);

@@ -6,17 +6,17 @@
  */
 import type { Value } from "../fieldpath/value.ts";
 import type { Atom, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, shapeOf } from "../schema/resolve.ts";
+import { keyType, resolveRef, selectShape } from "../schema/resolve.ts";
 import { indexItems } from "./listItem.ts";
 
 /** Whether values of the type may hold unmergeable lists. */
 export function mayHoldUnmergeable({ schema, type }: SchemaType): boolean {
-  let known = bySchema.get(schema);
-  if (known === undefined) {
-    known = [...schema.types.values()].some(mentions);
-    bySchema.set(schema, known);
+  let cached = bySchema.get(schema);
+  if (cached === undefined) {
+    cached = [...schema.types.values()].some(mentions);
+    bySchema.set(schema, cached);
   }
-  return known || refMentions(type);
+  return cached || refMentions(type);
 }
 
 /** Whether comparing the value would reach a non-empty, unmergeable list. */
@@ -39,7 +39,7 @@ function refMentions({ relationship, inlined }: TypeRef): boolean {
 
 function holds(value: Value, ref: TypeRef, schema: Schema): boolean {
   const atom = resolveRef(schema, ref);
-  const shape = atom && shapeOf(atom, value);
+  const shape = atom && selectShape(atom, value);
   if (shape?.kind === "map" && value instanceof Map) {
     const { map } = shape;
     return map.relationship !== "atomic" && [...value].some(([key, child]) => holds(child, keyType(map, key) ?? {}, schema));

@@ -7,7 +7,7 @@ import { type FieldPath, field, type PathElement } from "../fieldpath/pathElemen
 import { printElement } from "../fieldpath/printPath.ts";
 import { maxDepth, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { Atom, ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, type Shape, shapeOf } from "../schema/resolve.ts";
+import { keyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
 import { isProblem, itemElements } from "./listItem.ts";
 import type { Problem } from "./problem.ts";
 
@@ -53,7 +53,7 @@ class Validation {
 
   value(value: Value, ref: TypeRef, path: FieldPath): void {
     const atom = resolveRef(this.#schema, ref);
-    const shape = atom && shapeOf(atom, value);
+    const shape = atom && selectShape(atom, value);
     if (path.length > maxDepth) this.#found("tooDeep", path, `nested deeper than ${maxDepth} levels`);
     else if (atom === undefined) this.#found("schema", path, `schema error: no type found matching: ${ref.named ?? "inlined"}`);
     else if (shape === undefined) this.#found("schema", path, `schema error: invalid atom: ${ref.named ?? "inlined"}`);

@@ -11,8 +11,8 @@ import {
   type Entry,
   type ListNode,
   type MapNode,
+  resolveAlias,
   type ScalarNode,
-  targetOf,
   YamlError,
   type YamlNode,
 } from "./node.ts";
@@ -127,11 +127,11 @@ class Evaluator {
 
   /** A `<<` merge overrides earlier keys and is overridden by later ones. Among several merged maps, the first wins. */
   private merge(source: YamlNode, into: Map<string, Value>): void {
-    const target = targetOf(source);
+    const target = resolveAlias(source);
     const sources = source.kind === "list" ? source.entries.map((entry) => entry.value).reverse() : [source];
     if (source.kind !== "list" && target.kind !== "map") throw badValue(source, "only a map, or a list of maps, can be merged");
     for (const item of sources) {
-      if (targetOf(item).kind !== "map") throw badValue(item, "only a map, or a list of maps, can be merged");
+      if (resolveAlias(item).kind !== "map") throw badValue(item, "only a map, or a list of maps, can be merged");
       const tallestBefore = this.height;
       const value = this.value(item) as Map<string, Value>;
       // The entries move up by one level.
@@ -144,7 +144,7 @@ class Evaluator {
 
   private key(node: YamlNode, map: Map<string, Value>): string {
     this.steps++;
-    const scalar = targetOf(node);
+    const scalar = resolveAlias(node);
     if (scalar.kind !== "scalar") throw badValue(node, "a map or list cannot be a key");
     if (node.kind === "alias") {
       this.steps++;

@@ -69,7 +69,7 @@ export interface Entry {
 }
 
 /** The node that an alias refers to, else the node itself. */
-export function targetOf(node: YamlNode): ScalarNode | CollectionNode {
+export function resolveAlias(node: YamlNode): ScalarNode | CollectionNode {
   let at = node;
   while (at.kind === "alias") at = at.target;
   return at;

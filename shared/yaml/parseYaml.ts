@@ -176,7 +176,7 @@ class Parser {
       if (this.nextIs("value")) {
         const colon = this.scanner.next();
         const none = this.nextIs("key", "value", "blockEnd");
-        value = none ? this.absent(colon.end) : this.readPart(stepOf(key), () => this.node(true, true));
+        value = none ? this.absent(colon.end) : this.readPart(describeKey(key), () => this.node(true, true));
       }
       map.entries.push({ start: mark.start, key, value, comma: undefined });
       map.end = value.end;
@@ -218,7 +218,7 @@ class Parser {
     const key = this.nextIs("value", "comma", close) ? this.absent(mark.end) : this.key(false);
     if (!this.nextIs("value")) return { start: mark.start, key, value: this.absent(key.end), comma: undefined };
     const colon = this.scanner.next();
-    const value = this.nextIs("comma", close) ? this.absent(colon.end) : this.readPart(stepOf(key), () => this.node(false, false));
+    const value = this.nextIs("comma", close) ? this.absent(colon.end) : this.readPart(describeKey(key), () => this.node(false, false));
     return { start: mark.start, key, value, comma: undefined };
   }
 
@@ -248,7 +248,7 @@ function bracketName(opening: Token): string {
 /** A collection while it is being read. */
 type OpenCollection = CollectionNode & { end: number };
 
-function stepOf(key: YamlNode): string {
+function describeKey(key: YamlNode): string {
   return key.kind === "scalar" ? key.text : "?";
 }
 

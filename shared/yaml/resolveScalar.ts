@@ -49,9 +49,9 @@ const words: ReadonlyMap<string, Resolved> = new Map<string, Resolved>([
   ...spread(["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"], true),
   ...spread(["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"], false),
   ...spread(["", "~", "null", "Null", "NULL"], null),
-  ...spread([".nan", ".NaN", ".NAN"], floatOf(Number.NaN)),
-  ...spread([".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF"], floatOf(Number.POSITIVE_INFINITY)),
-  ...spread(["-.inf", "-.Inf", "-.INF"], floatOf(Number.NEGATIVE_INFINITY)),
+  ...spread([".nan", ".NaN", ".NAN"], toFloat(Number.NaN)),
+  ...spread([".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF"], toFloat(Number.POSITIVE_INFINITY)),
+  ...spread(["-.inf", "-.Inf", "-.INF"], toFloat(Number.NEGATIVE_INFINITY)),
 ]);
 const wordStarts: ReadonlySet<number> = new Set([...words.keys()].map((word) => word.charCodeAt(0)));
 
@@ -86,10 +86,10 @@ function integer(text: string): ScalarNumber | undefined {
 /** Undefined where a float64 cannot hold the number. */
 function float(text: string): ScalarNumber | undefined {
   const value = Number(text);
-  return Number.isFinite(value) ? floatOf(value) : undefined;
+  return Number.isFinite(value) ? toFloat(value) : undefined;
 }
 
-function floatOf(value: number): ScalarNumber {
+function toFloat(value: number): ScalarNumber {
   return { go: "float64", number: value, integer: 0n };
 }
 

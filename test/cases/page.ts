@@ -23,7 +23,7 @@ import { findKindInCrds, parseCrds } from "../../server/files/customKinds.ts";
 import type { LocatedFinding, LocatedFix, Session } from "../../server/model/session.ts";
 import type { DecodedObject, ManagerIdentity } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { has as holds, pathsOf } from "../../shared/fieldpath/set.ts";
+import { has as holds, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
@@ -148,7 +148,7 @@ export function stateAt(
   printed: string,
 ): string {
   const sets = [...managedFields.map(({ fields }) => fields), listAppliedLeaves([object], kind)];
-  const path = sets.flatMap((set) => [...pathsOf(set)]).find((one) => printPath(one) === printed);
+  const path = sets.flatMap((set) => [...iteratePaths(set)]).find((one) => printPath(one) === printed);
   const value = path && valueAtPath(object, path, kind.type);
   if (path === undefined || value === undefined) return "gone";
   const owners = managedFields.filter(({ fields }) => holds(fields, path)).map(ownerName);

@@ -9,7 +9,7 @@ import { createStrategicPatch, type ThreeWayInputs } from "../../shared/clientsi
 import { compareValues } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { difference, type FieldSet, intersection, leaves, pathsOf, recursiveDifference, union } from "../../shared/fieldpath/set.ts";
+import { difference, type FieldSet, intersection, iteratePaths, leaves, recursiveDifference, union } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
@@ -76,7 +76,7 @@ function parseSet(input: ValueMap, vector: Case): ValueMap {
   const { set, problem } = parseFieldsV1(stringAt(input, "text") ?? "");
   if (problem !== undefined) return failed;
   // Maps inside of keys print in random order in Go, so such cases carry no paths.
-  const paths = vector.out.has("paths") ? [...pathsOf(set)].map(printPath) : undefined;
+  const paths = vector.out.has("paths") ? [...iteratePaths(set)].map(printPath) : undefined;
   return out({ set: printFieldsV1(set), ...(paths !== undefined && { paths }) });
 }
 

@@ -4,7 +4,7 @@ import { apply, type OwnedSet, type Owners, update } from "../../shared/apply/up
 import { compareNames } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { pathsOf } from "../../shared/fieldpath/set.ts";
+import { iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isList, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { validate } from "../../shared/typed/validate.ts";
@@ -59,7 +59,7 @@ function runStep(
   if (outcome.kind === "written") return { next: { type, value: outcome.object, owners: outcome.owners } };
   const conflicts = [...outcome.conflicts].sort(([a], [b]) => compareNames(a, b));
   const listed = conflicts.flatMap(([manager, set]) =>
-    [...pathsOf(set)].map(
+    [...iteratePaths(set)].map(
       (path) =>
         new Map([
           ["manager", manager],

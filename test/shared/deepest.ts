@@ -10,7 +10,7 @@ import { createStrategicPatch } from "../../shared/clientside/strategicDiff.ts";
 import { compareValues, equalValues } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
-import { difference, emptySet, intersection, leaves, pathsOf, recursiveDifference, size, union } from "../../shared/fieldpath/set.ts";
+import { difference, emptySet, intersection, iteratePaths, leaves, recursiveDifference, size, union } from "../../shared/fieldpath/set.ts";
 import { isMap, maxDepth, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
@@ -42,7 +42,7 @@ function walk(content: Value, changed: Value, type: SchemaType): void {
   const other = toFieldSet(changed, type).set;
   for (const combine of [union, intersection, difference, recursiveDifference]) size(leaves(combine(set, other)));
   const text = printFieldsV1(set);
-  for (const path of pathsOf(parseFieldsV1(text).set)) if (path.length > maxDepth + 1) throw new Error("deeper than the limit");
+  for (const path of iteratePaths(parseFieldsV1(text).set)) if (path.length > maxDepth + 1) throw new Error("deeper than the limit");
   ensureNamed(reconcile(set, type).set, type);
   extractItems(content, set, type, true);
   equalValues(content, changed);

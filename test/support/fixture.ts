@@ -221,12 +221,12 @@ function afterWatching(live: LiveAnswer, watched: Section | undefined, kind: str
 }
 
 /** What is wrong with the namespace. */
-function namespaceOf(sections: ReadonlyMap<string, Section>): Pick<Snapshot, "namespaceFlag" | "namespaceTrouble"> {
+function namespaceOf(sections: ReadonlyMap<string, Section>): Pick<Snapshot, "namespaceFlag" | "namespaceProblem"> {
   const flag = sections.get("manifest")?.options.get("namespace");
   const trouble = sections.get("live")?.options.get("space");
   return {
     ...(flag !== undefined && { namespaceFlag: flag }),
-    ...((trouble === "missing" || trouble === "terminating") && { namespaceTrouble: trouble }),
+    ...((trouble === "missing" || trouble === "terminating") && { namespaceProblem: trouble }),
   };
 }
 

@@ -5,7 +5,7 @@
 import { printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
-import { emptySet, type FieldSet, pathsOf, setOf, union } from "../../shared/fieldpath/set.ts";
+import { emptySet, type FieldSet, iteratePaths, setOf, union } from "../../shared/fieldpath/set.ts";
 import type { Value, ValueMap } from "../../shared/fieldpath/value.ts";
 import { pathAt } from "../../shared/manifest/locate.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
@@ -16,7 +16,7 @@ import { fieldSetOf } from "../../shared/typed/toFieldSet.ts";
 export function readOwnerComments(text: string, type: SchemaType, time: string | undefined): Value {
   const [object] = parseDocument(text).objects;
   if (object === undefined) throw new Error(`no live object in:\n${text}`);
-  const all = [...pathsOf(fieldSetOf(object.value, type))];
+  const all = [...iteratePaths(fieldSetOf(object.value, type))];
   const sets = new Map<string, FieldSet>();
   let offset = 0;
   for (const line of text.split("\n")) {

@@ -1,7 +1,7 @@
 /** A kustomization as Argo CD builds it. Counterpart in Go: `Build` of util/kustomize. */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
-import { assembleMap, attachExpandedValues, fieldsOf, type LocatedValue, sliceLocatedText } from "../../render/locatedValues.ts";
+import { assembleMap, attachExpandedValues, getFields, type LocatedValue, sliceLocatedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import type { SourceFolder } from "../discovery.ts";
 import { addEntries, appendItems, listComponents, mergeImage, mergeItems, setField } from "../kustomizationEdits.ts";
@@ -23,7 +23,7 @@ export async function renderKustomizeSource({ application, source, workspace }: 
   const expand = (part: LocatedValue): LocatedValue =>
     attachExpandedValues(part, expandBuildVariables(String(part.value), source.value, application.value));
   const expandAll = (map: LocatedValue | undefined): LocatedValue | undefined =>
-    map && assembleMap(new Map([...fieldsOf(map)].map(([key, part]) => [key, expand(part)])), map);
+    map && assembleMap(new Map([...getFields(map)].map(([key, part]) => [key, expand(part)])), map);
   const [labels, annotations] = [expandAll(fieldAt(options, "commonLabels")), fieldAt(options, "commonAnnotations")];
   const labelEntry =
     labels && assembleMap(new Map([["pairs", labels], ...setField("includeTemplates", fieldAt(options, "labelIncludeTemplates"))]), labels);
@@ -50,7 +50,7 @@ export async function renderKustomizeSource({ application, source, workspace }: 
 function withNumericCount(replica: LocatedValue): LocatedValue {
   const count = fieldAt(replica, "count");
   if (typeof count?.value !== "string" || !/^\d{1,9}$/.test(count.value)) return replica;
-  return assembleMap(new Map([...fieldsOf(replica), ["count", attachExpandedValues(count, Number(count.value))]]), replica);
+  return assembleMap(new Map([...getFields(replica), ["count", attachExpandedValues(count, Number(count.value))]]), replica);
 }
 
 /** Parses an image override: `name=other:tag`, `name:tag` or `name@digest`. */

@@ -3,7 +3,7 @@ import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { createGeneratedFile } from "../../render/kustomize/generatedFile.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
-import { assembleMap, fieldsOf, type LocatedValue, listFieldsAt, locateGeneratedText } from "../../render/locatedValues.ts";
+import { assembleMap, getFields, type LocatedValue, listFieldsAt, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { appendItems, mergeImage, mergeItems } from "../kustomizationEdits.ts";
@@ -19,7 +19,7 @@ export function addPatchesAndImages(fields: KustomizationFields, options: Locate
     text: locateGeneratedText(part),
   });
   const withPatchAsText = (entry: LocatedValue): LocatedValue =>
-    assembleMap(new Map([...fieldsOf(entry)].map(([name, part]) => [name, name === "patch" ? asText(part) : part])), entry);
+    assembleMap(new Map([...getFields(entry)].map(([name, part]) => [name, name === "patch" ? asText(part) : part])), entry);
   return new Map([
     ...fields,
     ...appendItems(fields, "patches", itemsAt(options, "patches")),

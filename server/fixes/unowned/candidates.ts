@@ -12,11 +12,11 @@ import { isList, isMap, type Value, type ValueMap, valueAt } from "../../../shar
 import { findDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
 import { findServerSetFields } from "../../../shared/ownership/exportLeftovers.ts";
 import { findKnownManager, mayApply, writesWholeObjects } from "../../../shared/ownership/managers.ts";
-import { isOwnEntry, mergeKind, readLastAppliedObject } from "../../../shared/ownership/owners.ts";
+import { describeMergeStrategy, isOwnEntry, readLastAppliedObject } from "../../../shared/ownership/owners.ts";
 import { renameStringData } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { resolve } from "../../../shared/schema/resolve.ts";
-import { type Part, partsOf, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { listParts, type Part, valueAtPath } from "../../../shared/typed/atPath.ts";
 
 export interface Candidate {
   readonly path: FieldPath;
@@ -82,7 +82,7 @@ const identityFields = setOfAll([
 function visitChildren(walk: Walk, parent: FieldPath, node: Node): readonly Candidate[] {
   const defaults = walk.isExport && isMap(node.value) ? findDefaults(walk, parent, node.value) : [];
   const item = parent.at(-1);
-  return partsOf(node.value, node.type).flatMap((part): readonly Candidate[] => {
+  return listParts(node.value, node.type).flatMap((part): readonly Candidate[] => {
     const { element, value } = part;
     const path = [...parent, element];
     if (element.kind === "index" || has(identityFields, path)) return [];
@@ -109,7 +109,7 @@ function visit(walk: Walk, path: FieldPath, node: Node): readonly Candidate[] {
 }
 
 export function isAtomic({ value, type }: Node): boolean {
-  return mergeKind(type, value)?.startsWith("atomic") === true;
+  return describeMergeStrategy(type, value)?.startsWith("atomic") === true;
 }
 
 function isLeaf(node: Node): boolean {
@@ -127,7 +127,7 @@ function isRemovedWhole(walk: Walk, path: FieldPath, node: Node, owners: readonl
 
 function addsField(walk: Walk, path: FieldPath, node: Node): boolean {
   if (valueAtPath(walk.live, path, walk.snapshot.kind.type) === undefined) return true;
-  return !isLeaf(node) && partsOf(node.value, node.type).some((part) => addsField(walk, [...path, part.element], part));
+  return !isLeaf(node) && listParts(node.value, node.type).some((part) => addsField(walk, [...path, part.element], part));
 }
 
 /** Whether the user has added or changed the value since the export. */

@@ -13,10 +13,10 @@ import { isFilledAnyway } from "../../../shared/ownership/injectedFields.ts";
 import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { withoutFields } from "../../../shared/ownership/predict.ts";
-import { currentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getCurrentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRequired } from "../../../shared/ownership/withoutField.ts";
 import { nameOwners, shortenPath, shortenValue } from "../../../shared/ownership/words.ts";
-import { type Part, partsOf, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { listParts, type Part, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { breaksCreation } from "../simulate.ts";
 import { type Candidate, findCandidates, findLastSent, isAtomic, isExport, isUsersEntry } from "./candidates.ts";
 
@@ -85,7 +85,7 @@ const bookkeeping =
   /^\.status\b|^\.metadata\.ownerReferences|\.annotations\.(?:kubectl\.kubernetes\.io\/restartedAt|deprecated\.daemonset\.template\.generation|pv\.kubernetes\.io\/)/;
 
 function containsAtomic(node: Pick<Part, "value" | "type">): boolean {
-  return isAtomic(node) || partsOf(node.value, node.type).some(containsAtomic);
+  return isAtomic(node) || listParts(node.value, node.type).some(containsAtomic);
 }
 
 /** Whether its owner added the field, as opposed to changing one of the user's. */
@@ -130,7 +130,7 @@ function findLocks(snapshot: Snapshot, candidates: readonly Candidate[], safe: r
 function findLiveChanges(snapshot: Snapshot, candidates: readonly Candidate[]): ReadonlyMap<FieldPath, string> {
   const { applier, kind, live, released } = snapshot;
   const changes = new Map<FieldPath, string>();
-  const [before, applied] = [currentObject(live), predictObjectAfter(removeFromSnapshot(snapshot, candidates))];
+  const [before, applied] = [getCurrentObject(live), predictObjectAfter(removeFromSnapshot(snapshot, candidates))];
   if (before === undefined || applied === undefined) return changes;
   const after = withDefaults(snapshot, [], applied, before).value;
   const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExport(snapshot);

@@ -3,25 +3,25 @@ import { memoize } from "../../../shared/ownership/memoize.ts";
 import { bundledVersion, findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Capabilities } from "../../cluster/ports.ts";
 import type { RenderContext } from "../renderer.ts";
-import { type ChartFile, textOf } from "./chartFiles.ts";
+import { type ChartFile, getText } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 
 /** Asks the cluster only where the chart depends on it. */
 export async function resolveCapabilities(
   inputs: Omit<HelmInputs, "capabilities">,
-  ask: RenderContext["capabilities"],
+  fetchCapabilities: RenderContext["capabilities"],
 ): Promise<Capabilities> {
   const { release, chart, templates, layers } = inputs;
-  const texts = [...[...templates.values()].map(textOf), ...layers.map(({ content }) => content), ...release.flags];
+  const texts = [...[...templates.values()].map(getText), ...layers.map(({ content }) => content), ...release.flags];
   const isMentioned = (word: string): boolean => texts.some((text) => text.includes(word));
   if (!isMentioned("Capabilities") && !chart.files.get("Chart.yaml")?.content.includes("kubeVersion")) return {};
-  const { kubeVersion, apiVersions } = { ...(await ask?.()), ...release.capabilities };
+  const { kubeVersion, apiVersions } = { ...(await fetchCapabilities?.()), ...release.capabilities };
   // A cluster can serve more kinds than fit on a command line.
-  const groupOf = (name: string): string => name.split("/")[0] ?? "";
-  const groups = new Set([...new Set(apiVersions?.map(groupOf))].filter(isMentioned));
+  const getGroup = (name: string): string => name.split("/")[0] ?? "";
+  const groups = new Set([...new Set(apiVersions?.map(getGroup))].filter(isMentioned));
   return {
     ...(kubeVersion !== undefined && { kubeVersion }),
-    ...(apiVersions !== undefined && { apiVersions: apiVersions.filter((name) => groups.has(groupOf(name)) && /^[\w./-]+$/.test(name)) }),
+    ...(apiVersions !== undefined && { apiVersions: apiVersions.filter((name) => groups.has(getGroup(name)) && /^[\w./-]+$/.test(name)) }),
   };
 }
 
@@ -52,7 +52,7 @@ export function hideUnservedVersions({ release, capabilities: { apiVersions }, t
 }
 
 const findQueries: (file: ChartFile) => readonly { readonly api: string; readonly end: number }[] = memoize((file) =>
-  [...textOf(file).matchAll(/\.APIVersions\.Has +"([\w./-]+)/g)].map(({ 0: match, 1: api = "", index }) => ({
+  [...getText(file).matchAll(/\.APIVersions\.Has +"([\w./-]+)/g)].map(({ 0: match, 1: api = "", index }) => ({
     api,
     end: index + match.length,
   })),

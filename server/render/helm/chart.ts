@@ -20,11 +20,11 @@ export interface Chart {
 }
 
 export interface ChartScope {
-  /** Within `files`: empty, or ending with a slash. */
+  /** The chart's folder within `files`: empty, or ending with a slash. */
   readonly folder: string;
   /** The keys under which its values are in those of the release. */
   readonly valuesPath: readonly string[];
-  /** It is packed or fetched, so findings stand at `declaredAt` instead. */
+  /** True if the chart is packed or fetched, so that findings are shown at `declaredAt` instead. */
   readonly isReadOnly: boolean;
   readonly isOptional: boolean;
   readonly declaredAt: Declaration;
@@ -98,7 +98,7 @@ export async function loadChart({ chart, remote }: Release, { top, reader, fetch
       else if (contents.fetchedFor === undefined && isExactVersion(version) && !versions.includes(version))
         notes.push(`Helm uses ${name} ${versions[0]} from charts/, not ${version}: run "helm dependency update"`);
     }
-    // All at once, so that one question covers the hosts of all.
+    // Read all at once, so that one consent prompt covers all their hosts.
     const read = await Promise.all([...missing.values()].map((one) => readDependency(one, contents)));
     for (const [index, one] of read.entries())
       await add(one, `${folder}charts/dependency${index}.tgz/`, one.root === contents.root ? depth + 1 : undefined);

@@ -23,7 +23,7 @@ export interface ChartFile {
 /** By slash-separated path within a chart. A packed subchart is a folder with the archive's name: `charts/db-1.0.0.tgz/values.yaml`. */
 export type ChartFiles = ReadonlyMap<string, ChartFile>;
 
-export const textOf: (file: ChartFile) => string = memoize(({ content }) => decodeText(content));
+export const getText: (file: ChartFile) => string = memoize(({ content }) => decodeText(content));
 
 /** All reads of one reader count against the same limits. Its methods throw `Refused`. */
 export interface ChartReader {

@@ -2,7 +2,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { toValueSource } from "../kustomize/sources.ts";
-import { fieldsOf, type LocatedValue, listItems } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { appendToPointer, type Source } from "../model.ts";
 import type { Locator } from "./locator.ts";
 import type { LineSentinels, TemplateLine } from "./templateLines.ts";
@@ -18,7 +18,7 @@ export interface Tracers {
   readonly locator: Locator;
 }
 
-/** A field in all runs. */
+/** A field as it appears in the plain run and in each traced run. */
 interface Field {
   /** Its JSON pointer. */
   readonly at: string;
@@ -64,7 +64,7 @@ export function locateFields(
   function findOrigin(field: Field): WrittenValue | undefined {
     for (const child of field.withValues.length === 0 ? [] : listFields({ ...field, withLine: undefined })) {
       const found = isCollection(child.value) ? findOrigin(child) : findSentinel(child)?.written;
-      if (found?.name === child.name) return found.holder;
+      if (found?.name === child.name) return found.parent;
     }
     return undefined;
   }
@@ -74,7 +74,7 @@ export function locateFields(
     const ownLine = withLine && lineTwin && lines.find(readLineEnd(lineTwin.text, withLine));
     const line = ownLine ?? parentLine;
     const origin = isCollection(value) ? findOrigin(field) : undefined;
-    const isCopy = origin?.holder !== undefined && equalValues(origin.part.value, value);
+    const isCopy = origin?.parent !== undefined && equalValues(origin.part.value, value);
     const found = isCollection(value) ? asFound(isCopy ? origin : undefined, value) : findScalar(field, ownLine, sibling);
     const enabling = found === undefined && isCollection(value) && ownLine ? search.findSwitch(ownLine, locator.scope) : undefined;
     if (found !== undefined) {
@@ -94,8 +94,8 @@ export function locateFields(
         ...(path && { chartValue: { path, around: { before: "", after: "" }, isDefault: true } }),
       });
     }
-    const holder = origin ?? (ownLine?.isBlock ? search.findArgument(ownLine, locator.scope) : sibling);
-    for (const child of listFields(field)) visit(child, line, holder && listChildren(holder).get(child.name));
+    const parent = origin ?? (ownLine?.isBlock ? search.findArgument(ownLine, locator.scope) : sibling);
+    for (const child of listFields(field)) visit(child, line, parent && listChildren(parent).get(child.name));
   }
 
   const withValues = valueTwins.map((twin) => twin.part.value);
@@ -105,7 +105,7 @@ export function locateFields(
 
 function listFields({ at, value, withLine, withValues }: Field): readonly Field[] {
   if (isMap(value)) {
-    const fields = withLine && fieldsOf(withLine);
+    const fields = withLine && getFields(withLine);
     const maps = withValues.filter(isMap);
     return [...value].map(([name, child]) => ({
       at: appendToPointer(at, name),

@@ -1,7 +1,7 @@
 /** What Chart.yaml and Chart.lock declare. */
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
-import { type ChartFile, type ChartFiles, textOf } from "./chartFiles.ts";
+import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { type ChartFile, type ChartFiles, getText } from "./chartFiles.ts";
 import type { Declaration } from "./release.ts";
 import { parseFile } from "./yaml.ts";
 
@@ -31,7 +31,7 @@ export function readMetadata(files: ChartFiles, folder: string): ChartMetadata |
   const lock = files.get(`${folder}Chart.lock`) ?? files.get(`${folder}requirements.lock`);
   const locked = listAt((lock && parseFile(lock)[0]?.value) ?? null, "dependencies");
   const items = parseFile(list)
-    .flatMap((root) => fieldsOf(root).get("dependencies") ?? [])
+    .flatMap((root) => getFields(root).get("dependencies") ?? [])
     .flatMap(listItems);
   const dependencies = items.map((item, index): Dependency => {
     const [name, version] = [readField(item.value, "name"), readField(item.value, "version")];
@@ -42,12 +42,12 @@ export function readMetadata(files: ChartFiles, folder: string): ChartMetadata |
       repository: readField(item.value, "repository"),
       version: entry === undefined || isExactVersion(version) ? version : readField(entry, "version"),
       isOptional: ["condition", "tags"].some((key) => valueAt(item.value, key) !== undefined),
-      declaredAt: declare(list, fieldsOf(item).get("version") ?? item),
+      declaredAt: declare(list, getFields(item).get("version") ?? item),
     };
   });
   const [root] = parseFile(chart);
   const value = root?.value ?? null;
-  const declaredAt = declare(chart, root && fieldsOf(root).get("name"));
+  const declaredAt = declare(chart, root && getFields(root).get("name"));
   return { name: readField(value, "name"), version: readField(value, "version"), declaredAt, dependencies };
 }
 
@@ -61,5 +61,5 @@ function readField(value: Value, key: string): string {
 
 function declare(file: ChartFile, part: LocatedValue | undefined): Declaration {
   const location = part && locateValue(part);
-  return { file: file.file, text: textOf(file), range: location?.key ?? location?.value ?? { start: 0, end: 0 } };
+  return { file: file.file, text: getText(file), range: location?.key ?? location?.value ?? { start: 0, end: 0 } };
 }

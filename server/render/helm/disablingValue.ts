@@ -59,16 +59,16 @@ export function createDisablingValueFinder(
   });
 
   return ({ kind, name }) => {
-    // A word that many templates have, such as the chart's name, says little.
-    const rivals = guards.filter((guard) => (guard.kind ?? kind) === kind);
+    // A word that many templates have, such as the chart's name, gets a low weight.
+    const sameKind = guards.filter((guard) => (guard.kind ?? kind) === kind);
     const weights = [...new Set(splitWords(name))].map((word) => ({
       word,
-      weight: 1 / rivals.filter(({ words }) => words.includes(word)).length,
+      weight: 1 / sameKind.filter(({ words }) => words.includes(word)).length,
     }));
     const ranked = disabled.flatMap((guard) => {
       const matches = weights.reduce((sum, { word, weight }) => (guard.words.includes(word) ? sum + weight : sum), 0);
-      const fits = guard.kind === undefined ? matches > 0 : guard.kind === kind;
-      return fits ? { ...guard.cause, score: 2 * matches + Number(guard.cause.isOverride) } : [];
+      const isMatch = guard.kind === undefined ? matches > 0 : guard.kind === kind;
+      return isMatch ? { ...guard.cause, score: 2 * matches + Number(guard.cause.isOverride) } : [];
     });
     const [best, ...rest] = ranked.sort((a, b) => b.score - a.score);
     const isTied = rest.some(({ score, file, range }) => score === best?.score && (file !== best.file || range.start !== best.range.start));

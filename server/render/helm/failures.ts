@@ -3,7 +3,7 @@ import path from "node:path";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { Refused } from "../model.ts";
 import { findTemplate } from "./chart.ts";
-import { textOf } from "./chartFiles.ts";
+import { getText } from "./chartFiles.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
 import type { Declaration } from "./release.ts";
 
@@ -59,7 +59,7 @@ function locateFailure(stderr: string, { chart, layers }: HelmInputs): Omit<Decl
   const template = named && findTemplate(chart, named.printed);
   const file = template && chart.files.get(template.name);
   if (named === undefined || file === undefined || template?.scope.isReadOnly) return (template?.scope ?? chart).declaredAt;
-  const lines = createLineIndex(textOf(file));
+  const lines = createLineIndex(getText(file));
   const start = lines.offsetAt({ line: named.line - 1, column: 0 });
   return { file: file.file, range: { start, end: start + lines.lineText(named.line - 1).length } };
 }

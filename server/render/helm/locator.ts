@@ -3,7 +3,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { toValueSource } from "../kustomize/sources.ts";
 import type { Source } from "../model.ts";
 import { type ChartScope, findScopes, findTemplate } from "./chart.ts";
-import { type ChartFile, textOf } from "./chartFiles.ts";
+import { type ChartFile, getText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 import type { Declaration } from "./release.ts";
 import type { TemplateLine } from "./templateLines.ts";
@@ -18,7 +18,7 @@ export interface Locator {
   locateValue(found: FoundValue, rendered: Value, line: TemplateLine | undefined): Source;
 }
 
-/** The result takes the name that Helm prints for a template. */
+/** Returns a function that takes the name that Helm prints for a template. */
 export function createLocator({ chart }: HelmInputs): (template: string) => Locator {
   const files = new Map(
     [...chart.files].map(([name, { file, isPacked }]) => [file, { isPacked, isReadOnly: findScopes(chart, name)[0]?.isReadOnly }]),
@@ -63,7 +63,7 @@ function locateDeclaration({ file, range }: Declaration): Source {
 
 /** The first `apiVersion` or `kind`, or else the first line that is not a comment. */
 function findStart(file: ChartFile): TemplateLine | undefined {
-  const line = /^(?:apiVersion|kind):.*$/m.exec(textOf(file)) ?? /^[ \t]*(?!\{\{-? ?\/\*)\S.*$/m.exec(textOf(file));
+  const line = /^(?:apiVersion|kind):.*$/m.exec(getText(file)) ?? /^[ \t]*(?!\{\{-? ?\/\*)\S.*$/m.exec(getText(file));
   const range = line && { start: line.index, end: line.index + line[0].length };
   return range ? { file: file.file, key: range, value: range } : undefined;
 }

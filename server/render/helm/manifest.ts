@@ -1,8 +1,8 @@
-/** Renders the objects of a release, and says what about them is unknown. An ordinary chart takes one run of Helm. */
+/** The objects of a release, with what is unknown about them. Rendering an ordinary chart takes one run of Helm. */
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { type Refusal, Refused, type Rendering } from "../model.ts";
 import { type ChartScope, findScopes, findTemplate } from "./chart.ts";
-import { type ChartFile, textOf } from "./chartFiles.ts";
+import { type ChartFile, getText } from "./chartFiles.ts";
 import { createRefusal, describeFailure } from "./failures.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { type ProbedObject, probeObjects } from "./probe.ts";
@@ -28,7 +28,7 @@ export interface Manifest extends Output {
 
 interface Output extends Required<Pick<Rendering, "errors" | "leftOut" | "notes">> {
   readonly output: string;
-  /** What made the chart render offline. Every later run needs them too. */
+  /** The edits that made the chart render offline. Every later run needs them too. */
   readonly edits: TemplateEdits;
 }
 
@@ -131,7 +131,10 @@ function findConditionalObjects(
   const origins = objects.map(({ template, unknownInputs = [] }) => ({ ...findTemplate(chart, template), unknownInputs }));
   const renderedScopes = new Set(origins.map(({ scope }) => scope));
 
-  /** Then nothing can be left out, and each of these objects says itself that it may be dropped. */
+  /**
+   * Whether every conditional object was rendered. Then none is left out, and each reports itself that it may be
+   * dropped.
+   */
   function areAllRendered({ name, objectLines, allActions }: TaintedBody, scope: ChartScope, input: string): boolean {
     const rendered = origins.filter(
       (one) => one.name === name && one.scope === scope && one.unknownInputs.some((it) => it.name === input && it.decidesExistence),
@@ -163,9 +166,9 @@ function findConditionalObjects(
   });
 }
 
-/** As they are written, actions included. */
+/** Lists a template's kinds as written, template actions included. */
 function listKinds(template: ChartFile): readonly string[] {
-  return [...textOf(template).matchAll(/^kind:(.*)/gm)].map(([, kind = ""]) => kind.trim());
+  return [...getText(template).matchAll(/^kind:(.*)/gm)].map(([, kind = ""]) => kind.trim());
 }
 
 function isManifest(template: string): boolean {

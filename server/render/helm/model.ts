@@ -11,13 +11,13 @@ import type { ValuesLayer } from "./values.ts";
 export interface HelmInputs {
   readonly release: Release;
   readonly chart: Chart;
-  /** Of the chart and its subcharts. */
+  /** The templates of the chart and its subcharts. */
   readonly templates: ChartFiles;
   readonly layers: readonly ValuesLayer[];
   readonly capabilities: Capabilities;
 }
 
-/** Each with the name of its file in the chart, and offsets in the original text. */
+/** Each edit has the name of its file in the chart, and offsets in the original text. */
 export type TemplateEdits = readonly (Replacement & { readonly name: string })[];
 
 /** How the copies for one run differ from the inputs. */
@@ -25,7 +25,7 @@ export interface RunChanges {
   readonly edits?: TemplateEdits;
   /** Contents by the name of their layer. */
   readonly values?: ReadonlyMap<string, string>;
-  /** Helm checks the values against the charts' schemas. */
+  /** Whether Helm checks the values against the charts' schemas. */
   readonly validate?: boolean;
 }
 

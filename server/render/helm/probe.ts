@@ -5,10 +5,10 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { UnknownInput } from "../../../shared/ownership/renderFacts.ts";
-import { fieldsOf, type LocatedValue, listItems } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { appendToPointer, type RenderedObject } from "../model.ts";
 import { findTemplate } from "./chart.ts";
-import { textOf } from "./chartFiles.ts";
+import { getText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { listActions } from "./templateSyntax.ts";
 import { findDemandingBodies, findTemplatedValues, type TaintedInput } from "./unknownInputs.ts";
@@ -18,8 +18,8 @@ import { type HelmObject, matchObjects, parseOutput, readLineEnd } from "./yaml.
 export type ProbedObject = Pick<RenderedObject, "value" | "unknownInputs">;
 
 const randomCall = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;
-const comment = /[#+_]own(value|children)(\d+)/g;
-const identity: ReadonlySet<string> = new Set(["/kind", "/metadata", "/metadata/name", "/metadata/namespace"]);
+const markerComment = /[#+_]own(value|children)(\d+)/g;
+const identityPointers: ReadonlySet<string> = new Set(["/kind", "/metadata", "/metadata/name", "/metadata/namespace"]);
 
 export async function probeObjects(
   objects: readonly HelmObject[],
@@ -41,32 +41,33 @@ export async function probeObjects(
   const instrumented = edits.length > 0 ? await run({ edits }) : undefined;
   const hasComments = instrumented === undefined || "output" in instrumented;
   const second = isRandom && (instrumented === undefined || !hasComments) ? await run({}) : instrumented;
-  const twins = second !== undefined && "output" in second ? matchObjects(objects, parseOutput(second.output, objects).objects) : objects;
+  const counterparts =
+    second !== undefined && "output" in second ? matchObjects(objects, parseOutput(second.output, objects).objects) : objects;
   const hasOpaqueValues = inputs.layers.some((layer) => layer.unknown !== undefined && layer.unknown.paths === undefined);
 
   const demanding = findDemandingBodies(unknown);
 
   return objects.map((object, index) => {
-    const [twin, template] = [twins[index], templates[index]];
+    const [counterpart, template] = [counterparts[index], templates[index]];
     const found = unknown.map(({ name, kind }, input): Dependents => {
       const body = topLevels[input]?.get(template?.name ?? "");
-      const isUntraced = body?.prints === true && (!hasComments || twin === undefined);
+      const isUntraced = body?.prints === true && (!hasComments || counterpart === undefined);
       const mayBeDisabled = kind === "values" && hasOpaqueValues && template?.scope.isOptional === true;
-      const isWhole = isUntraced || mayBeDisabled || body?.outside === "value";
-      return { name, fields: isWhole ? [""] : [], incomplete: body?.outside === "children" ? [""] : [] };
+      const isWholeObject = isUntraced || mayBeDisabled || body?.outside === "value";
+      return { name, fields: isWholeObject ? [""] : [], incomplete: body?.outside === "children" ? [""] : [] };
     });
     const random: Dependents = { name: "a random value", fields: [], incomplete: [] };
     const value =
-      twin === undefined || twin === object
+      counterpart === undefined || counterpart === object
         ? object.part.value
-        : compareRuns(object.part.value, twin, found, isRandom ? random : undefined);
+        : compareRuns(object.part.value, counterpart, found, isRandom ? random : undefined);
     const unknownInputs = [...found, random]
       .map((input, at): UnknownInput => {
         const body = topLevels[at]?.get(template?.name ?? "");
         const demandedKeys = body && demanding.has(body) ? listSecretKeys(value, input.fields) : [];
         return {
           ...input,
-          ...(input.fields.some((field) => field === "" || identity.has(field)) && { fields: [""], incomplete: [] }),
+          ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && { fields: [""], incomplete: [] }),
           ...(input.fields.includes("/kind") && unknown[at]?.kind === "lookup" && { decidesExistence: true }),
           ...(demandedKeys.length > 0 && { demandedKeys }),
         };
@@ -91,7 +92,7 @@ function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<U
 function markChartVersion({ chart }: HelmInputs, unknown: readonly TaintedInput[]): TemplateEdits {
   const index = unknown.findIndex(({ kind }) => kind === "chartVersion");
   const file = index < 0 ? undefined : chart.files.get("Chart.yaml");
-  const match = file && /^(version: *["']?[\w.-]+)(?:\+[\w.-]*)?/m.exec(textOf(file));
+  const match = file && /^(version: *["']?[\w.-]+)(?:\+[\w.-]*)?/m.exec(getText(file));
   return match
     ? [{ name: "Chart.yaml", start: match.index, end: match.index + match[0].length, text: `${match[1]}+ownvalue${index}` }]
     : [];
@@ -103,18 +104,18 @@ interface Dependents extends UnknownInput {
 }
 
 /** Returns the value with a placeholder for each random part, and adds the commented fields to `found` and the other random ones to `random`. */
-function compareRuns(object: Value, twin: HelmObject, found: readonly Dependents[], random: Dependents | undefined): Value {
+function compareRuns(object: Value, counterpart: HelmObject, found: readonly Dependents[], random: Dependents | undefined): Value {
   function collect(text: string, at: string): boolean {
-    const matches = [...text.matchAll(comment)];
+    const matches = [...text.matchAll(markerComment)];
     for (const [, extent, input] of matches) found[Number(input)]?.[extent === "value" ? "fields" : "incomplete"].push(at);
     return matches.length > 0;
   }
 
   function visit(value: Value, other: LocatedValue | undefined, at: string): Value {
     if (other === undefined) return value;
-    const isCommented = at !== "" && collect(readLineEnd(twin.text, other), at);
+    const isCommented = at !== "" && collect(readLineEnd(counterpart.text, other), at);
     if (isMap(value) && isMap(other.value)) {
-      const fields = fieldsOf(other);
+      const fields = getFields(other);
       return new Map([...value].map(([key, child]) => [key, visit(child, fields.get(key), appendToPointer(at, key))]));
     }
     if (isList(value) && isList(other.value)) {
@@ -126,17 +127,17 @@ function compareRuns(object: Value, twin: HelmObject, found: readonly Dependents
       if (!isCommented) random.fields.push(at);
       return unknownValue;
     }
-    // A comment went into a checksum or an encoding.
+    // The value differs because a marker comment went into a checksum or an encoding.
     found[0]?.fields.push(at);
     return value;
   }
-  return visit(object, twin.part, "");
+  return visit(object, counterpart.part, "");
 }
 
 function usesRandomValues(inputs: HelmInputs): boolean {
   const matches = (text: string): boolean => randomCall.test(text);
   const inTemplates = [...inputs.templates.values()].some(
-    (file) => matches(textOf(file)) && listActions(file).some(({ code }) => matches(code)),
+    (file) => matches(getText(file)) && listActions(file).some(({ code }) => matches(code)),
   );
   return inTemplates || findTemplatedValues(inputs, matches).length > 0;
 }

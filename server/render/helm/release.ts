@@ -31,12 +31,12 @@ export interface Release {
   readonly replacesDefaults?: boolean;
   /** Flux appends a digest or a revision to the chart's version, so `.Chart.Version` is unknown. */
   readonly hasUnknownVersion?: boolean;
-  /** Overrides those of the cluster. */
+  /** Overrides the cluster's capabilities. */
   readonly capabilities?: Capabilities;
   /** For a release from `.field-ownership.yaml`, what that file configures for it. Releases of one chart may differ in this. */
   readonly rules?: FileRules;
   /** The Flux or Argo CD object that declares the release. */
-  readonly by?: DeployerObject;
+  readonly deployer?: DeployerObject;
 }
 
 /** The flags of `helm upgrade` that change how the rendered objects are applied. */

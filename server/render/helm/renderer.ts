@@ -2,13 +2,13 @@
 import { createHash } from "node:crypto";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createLruCache, type LruCache } from "../../common/lruCache.ts";
-import { fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { Refused, type RenderedObject, type Rendering } from "../model.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
 import { findScopes, type LoadOptions, listFiles, loadChart } from "./chart.ts";
-import { type ChartFile, createChartReader, textOf } from "./chartFiles.ts";
+import { type ChartFile, createChartReader, getText } from "./chartFiles.ts";
 import { createLocator } from "./locator.ts";
 import { listUsualEdits, type Manifest, renderManifest, withEdits } from "./manifest.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
@@ -46,7 +46,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const [manifest, objects] = await Promise.all([rendering, locating]);
     const { leftOut, errors } = manifest;
     const notes = [...chart.notes, ...manifest.notes];
-    const crds = release.includeCrds ? [] : [...listFiles(chart, "crds/").values()].map(textOf);
+    const crds = release.includeCrds ? [] : [...listFiles(chart, "crds/").values()].map(getText);
     return {
       objects,
       ...(leftOut.length > 0 && { leftOut }),
@@ -92,12 +92,12 @@ async function traceObjects(rendering: Promise<Manifest>, inputs: HelmInputs, ru
   return locateObjects(manifest, inputs, manifest.edits.length === usualEdits.length ? traced : await trace(manifest.edits));
 }
 
-/** An object that was not traced stands at its template. */
+/** An object that was not traced is located at its template. */
 function locateObjects(manifest: Manifest, inputs: HelmInputs, traced: readonly RenderedObject["sources"][]): readonly RenderedObject[] {
-  const locatorOf = createLocator(inputs);
+  const getLocator = createLocator(inputs);
   return manifest.objects.map(({ template, ...object }, index) => ({
     ...object,
-    sources: traced[index] ?? new Map([["", locatorOf(template).locateLine()]]),
+    sources: traced[index] ?? new Map([["", getLocator(template).locateLine()]]),
   }));
 }
 
@@ -121,7 +121,7 @@ async function reuse<T>(cache: LruCache<string, CachedResult<T>>, key: string, d
 function collectTexts({ chart, templates, layers }: Omit<HelmInputs, "capabilities">): Rendering["files"] {
   const texts = new Map([[chart.declaredAt.file, chart.declaredAt.text]]);
   for (const [name, file] of chart.files)
-    if (!file.isPacked && (templates.has(name) || !findScopes(chart, name)[0]?.isReadOnly)) texts.set(file.file, textOf(file));
+    if (!file.isPacked && (templates.has(name) || !findScopes(chart, name)[0]?.isReadOnly)) texts.set(file.file, getText(file));
   for (const { file, text, scope } of layers) if (file !== "" && !scope?.isReadOnly) texts.set(file, text);
   return texts;
 }
@@ -132,7 +132,7 @@ const digestFile: (file: ChartFile) => Buffer = memoize(({ file, content }) =>
 
 /** Covers the positions of inline values too, since sources hold offsets. */
 function digestInputs({ release, chart, layers, capabilities }: HelmInputs): string {
-  const { by: _by, values, ...settings } = release;
+  const { deployer: _deployer, values, ...settings } = release;
   const inline = values.map((source) => (typeof source !== "string" && "part" in source ? listPositions(source.part) : source));
   const hash = createHash("sha256").update(JSON.stringify([settings, inline, capabilities]));
   for (const [name, file] of chart.files) hash.update(name).update(digestFile(file));
@@ -141,5 +141,5 @@ function digestInputs({ release, chart, layers, capabilities }: HelmInputs): str
 }
 
 function listPositions(part: LocatedValue): readonly unknown[] {
-  return [locateValue(part), ...[...fieldsOf(part).values(), ...listItems(part)].map(listPositions)];
+  return [locateValue(part), ...[...getFields(part).values(), ...listItems(part)].map(listPositions)];
 }

@@ -8,7 +8,7 @@ import { findTool } from "../../files/findTool.ts";
 import { writeArchive } from "../../sources/archive.ts";
 import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 import { createCapabilityFlags, hideUnservedVersions } from "./capabilities.ts";
-import { packSubcharts, textOf } from "./chartFiles.ts";
+import { getText, packSubcharts } from "./chartFiles.ts";
 import type { HelmInputs, HelmResult, RunChanges } from "./model.ts";
 import { stdinLayer } from "./storedValues.ts";
 import { editTemplate } from "./templateSyntax.ts";
@@ -49,7 +49,7 @@ function createCopies(inputs: HelmInputs, { edits = [], values, validate }: RunC
   const copies = new Map<string, string | Buffer>();
   for (const [name, file] of inputs.chart.files) {
     const own = editsByFile.get(name);
-    if (!isSchemaFile(name)) copies.set(`chart/${name}`, own === undefined ? file.content : editTemplate(textOf(file), own));
+    if (!isSchemaFile(name)) copies.set(`chart/${name}`, own === undefined ? file.content : editTemplate(getText(file), own));
     else if (validate) copies.set(`chart/${name}`, makeOfflineSchema(file).text);
   }
   for (const { name, content } of inputs.layers) if (name !== stdinLayer) copies.set(name, values?.get(name) ?? content);

@@ -29,7 +29,7 @@ export async function addStoredValues(
 
   const last = await read?.(release);
   if (last?.values === undefined) {
-    // These are what "helm get values" prints for a release that has none.
+    // `null` and `{}` are what "helm get values" prints for a release that has no values.
     if (policy === undefined)
       return given.some(({ text }) => /^(?:null|\{\})\s*$/.test(text)) ? { layers } : { layers, storedValues: "unread" };
     const unknown = { unknown: "the last release", nextStep: "Read them with --read-release" };

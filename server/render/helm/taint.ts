@@ -57,8 +57,8 @@ export function analyzeTaint(templates: ChartFiles, isSource: ActionTest, isFals
   const results = new Map<NamedBody, TaintedBody>();
 
   function analyze(body: NamedBody, depth: number): TaintedBody {
-    const known = results.get(body);
-    if (known !== undefined) return known;
+    const cached = results.get(body);
+    if (cached !== undefined) return cached;
     const result: TaintedBody = {
       name: body.name,
       isTopLevel: body.defines === undefined,
@@ -87,7 +87,7 @@ export function analyzeTaint(templates: ChartFiles, isSource: ActionTest, isFals
     return result;
   }
 
-  // Named templates too: one whose name is computed is reached by no literal.
+  // Analyze named templates too: one whose name is computed is reached by no literal.
   return bodies.map((body) => analyze(body, 0));
 }
 

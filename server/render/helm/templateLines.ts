@@ -5,7 +5,7 @@
  */
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { type ChartFile, textOf } from "./chartFiles.ts";
+import { type ChartFile, getText } from "./chartFiles.ts";
 import { type Line, parseTemplate, type Replacement } from "./templateSyntax.ts";
 
 export interface TemplateLine {
@@ -63,7 +63,7 @@ const keyOrItem = /^(\s*(?:- +)*)(?:([\w./$-]+|"[^"\n]+"|'[^'\n]+')\s*:(?=\s|$)|
 
 function parseKeyLine(file: ChartFile, { start, end, written, actions }: Line): KeyLine | undefined {
   const found = keyOrItem.exec(written);
-  if (found === null || absorbsComment(textOf(file), start, end)) return undefined;
+  if (found === null || absorbsComment(getText(file), start, end)) return undefined;
   const [whole, before = "", key] = found;
   const rest = written.slice(whole.length);
   const to = start + written.trimEnd().length;

@@ -1,20 +1,23 @@
 /** Splits a Go template into lines and actions. It does not validate: Helm does. */
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { type ChartFile, textOf } from "./chartFiles.ts";
+import { type ChartFile, getText } from "./chartFiles.ts";
 
-/** An action that spans several lines is a part of one. */
+/** A template line. An action that spans several lines belongs to a single `Line`. */
 export interface Line extends Range {
-  /** As long as the line: `x` stands for actions that print, and spaces for those that do not. */
+  /**
+   * The line's text with actions blanked to the same length: `x` for actions that print, spaces for those that do
+   * not.
+   */
   readonly written: string;
-  /** Without comments. */
+  /** The line's actions, without comments. */
   readonly actions: readonly Action[];
 }
 
 export interface Action extends Range {
-  /** With its braces. */
+  /** The action's text, including its braces. */
   readonly text: string;
-  /** The same with the contents of string literals blanked. */
+  /** Like `text`, with the contents of string literals blanked. */
   readonly code: string;
   readonly prints: boolean;
 }
@@ -23,7 +26,7 @@ export interface Replacement extends Range {
   readonly text: string;
 }
 
-export const parseTemplate: (file: ChartFile) => readonly Line[] = memoize((file) => splitLines(textOf(file)));
+export const parseTemplate: (file: ChartFile) => readonly Line[] = memoize((file) => splitLines(getText(file)));
 
 export const listActions: (file: ChartFile) => readonly Action[] = memoize((file) => parseTemplate(file).flatMap(({ actions }) => actions));
 

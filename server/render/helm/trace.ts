@@ -67,18 +67,18 @@ export async function traceFields(
   );
 
   const [objects, withLines, ...withValues] = await Promise.all([parsing, tracingLines, ...tracingValues]);
-  const [locatorOf, search] = [createLocator(inputs), createValueSearch(inputs)];
+  const [getLocator, search] = [createLocator(inputs), createValueSearch(inputs)];
   return objects.map((object, index) => {
     const twins = withValues.flatMap((all) => all[index] ?? []).filter((twin) => twin !== object);
-    return locateFields(object, withLines[index], twins, { lines, values, search, locator: locatorOf(object.template) });
+    return locateFields(object, withLines[index], twins, { lines, values, search, locator: getLocator(object.template) });
   });
 }
 
 /** The values that get a sentinel, for each run. */
 function selectValues({ templates }: HelmInputs): readonly ((value: WrittenValue) => boolean)[] {
   const { compared, counts, defaulted } = findValueUsage(templates);
-  const isCount = ({ name, holder, part }: WrittenValue): boolean =>
-    typeof part.value === "number" && (counts.has(name) || (holder !== undefined && counts.has(holder.name)));
+  const isCount = ({ name, parent, part }: WrittenValue): boolean =>
+    typeof part.value === "number" && (counts.has(name) || (parent !== undefined && counts.has(parent.name)));
   // Whole objects among the values are matched by their kind.
   const isSafe = (value: WrittenValue): boolean =>
     isTraceable(value.part.value) && !["apiVersion", "kind"].includes(value.name) && !isCount(value);

@@ -3,7 +3,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { findScopes } from "./chart.ts";
-import { textOf } from "./chartFiles.ts";
+import { getText } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 import { type ActionTest, analyzeTaint, type TaintedBody } from "./taint.ts";
 import { type Action, findValueReferences, listActions, type Replacement, replaceInAction } from "./templateSyntax.ts";
@@ -51,7 +51,7 @@ export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
   function addCalls(pattern: RegExp, input: Omit<TaintedInput, "bodies">): void {
     const matches = (text: string): boolean => text.search(pattern) >= 0;
     const paths = findTemplatedValues(inputs, matches);
-    const isUsed = [...templates.values()].some((file) => matches(textOf(file)) && listActions(file).some(({ code }) => matches(code)));
+    const isUsed = [...templates.values()].some((file) => matches(getText(file)) && listActions(file).some(({ code }) => matches(code)));
     if (!isUsed && paths.length === 0) return;
     const viaValues = readsValues((keys) => paths.some((one) => overlaps(one, keys)));
     found.push({
@@ -144,7 +144,8 @@ function listLookupBodies(unknown: readonly TaintedInput[]): readonly TaintedBod
 
 function disableOwnLookupChecks(body: TaintedBody): TemplateEdits {
   if (![...body.actions].some(({ code }) => code.search(lookupCall) >= 0)) return [];
-  // A helper that others use too must keep failing for them. One that exists for upgrades is skipped here, if it prints nothing.
+  // A shared helper must keep failing for its other callers. An upgrade-only helper that prints nothing is skipped
+  // at this call.
   const helpers = [...body.callees].filter(({ allActions }) => allActions().some(({ code }) => code.includes(".IsUpgrade")));
   const skipped = new Set(helpers.filter(isPureCheck).map(({ defines }) => defines));
   const calls = [...body.actions].filter(({ text }) => skipped.has(/^\{\{-? *include "([^"]*)"/.exec(text)?.[1] ?? ""));

@@ -3,7 +3,7 @@ import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { listItems } from "../locatedValues.ts";
 import type { ChartScope } from "./chart.ts";
-import { type ChartFile, textOf } from "./chartFiles.ts";
+import { type ChartFile, getText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 import type { TemplateLine } from "./templateLines.ts";
 import { findValueReferences, listActions, readKeyword } from "./templateSyntax.ts";
@@ -25,11 +25,13 @@ export interface ValueSearch {
 export function createValueSearch({ templates, layers, release }: HelmInputs): ValueSearch {
   const files = new Map([...templates.values()].map((file) => [file.file, file]));
   const byName = groupBy(layers.flatMap(listRoots).flatMap(listScalars), ({ name }) => name);
-  const keysOf = (value: WrittenValue): readonly string[] => qualifyKeys(value.layer.scope, listKeys(value));
+  const getQualifiedKeys = (value: WrittenValue): readonly string[] => qualifyKeys(value.layer.scope, listKeys(value));
 
   function findEffective(name: string, scope: ChartScope | undefined): readonly WrittenValue[] {
-    const visible = (byName.get(name) ?? []).slice(-maxCandidates).filter((value) => startsWith(keysOf(value), scope?.valuesPath ?? []));
-    return [...new Map(visible.map((value) => [JSON.stringify(keysOf(value)), value])).values()];
+    const visible = (byName.get(name) ?? [])
+      .slice(-maxCandidates)
+      .filter((value) => startsWith(getQualifiedKeys(value), scope?.valuesPath ?? []));
+    return [...new Map(visible.map((value) => [JSON.stringify(getQualifiedKeys(value)), value])).values()];
   }
 
   /** The actions of a line, and for a variable or a dot in them the action that last set it. */
@@ -89,7 +91,7 @@ export function createValueSearch({ templates, layers, release }: HelmInputs): V
       const tested = template === undefined ? [] : readConditionsBefore(template, key.start).flatMap(findValueReferences);
       return tested
         .flatMap((keys) => findValue(layers, qualifyKeys(scope, keys)) ?? [])
-        .find((one) => !isMap(one.part.value) && (one.layer.scope === undefined || mayBeSetByFlag(release, keysOf(one))));
+        .find((one) => !isMap(one.part.value) && (one.layer.scope === undefined || mayBeSetByFlag(release, getQualifiedKeys(one))));
     },
     findByName(name, scope) {
       const [only, other] = name === "" ? [] : findEffective(name, scope);
@@ -105,7 +107,7 @@ function readConditionsBefore(template: ChartFile, offset: number): readonly str
   const actions = listActions(template);
   const index = actions.findLastIndex(({ end }) => end <= offset);
   const last = actions[index];
-  if (last === undefined || !["if", "else"].includes(readKeyword(last) ?? "") || textOf(template).slice(last.end, offset).trim() !== "")
+  if (last === undefined || !["if", "else"].includes(readKeyword(last) ?? "") || getText(template).slice(last.end, offset).trim() !== "")
     return [];
   const conditions: string[] = [];
   let depth = 0;
@@ -119,8 +121,8 @@ function readConditionsBefore(template: ChartFile, offset: number): readonly str
   return conditions;
 }
 
-function listScalars(holder: WrittenValue): readonly WrittenValue[] {
-  const { part, layer } = holder;
-  if (isMap(part.value)) return [...listChildren(holder).values()].flatMap(listScalars);
-  return isList(part.value) ? listItems(part).flatMap((item) => listScalars({ part: item, name: "", holder, layer })) : [holder];
+function listScalars(parent: WrittenValue): readonly WrittenValue[] {
+  const { part, layer } = parent;
+  if (isMap(part.value)) return [...listChildren(parent).values()].flatMap(listScalars);
+  return isList(part.value) ? listItems(part).flatMap((item) => listScalars({ part: item, name: "", parent, layer })) : [parent];
 }

@@ -51,7 +51,7 @@ export function createValueSentinels(): ValueSentinels {
       const before = strings.length + numbers.length;
       const visit = (written: WrittenValue): Value => {
         const { value } = written.part;
-        if (isList(value)) return listItems(written.part).map((part) => visit({ part, name: "", holder: written, layer }));
+        if (isList(value)) return listItems(written.part).map((part) => visit({ part, name: "", parent: written, layer }));
         if (isMap(value)) return new Map([...listChildren(written)].map(([key, child]) => [key, visit(child)]));
         return select(written) ? createSentinel(written) : value;
       };
@@ -80,10 +80,10 @@ export function createValueSentinels(): ValueSentinels {
       const after = text.slice(at);
       // Multi-line text is attributed to the template rather than to the value.
       if (`${before}${after}`.includes("\n")) return undefined;
-      const fits = isEmpty(written.part.value)
+      const isMatch = isEmpty(written.part.value)
         ? plain.length > before.length + after.length && plain.startsWith(before) && plain.endsWith(after)
         : plain === before + String(written.part.value) + after;
-      if (fits) return { written, around: { before, after } };
+      if (isMatch) return { written, around: { before, after } };
       return found.length === 1 && last.end - last.start === text.length ? { written, around: undefined } : undefined;
     },
   };

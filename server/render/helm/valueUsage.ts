@@ -3,11 +3,11 @@ import type { ChartFiles } from "./chartFiles.ts";
 import { type Action, listActions } from "./templateSyntax.ts";
 
 export interface ValueUsage {
-  /** A sentinel could take another branch. */
+  /** Values that templates compare, where a sentinel could take another branch. */
   readonly compared: ReadonlySet<string>;
-  /** A sentinel, which is a large number, would make a loop run for minutes. */
+  /** Values used as counts, where a sentinel, which is a large number, would make a loop run for minutes. */
   readonly counts: ReadonlySet<string>;
-  /** The template uses something else while they are empty. */
+  /** Values that the template replaces with a default while they are empty. */
   readonly defaulted: ReadonlySet<string>;
 }
 

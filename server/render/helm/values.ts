@@ -4,10 +4,10 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
-import { fieldsOf, type LocatedValue } from "../locatedValues.ts";
+import { getFields, type LocatedValue } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import type { Chart, ChartScope, LoadOptions } from "./chart.ts";
-import { type ChartFile, textOf } from "./chartFiles.ts";
+import { type ChartFile, getText } from "./chartFiles.ts";
 import type { Release, UnknownValues } from "./release.ts";
 import { parseFile } from "./yaml.ts";
 
@@ -33,7 +33,7 @@ export interface WrittenValue {
   readonly part: LocatedValue;
   /** Empty for a list item and for a document. */
   readonly name: string;
-  readonly holder: WrittenValue | undefined;
+  readonly parent: WrittenValue | undefined;
   readonly layer: ValuesLayer;
 }
 
@@ -73,7 +73,7 @@ export async function readValues(release: Release, chart: Chart, { reader, top }
 }
 
 function createLayer(name: string, file: ChartFile, scope?: ChartScope): ValuesLayer {
-  return { name, content: textOf(file), file: file.file, text: textOf(file), scope, documents: () => parseFile(file) };
+  return { name, content: getText(file), file: file.file, text: getText(file), scope, documents: () => parseFile(file) };
 }
 
 function setPlaceholder(value: Value, [key, ...rest]: readonly string[]): Value {
@@ -83,11 +83,11 @@ function setPlaceholder(value: Value, [key, ...rest]: readonly string[]): Value 
 }
 
 export const listRoots: (layer: ValuesLayer) => readonly WrittenValue[] = memoize((layer) =>
-  layer.documents().map((part) => ({ part, name: "", holder: undefined, layer })),
+  layer.documents().map((part) => ({ part, name: "", parent: undefined, layer })),
 );
 
-export const listChildren: (holder: WrittenValue) => ReadonlyMap<string, WrittenValue> = memoize(
-  (holder) => new Map([...fieldsOf(holder.part)].map(([name, part]) => [name, { part, name, holder, layer: holder.layer }])),
+export const listChildren: (parent: WrittenValue) => ReadonlyMap<string, WrittenValue> = memoize(
+  (parent) => new Map([...getFields(parent.part)].map(([name, part]) => [name, { part, name, parent, layer: parent.layer }])),
 );
 
 /** The value at these keys of the release's values, in the last layer that sets it. */
@@ -104,8 +104,8 @@ export function findValue(layers: readonly ValuesLayer[], keys: readonly string[
 }
 
 /** The keys that lead to a value within its own layer; an empty one stands for a list item. */
-export function listKeys({ holder, name }: WrittenValue): readonly string[] {
-  return holder === undefined ? [] : [...listKeys(holder), name];
+export function listKeys({ parent, name }: WrittenValue): readonly string[] {
+  return parent === undefined ? [] : [...listKeys(parent), name];
 }
 
 /** The keys in the release's values of what a template of this scope calls `.Values.KEYS`. */

@@ -6,8 +6,8 @@ import { memoize } from "../../../shared/ownership/memoize.ts";
 import { evaluate } from "../../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import { fieldsOf, type LocatedValue, listItems, locateWholeFile, type TextLocation } from "../locatedValues.ts";
-import { type ChartFile, textOf } from "./chartFiles.ts";
+import { getFields, type LocatedValue, listItems, locateWholeFile, type TextLocation } from "../locatedValues.ts";
+import { type ChartFile, getText } from "./chartFiles.ts";
 
 /** An object as Helm prints it. */
 export interface HelmObject {
@@ -26,10 +26,10 @@ export interface HelmOutput {
 
 /** The valid, non-empty documents of a file. */
 export const parseFile: (file: ChartFile) => readonly LocatedValue[] = memoize((file) => {
-  const place = locateWholeFile(file.file, textOf(file));
-  return splitDocuments(textOf(file)).flatMap(({ text, start: offset }) => {
+  const location = locateWholeFile(file.file, getText(file));
+  return splitDocuments(getText(file)).flatMap(({ text, start: offset }) => {
     const rangeOf = ({ start, end }: Range): Range => ({ start: start + offset, end: end + offset });
-    return parseDocument(text, { ...place, rangeOf }) ?? [];
+    return parseDocument(text, { ...location, toFileRange: rangeOf }) ?? [];
   });
 });
 
@@ -79,15 +79,17 @@ function flattenList(part: LocatedValue): readonly LocatedValue[] {
   const value: Value = part.value;
   if (!isMap(value)) return [];
   if (!isList(value.get("items")) && value.get("kind") !== "List") return [part];
-  const items = fieldsOf(part).get("items");
+  const items = getFields(part).get("items");
   return items === undefined ? [] : listItems(items).flatMap(flattenList);
 }
 
-function parseDocument(text: string, place: TextLocation): readonly LocatedValue[] | undefined {
+function parseDocument(text: string, location: TextLocation): readonly LocatedValue[] | undefined {
   const { roots, error } = readTrees(text);
   if (error !== undefined) return undefined;
   try {
-    return roots.map((node) => ({ value: evaluate(node).value, node, key: undefined, text: place })).filter(({ value }) => value !== null);
+    return roots
+      .map((node) => ({ value: evaluate(node).value, node, key: undefined, text: location }))
+      .filter(({ value }) => value !== null);
   } catch (thrown) {
     if (thrown instanceof YamlError) return undefined;
     throw thrown;

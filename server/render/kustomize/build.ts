@@ -1,8 +1,8 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { Refused, type RenderedObject } from "../model.ts";
-import { collectComparedFields, copyOf } from "./copies.ts";
+import { collectComparedFields, createCopy } from "./copies.ts";
 import { restoreFileNames } from "./errorText.ts";
-import { holdsDefinitions, renderCrdFiles } from "./inProcess.ts";
+import { containsOnlyCrds, renderCrdFiles } from "./inProcess.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
 import { attachOrigins, matchOrigins } from "./origins.ts";
 import type { Kustomize } from "./runKustomize.ts";
@@ -21,17 +21,17 @@ export interface KustomizeBuild {
 export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
   const layers = [...listLayers(root)];
   const crds = renderCrdFiles(root, layers);
-  const isLeftOut = crds === undefined ? (): boolean => false : holdsDefinitions;
+  const isLeftOut = crds === undefined ? (): boolean => false : containsOnlyCrds;
 
   async function runWithSentinels(keys: boolean) {
     const sentinels = createSentinels({ keys, ...collectComparedFields(layers) });
-    return { sentinels, ...(await kustomize.build(copyOf(root, isLeftOut, sentinels))) };
+    return { sentinels, ...(await kustomize.build(createCopy(root, isLeftOut, sentinels))) };
   }
 
   async function locateByAnnotations(objects: readonly Value[]): Promise<readonly RenderedObject[]> {
-    const copy = copyOf(root, isLeftOut, "origins");
+    const copy = createCopy(root, isLeftOut, "origins");
     const built = await kustomize.build(copy);
-    return attachOrigins(objects, "objects" in built ? built.objects : [], copy.originOf, root);
+    return attachOrigins(objects, "objects" in built ? built.objects : [], copy.findOriginal, root);
   }
 
   async function locateFields(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[]> {
@@ -47,11 +47,11 @@ export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
 
   return {
     async runPlain(repositoryRoot) {
-      const plain = await kustomize.build(copyOf(root, isLeftOut));
+      const plain = await kustomize.build(createCopy(root, isLeftOut));
       if ("objects" in plain) return plain.objects;
-      // The plain copy joins files, so only the other one tells which file is broken.
-      const apart = /object\d+\.yaml/.test(plain.problem) ? await kustomize.build(copyOf(root, isLeftOut, "origins")) : plain;
-      const cause = restoreFileNames(("problem" in apart ? apart : plain).problem, layers, repositoryRoot);
+      // The plain copy joins files, so only the copy with origins shows which file is broken.
+      const unjoined = /object\d+\.yaml/.test(plain.problem) ? await kustomize.build(createCopy(root, isLeftOut, "origins")) : plain;
+      const cause = restoreFileNames(("problem" in unjoined ? unjoined : plain).problem, layers, repositoryRoot);
       const problem = root.isComponent && !plain.isMissing ? "no kustomization uses this component" : cause;
       throw new Refused(plain.isMissing ? "kubectl" : "failed", problem, root.file);
     },

@@ -5,7 +5,7 @@
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { extractEmbeddedText, fieldsOf, type LocatedValue, listItems, parseLocatedDocuments } from "../locatedValues.ts";
+import { extractEmbeddedText, getFields, type LocatedValue, listItems, parseLocatedDocuments } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import { isInline, parseFileSource } from "./kustomizationFields.ts";
 import { isLayer, type Layer, type NamedFile } from "./layerModel.ts";
@@ -18,22 +18,26 @@ export interface Copy {
   readonly folder: string;
   readonly files: ReadonlyMap<string, string | Buffer>;
   /** Returns the original of a copied path, given relative to `folder`. */
-  originOf(path: string): Layer | NamedFile | undefined;
+  findOriginal(path: string): Layer | NamedFile | undefined;
 }
 
 /**
- * `isLeftOut`: files that the copy lacks. `sentinels`: for a copy whose values tell where they come from; `origins`: for one whose objects get
- * annotations that tell it.
+ * `isLeftOut`: files to omit from the copy. `sentinels`: replaces values with sentinels that identify their source;
+ * with "origins", objects get origin annotations instead.
  */
-export function copyOf(root: Layer, isLeftOut: (documents: readonly LocatedValue[]) => boolean, sentinels?: Sentinels | "origins"): Copy {
-  return createPlainCopy(root, isLeftOut, sentinels === "origins" ? undefined : sentinels, sentinels === "origins");
+export function createCopy(
+  root: Layer,
+  isLeftOut: (documents: readonly LocatedValue[]) => boolean,
+  sentinels?: Sentinels | "origins",
+): Copy {
+  return buildCopy(root, isLeftOut, sentinels === "origins" ? undefined : sentinels, sentinels === "origins");
 }
 
-function createPlainCopy(
+function buildCopy(
   root: Layer,
   isLeftOut: (documents: readonly LocatedValue[]) => boolean,
   sentinels: Sentinels | undefined,
-  tellsOrigins: boolean,
+  addsOrigins: boolean,
 ): Copy {
   const files = new Map<string, string | Buffer>();
   const origins = new Map<string, Layer | NamedFile>();
@@ -51,30 +55,30 @@ function createPlainCopy(
     done.add(layer);
     // Write outer layers last, so that their sentinels get the higher numbers.
     for (const below of [...layer.resources, ...layer.components]) if (isLayer(below)) write(below);
-    const at = `${nameOf(layer)}/kustomization.yaml`;
+    const at = `${getFolderName(layer)}/kustomization.yaml`;
     origins.set(at, layer);
-    files.set(at, `${printJson(writtenAnew(layer))}\n`);
+    files.set(at, `${printJson(regenerate(layer))}\n`);
   }
 
-  function writtenAnew(layer: Layer): Value {
+  function regenerate(layer: Layer): Value {
     const put = (file: NamedFile, kind: string, marked: ((sentinels: Sentinels) => string) | undefined): string => {
       const name = `${kind}${file.id}.yaml`;
-      const at = `${nameOf(layer)}/${name}`;
+      const at = `${getFolderName(layer)}/${name}`;
       origins.set(at, file);
       if (!files.has(at)) files.set(at, sentinels === undefined || marked === undefined ? file.content : marked(sentinels));
       return `./${name}`;
     };
     const input = (name: Value, kind: string, marked?: (sentinels: Sentinels, file: NamedFile) => string): Value => {
       const file = typeof name === "string" ? layer.inputs.get(name) : undefined;
-      return file === undefined ? name : put(file, kind, marked && ((by) => marked(by, file)));
+      return file === undefined ? name : put(file, kind, marked && ((marker) => marked(marker, file)));
     };
     const patchFile = (name: Value): Value => {
       countCopies((typeof name === "string" && layer.inputs.get(name)?.documents) || []);
-      return input(name, "patch", (by, { documents }) => by.documents(documents, "patches"));
+      return input(name, "patch", (marker, { documents }) => marker.documents(documents, "patches"));
     };
     const patchText = (part: LocatedValue): Value => {
-      const { text, place } = extractEmbeddedText(part);
-      const documents = parseLocatedDocuments(text, place);
+      const { text, location } = extractEmbeddedText(part);
+      const documents = parseLocatedDocuments(text, location);
       countCopies(documents);
       return sentinels === undefined ? part.value : sentinels.documents(documents, "patches");
     };
@@ -91,9 +95,9 @@ function createPlainCopy(
     };
     const content = (part: LocatedValue): Value => {
       const { key, path } = parseFileSource(String(part.value));
-      return `${key}=${String(input(path, "content", (by, file) => by.content(file)))}`;
+      return `${key}=${String(input(path, "content", (marker, file) => marker.content(file)))}`;
     };
-    const variables = (part: LocatedValue): Value => input(part.value, "variables", (by, file) => by.variables(file));
+    const variables = (part: LocatedValue): Value => input(part.value, "variables", (marker, file) => marker.variables(file));
     const generator = (entry: LocatedValue): Value => {
       const written = mapFieldValues(entry, (part, name) => {
         if (name === "literals") return listItems(part).map(literal);
@@ -117,16 +121,19 @@ function createPlainCopy(
     const transformer = ({ value }: LocatedValue): Value => {
       const { id, documents = [] } = layer.inputs.get(String(value)) ?? {};
       const name = `transformer${id}.yaml`;
-      files.set(`${nameOf(layer)}/${name}`, documents.map((one) => `${printJson(mapFieldValues(one, inTransformer))}\n`).join("---\n"));
+      files.set(
+        `${getFolderName(layer)}/${name}`,
+        documents.map((one) => `${printJson(mapFieldValues(one, inTransformer))}\n`).join("---\n"),
+      );
       return `./${name}`;
     };
 
     const resource = (one: Layer | NamedFile): string =>
-      isLayer(one) ? `../${nameOf(one)}` : put(one, "object", (by) => by.documents(one.documents, "objects"));
+      isLayer(one) ? `../${getFolderName(one)}` : put(one, "object", (marker) => marker.documents(one.documents, "objects"));
     const resources = layer.resources.filter((one) => isLayer(one) || !isLeftOut(one.documents));
     const written = new Map<string, Value>([
-      ["resources", (tellsOrigins ? resources : joinConsecutiveFiles(resources)).map(resource)],
-      ["components", layer.components.map((one) => `../${nameOf(one)}`)],
+      ["resources", (addsOrigins ? resources : joinConsecutiveFiles(resources)).map(resource)],
+      ["components", layer.components.map((one) => `../${getFolderName(one)}`)],
     ]);
     for (const [name, part] of layer.fields) {
       const entries = (write: (entry: LocatedValue) => Value): Value => listItems(part).map(write);
@@ -196,12 +203,12 @@ function createPlainCopy(
           written.set(name, part.value);
       }
     }
-    if (tellsOrigins && layer === root) written.set("buildMetadata", ["originAnnotations"]);
+    if (addsOrigins && layer === root) written.set("buildMetadata", ["originAnnotations"]);
     return written;
   }
 
   write(root);
-  return { folder: nameOf(root), files, originOf: (name) => origins.get(path.posix.join(nameOf(root), name)) };
+  return { folder: getFolderName(root), files, findOriginal: (name) => origins.get(path.posix.join(getFolderName(root), name)) };
 }
 
 /** Concatenates consecutive files, since many small files are slow to write, read and delete. */
@@ -209,7 +216,7 @@ function joinConsecutiveFiles(resources: Layer["resources"]): Layer["resources"]
   const groups: (Layer | NamedFile | [NamedFile, ...NamedFile[]])[] = [];
   for (const one of resources) {
     const last = groups.at(-1);
-    if (isLayer(one) || !isSameAmongOthers(one)) groups.push(one);
+    if (isLayer(one) || !canConcatenate(one)) groups.push(one);
     else if (Array.isArray(last)) last.push(one);
     else groups.push([one]);
   }
@@ -224,7 +231,7 @@ function joinConsecutiveFiles(resources: Layer["resources"]): Layer["resources"]
  * Whether concatenation preserves a file's meaning. It doesn't if a trailing newline would join a value or the bytes differ from
  * the decoded text. kustomize also treats a lone List, and content after `---` on the first line, differently.
  */
-function isSameAmongOthers({ text, documents }: NamedFile): boolean {
+function canConcatenate({ text, documents }: NamedFile): boolean {
   const areObjects = documents.every(({ value }) => stringAt(value, "kind")?.endsWith("List") === false);
   return documents.length > 0 && areObjects && text.endsWith("\n") && !/^--- |[\uFEFF\uFFFD]/.test(text);
 }
@@ -232,10 +239,10 @@ function isSameAmongOthers({ text, documents }: NamedFile): boolean {
 /** Transforms each field value of a map. */
 function mapFieldValues(part: LocatedValue, change: (field: LocatedValue, name: string) => Value): Value {
   if (!isMap(part.value)) return part.value;
-  return new Map([...fieldsOf(part)].map(([name, field]) => [name, change(field, name)]));
+  return new Map([...getFields(part)].map(([name, field]) => [name, change(field, name)]));
 }
 
-function nameOf({ id }: Layer): string {
+function getFolderName({ id }: Layer): string {
   return `layer${id}`;
 }
 
@@ -246,20 +253,20 @@ export function collectComparedFields(layers: Iterable<Layer>): {
 } {
   const kept = new Set<string>();
   const delimiters = new Set<string>();
-  const look = (value: Value): void => {
+  const scan = (value: Value): void => {
     const visit = (name: string, found: Value): void => {
       if (name === "labelSelector" && found !== "") kept.add("labels");
       if (name === "annotationSelector" && found !== "") kept.add("annotations");
       if (name === "delimiter" && typeof found === "string" && found !== "") delimiters.add(found);
       if (typeof found === "string") for (const [, key = ""] of found.matchAll(/\[([\w./-]+)=/g)) kept.add(key);
-      look(found);
+      scan(found);
     };
     if (isMap(value)) for (const [name, below] of value) visit(name, below);
     else if (Array.isArray(value)) for (const item of value as readonly Value[]) visit("", item);
   };
   for (const { fields, inputs } of layers) {
-    for (const name of ["patches", "patchesJson6902", "replacements"]) look(fields.get(name)?.value ?? null);
-    for (const { documents } of inputs.values()) for (const { value } of documents) if (stringAt(value, "kind") === undefined) look(value);
+    for (const name of ["patches", "patchesJson6902", "replacements"]) scan(fields.get(name)?.value ?? null);
+    for (const { documents } of inputs.values()) for (const { value } of documents) if (stringAt(value, "kind") === undefined) scan(value);
   }
   return { kept, delimiters: [...delimiters] };
 }

@@ -4,7 +4,7 @@ import { isMap, stringAt, textsAt, type Value, valueAt } from "../../../shared/f
 import { pathExists } from "../../files/repository.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
-import { assembleMap, fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { assembleMap, getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import type { RenderedObject, Rendering } from "../model.ts";
 import { refuseAt, throwRefusal } from "../refusals.ts";
 import type { Renderer } from "../renderer.ts";
@@ -20,16 +20,16 @@ export interface ChartEntry {
   readonly chartHome: string;
   /** The repository or checkout that it lies in. */
   readonly top: string;
-  /** Of its kustomization, or of the nearest one above that has any. */
+  /** The namespace of its kustomization, or of the nearest one above that has any. */
   readonly namespace: string | undefined;
-  /** The path of a values file, once it is known that kustomize may read it. */
+  /** Returns the path of a values file, after checking that kustomize may read it. */
   locate(name: LocatedValue): Promise<string>;
 }
 
 export interface ChartInflater {
   /** Throws `Refused`. */
   inflate(entry: ChartEntry): Promise<GeneratedFile>;
-  /** Leads the built objects back to the charts' files, and adds what the charts left out. */
+  /** Maps the built objects back to the charts' files, and adds what the charts left out. */
   restore(rendering: Rendering): Rendering;
 }
 
@@ -104,7 +104,7 @@ async function toRelease(chart: ChartEntry, overrides: BuildOverrides | undefine
 
 /** A chart that kustomize has pulled into `chartHome` before is read from there. */
 async function locateChart({ entry, text, chartHome }: ChartEntry): Promise<Pick<Release, "chart" | "remote">> {
-  const fields = fieldsOf(entry);
+  const fields = getFields(entry);
   const [chart = "", repository, version] = ["name", "repo", "version"].map((key) => String(fields.get(key)?.value ?? ""));
   const folder = path.join(chartHome, repository && version ? `${chart}-${version}` : "", chart);
   if (await pathExists(path.join(folder, "Chart.yaml"))) return { chart: folder };
@@ -123,11 +123,11 @@ async function locateChart({ entry, text, chartHome }: ChartEntry): Promise<Pick
 }
 
 async function listValues({ entry, text, locate }: ChartEntry): Promise<readonly ValuesSource[]> {
-  const fields = fieldsOf(entry);
+  const fields = getFields(entry);
   const [named, inline, additional] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map((key) => fields.get(key));
   const main = named?.value ? [await locate(named)] : [];
   const more = await Promise.all((additional === undefined ? [] : listItems(additional)).map(locate));
-  if (inline === undefined || fieldsOf(inline).size === 0) return [...main, ...more];
+  if (inline === undefined || getFields(inline).size === 0) return [...main, ...more];
   const mode = stringAt(entry.value, "valuesMerge");
   if (mode === "replace") return [{ part: inline, text }, ...more];
   const merged = { part: withoutNulls(inline), text };
@@ -136,7 +136,7 @@ async function listValues({ entry, text, locate }: ChartEntry): Promise<readonly
 
 /** kustomize's merge consumes a null, so that it never removes a default of the chart. */
 function withoutNulls(part: LocatedValue): LocatedValue {
-  const fields = [...fieldsOf(part)].filter(([, { value }]) => value !== null);
+  const fields = [...getFields(part)].filter(([, { value }]) => value !== null);
   return isMap(part.value) ? assembleMap(new Map(fields.map(([key, field]) => [key, withoutNulls(field)])), part) : part;
 }
 

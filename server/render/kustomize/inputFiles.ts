@@ -12,10 +12,10 @@ import { type Refusal, Refused } from "../model.ts";
 import type { NamedFile, ReadOptions } from "./layerModel.ts";
 
 export interface InputFiles {
-  /** Of all files that were read. */
+  /** The texts of all files that were read. */
   readonly texts: ReadonlyMap<string, string>;
-  /** `by`: the entry that names the file. Throws `Refused`. */
-  read(file: string, isYaml: boolean, by: LocatedValue | undefined): Promise<NamedFile>;
+  /** `referrer`: the entry that names the file. Throws `Refused`. */
+  read(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<NamedFile>;
   /** Adds a file that exists only in memory. */
   add(file: string, text: string): NamedFile;
   nextId(): number;
@@ -25,36 +25,38 @@ const maxFiles = 10_000;
 export const maxBytes: number = 32 * 1024 * 1024;
 const maxValues = 1_000_000;
 
-/** `fetchedRootOf`: the checkout that a fetched file must not leave. */
+/** `findFetchedRoot` returns the checkout that a fetched file must not leave. */
 export async function createInputFiles(
   { top, open = new Map<string, string>() }: ReadOptions,
-  fetchedRootOf: (file: string) => string | undefined,
+  findFetchedRoot: (file: string) => string | undefined,
 ): Promise<InputFiles> {
   const realTop = await withDiskTimeout(() => realpath(top)).catch(() => top);
   const texts = new Map<string, string>();
-  const known = new Map<string, Promise<NamedFile>>();
+  const cache = new Map<string, Promise<NamedFile>>();
   // Time in this queue does not count against the timeout for the disk.
   const reads = createSemaphore(8);
   let [ids, bytes, values] = [0, 0, 0];
 
-  async function read(file: string, isYaml: boolean, by: LocatedValue | undefined): Promise<NamedFile> {
+  async function read(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<NamedFile> {
     const name = path.basename(file);
     const unsaved = open.get(file);
     // A file that was never saved has no real path.
-    const there = withDiskTimeout(() => realpath(file)).catch((error: unknown) =>
-      unsaved === undefined ? Promise.reject(error) : realFolderOf(file),
+    const resolving = withDiskTimeout(() => realpath(file)).catch((error: unknown) =>
+      unsaved === undefined ? Promise.reject(error) : resolveNearestFolder(file),
     );
-    const real = await there.catch((error: unknown) => refuse("broken", `${name} ${describeReadError(error)}`, by, file));
-    const root = fetchedRootOf(file);
+    const real = await resolving.catch((error: unknown) => refuse("broken", `${name} ${describeReadError(error)}`, referrer, file));
+    const root = findFetchedRoot(file);
     if (!isWithin(real, root === undefined ? realTop : await withDiskTimeout(() => realpath(root)).catch(() => root)))
-      refuse("outside", `${name} lies outside of the repository`, by, file);
+      refuse("outside", `${name} lies outside of the repository`, referrer, file);
     const content =
       unsaved === undefined
-        ? await readRegularFile(file, maxBytes).catch((error: unknown) => refuse("broken", `${name} ${describeReadError(error)}`, by, file))
+        ? await readRegularFile(file, maxBytes).catch((error: unknown) =>
+            refuse("broken", `${name} ${describeReadError(error)}`, referrer, file),
+          )
         : Buffer.from(unsaved);
     bytes += content.length;
-    if (bytes > maxBytes || known.size > maxFiles)
-      refuse("tooLarge", "the files of this kustomization are too many or too large", by, file);
+    if (bytes > maxBytes || cache.size > maxFiles)
+      refuse("tooLarge", "the files of this kustomization are too many or too large", referrer, file);
     const text = unsaved ?? decodeText(content);
     texts.set(file, text);
     const documents = isYaml ? parseLocatedDocuments(text, locateWholeFile(file, text)) : [];
@@ -65,7 +67,7 @@ export async function createInputFiles(
 
   return {
     texts,
-    read: (file, isYaml, by) => getOrCompute(known, `${isYaml} ${file}`, () => reads.run(() => read(file, isYaml, by))),
+    read: (file, isYaml, referrer) => getOrCompute(cache, `${isYaml} ${file}`, () => reads.run(() => read(file, isYaml, referrer))),
     add(file, text) {
       texts.set(file, text);
       return { file, id: ids++, content: Buffer.from(text), text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
@@ -74,9 +76,9 @@ export async function createInputFiles(
   };
 }
 
-export function refuse(code: Refusal["code"], message: string, by: LocatedValue | undefined, file?: string): never {
-  const place = by && locateValue(by);
-  throw new Refused(code, message, place?.file ?? file ?? "", place?.value);
+export function refuse(code: Refusal["code"], message: string, referrer: LocatedValue | undefined, file?: string): never {
+  const location = referrer && locateValue(referrer);
+  throw new Refused(code, message, location?.file ?? file ?? "", location?.value);
 }
 
 /** Describes a read error, as a phrase that follows the file name. */
@@ -87,7 +89,7 @@ export function describeReadError(error: unknown): string {
 }
 
 /** Resolves symlinks for an unsaved file, whose folder may not exist yet either. */
-async function realFolderOf(file: string): Promise<string> {
+async function resolveNearestFolder(file: string): Promise<string> {
   for (const folder of listFolderAndAncestors(path.dirname(file))) {
     const real = await withDiskTimeout(() => realpath(folder)).catch(() => undefined);
     if (real !== undefined) return real;

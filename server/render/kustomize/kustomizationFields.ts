@@ -1,10 +1,10 @@
 /**
- * The fields of a kustomization: which are understood, and which files they name.
- * Invariant: an unknown key refuses the whole, because kustomize may read a path or a command from it.
+ * The fields of a kustomization: which are understood, and which files they name. Invariant: an unknown key refuses
+ * the whole build, because kustomize may read a path or a command from it.
  */
 import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { fieldsOf, type LocatedValue, listItems } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import type { Refusal } from "../model.ts";
 import { refuse } from "./inputFiles.ts";
 
@@ -88,7 +88,7 @@ export function refuseUnknown(fields: ReadonlyMap<string, LocatedValue>): void {
     const keys = knownKeys.get(name);
     if (keys === undefined) continue;
     for (const entry of isMap(part.value) ? [part] : listItems(part)) {
-      for (const [key, at] of fieldsOf(entry)) if (!keys.includes(key)) refuse("broken", `"${key}" is not a key of ${name}`, at);
+      for (const [key, at] of getFields(entry)) if (!keys.includes(key)) refuse("broken", `"${key}" is not a key of ${name}`, at);
     }
   }
 }
@@ -110,7 +110,7 @@ export function listReferences(fields: ReadonlyMap<string, LocatedValue>): reado
   ): readonly PathReference[] =>
     parts.flatMap((part) => (typeof part?.value === "string" && part.value !== "" ? { path: pathIn(part.value), role, part } : []));
   const below = (name: string, parts: readonly LocatedValue[]): readonly (LocatedValue | undefined)[] =>
-    parts.map((part) => fieldsOf(part).get(name));
+    parts.map((part) => getFields(part).get(name));
   const generators = entries("configMapGenerator", "secretGenerator");
   const lists = (name: string): readonly LocatedValue[] =>
     below(name, generators).flatMap((part) => (part === undefined ? [] : listItems(part)));
@@ -119,7 +119,7 @@ export function listReferences(fields: ReadonlyMap<string, LocatedValue>): reado
     ...named("resource", entries("resources", "bases")),
     ...named("component", entries("components")),
     // Raw inputs come first, so that a file that is also a patch is read as a patch.
-    ...named("raw", openapi === undefined ? [] : [fieldsOf(openapi).get("path")]),
+    ...named("raw", openapi === undefined ? [] : [getFields(openapi).get("path")]),
     ...named("raw", [...lists("envs"), ...below("env", generators)]),
     ...named("raw", lists("files"), (text) => parseFileSource(text).path),
     ...named("yaml", entries("crds", "configurations", "transformers")),

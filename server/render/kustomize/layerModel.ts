@@ -6,11 +6,11 @@ export type KustomizationFields = ReadonlyMap<string, LocatedValue>;
 /** One kustomization. */
 export interface Layer {
   readonly file: string;
-  /** Names it in copies; unique among layers and files. */
+  /** The layer's name in copies; unique among layers and files. */
   readonly id: number;
-  /** With the deployer's edits. */
+  /** The kustomization's fields, with the deployer's edits. */
   readonly fields: KustomizationFields;
-  /** The deployer's edits changed a field. */
+  /** True if the deployer's edits changed a field. */
   readonly isEdited: boolean;
   readonly isComponent: boolean;
   /** In the order in which they are listed. */
@@ -47,9 +47,9 @@ export interface BuildOverrides extends Pick<ReadOptions, "loadsOutsideRoot"> {
   edit(fields: KustomizationFields): KustomizationFields;
   /** The resources of the kustomization that it generates where the folder has none. */
   listResources?(): Promise<readonly string[]>;
-  /** It can build with `--enable-helm`. */
+  /** True if the deployer can build with `--enable-helm`. */
   readonly inflatesCharts?: boolean;
-  /** It tells those charts the cluster's version and APIs. */
+  /** True if the deployer passes the cluster's version and APIs to those charts. */
   readonly passesCapabilities?: boolean;
 }
 

@@ -5,11 +5,11 @@
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import {
+  assembleList,
   extractEmbeddedText,
-  fieldsOf,
+  getFields,
   type LocatedValue,
   listItems,
-  listOf,
   locateValue,
   parseLocatedDocuments,
 } from "../locatedValues.ts";
@@ -22,18 +22,18 @@ export interface LocalPart {
   /** Patches that were dropped because their targets are not local. */
   readonly leftOut: readonly Refusal[];
   /** Returns a reference in the object whose target a remote base might rename, if there is one. */
-  namesElsewhere(object: Value): string | undefined;
+  findExternalReference(object: Value): string | undefined;
 }
 
 /** Fields that can rename any object or copy values from anywhere. */
-const farReaching: readonly string[] = ["namePrefix", "nameSuffix", "replacements", "vars", "configurations", "openapi", "transformers"];
+const globalFields: readonly string[] = ["namePrefix", "nameSuffix", "replacements", "vars", "configurations", "openapi", "transformers"];
 
 /** Returns undefined if all local objects may depend on remote ones. */
 export function extractLocalPart(root: Layer, layers: readonly Layer[]): LocalPart | undefined {
-  if (layers.some(({ fields }) => farReaching.some((name) => !isNothing(fields.get(name)?.value)))) return undefined;
-  const here = new Set(layers.flatMap(listLocalNames));
-  const isHere = (object: Value): boolean => here.has(`${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`);
-  const names = new Set([...here].map((one) => one.replace(/^\S* /, "")));
+  if (layers.some(({ fields }) => globalFields.some((name) => !isUnset(fields.get(name)?.value)))) return undefined;
+  const localNames = new Set(layers.flatMap(listLocalNames));
+  const isLocal = (object: Value): boolean => localNames.has(`${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`);
+  const names = new Set([...localNames].map((one) => one.replace(/^\S* /, "")));
   const hasName = (name: Value | undefined): boolean => names.has(String(name));
   const leftOut: Refusal[] = [];
   let isMixed = false;
@@ -41,58 +41,58 @@ export function extractLocalPart(root: Layer, layers: readonly Layer[]): LocalPa
   /** Whether to keep a patch: it matches a local object, or has a `target`, which may match nothing. */
   function isWanted(layer: Layer, name: string, entry: LocatedValue): boolean {
     if (name === "replicas") return hasName(valueAt(entry.value, "name"));
-    if (name.endsWith("Generator")) return isNothing(valueAt(entry.value, "behavior")) || hasName(valueAt(entry.value, "name"));
+    if (name.endsWith("Generator")) return isUnset(valueAt(entry.value, "behavior")) || hasName(valueAt(entry.value, "name"));
     if (isMap(valueAt(entry.value, "target"))) return true;
-    const patches = listPatches(layer, entry).map(({ value }) => isHere(value));
+    const patches = listPatches(layer, entry).map(({ value }) => isLocal(value));
     if (patches.includes(true) && patches.includes(false)) isMixed = true;
     return !patches.includes(false);
   }
 
-  function fieldsIn(layer: Layer): Layer["fields"] {
+  function filterFields(layer: Layer): Layer["fields"] {
     return new Map(
       [...layer.fields].map(([name, part]) => {
-        if (!selective.includes(name)) return [name, part];
+        if (!targetedFields.includes(name)) return [name, part];
         const wanted = listItems(part).filter((entry) => {
-          const isLeft = isWanted(layer, name, entry);
-          if (!isLeft) leftOut.push(describeRemoteParts(entry, "it is for an object that lies elsewhere, which is not read"));
-          return isLeft;
+          const isKept = isWanted(layer, name, entry);
+          if (!isKept) leftOut.push(describeRemoteParts(entry, "it is for an object that lies elsewhere, which is not read"));
+          return isKept;
         });
-        return [name, listOf(wanted, part)];
+        return [name, assembleList(wanted, part)];
       }),
     );
   }
 
-  const known = new Map<Layer, Layer>();
-  const localOf = (layer: Layer): Layer => {
-    const made = known.get(layer) ?? {
+  const cache = new Map<Layer, Layer>();
+  const toLocalLayer = (layer: Layer): Layer => {
+    const result = cache.get(layer) ?? {
       ...layer,
-      fields: fieldsIn(layer),
-      resources: layer.resources.map((one) => (isLayer(one) ? localOf(one) : one)),
-      components: layer.components.map(localOf),
+      fields: filterFields(layer),
+      resources: layer.resources.map((one) => (isLayer(one) ? toLocalLayer(one) : one)),
+      components: layer.components.map(toLocalLayer),
     };
-    known.set(layer, made);
-    return made;
+    cache.set(layer, result);
+    return result;
   };
-  const local = localOf(root);
-  return isMixed ? undefined : { root: local, leftOut, namesElsewhere: (object) => findRemoteReference(object, "", here) };
+  const local = toLocalLayer(root);
+  return isMixed ? undefined : { root: local, leftOut, findExternalReference: (object) => findRemoteReference(object, "", localNames) };
 }
 
-const selective: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
+const targetedFields: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
 
 export function describeRemoteParts(part: LocatedValue, reason: string): Refusal {
   const { file, value } = locateValue(part);
   return { code: "remote", message: reason, file, range: value };
 }
 
-function isNothing(value: Value | undefined): boolean {
+function isUnset(value: Value | undefined): boolean {
   return value === undefined || value === null || value === "" || (isList(value) && value.length === 0);
 }
 
 function listPatches({ inputs }: Layer, entry: LocatedValue): readonly LocatedValue[] {
-  const inline = isMap(entry.value) ? fieldsOf(entry).get("patch") : isInline(entry.value) ? entry : undefined;
+  const inline = isMap(entry.value) ? getFields(entry).get("patch") : isInline(entry.value) ? entry : undefined;
   if (inline !== undefined) {
-    const { text, place } = extractEmbeddedText(inline);
-    return parseLocatedDocuments(text, place);
+    const { text, location } = extractEmbeddedText(inline);
+    return parseLocatedDocuments(text, location);
   }
   const file = isMap(entry.value) ? stringAt(entry.value, "path") : entry.value;
   return (typeof file === "string" && inputs.get(file)?.documents) || [];
@@ -103,7 +103,7 @@ function listLocalNames({ resources, fields }: Layer): readonly string[] {
   const listed = resources.flatMap((one) => (isLayer(one) ? [] : one.documents));
   const generated = (name: string, kind: string): readonly string[] => {
     const part = fields.get(name);
-    const entries = part === undefined ? [] : listItems(part).filter(({ value }) => isNothing(valueAt(value, "behavior")));
+    const entries = part === undefined ? [] : listItems(part).filter(({ value }) => isUnset(valueAt(value, "behavior")));
     return entries.map(({ value }) => `${kind} ${stringAt(value, "name")}`);
   };
   return [
@@ -122,8 +122,8 @@ const kindsByKey: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Finds a reference to a non-local object. `key`: the value's key. */
-function findRemoteReference(value: Value, key: string, here: ReadonlySet<string>): string | undefined {
-  if (isList(value)) return firstOf(value, (item) => findRemoteReference(item, key, here));
+function findRemoteReference(value: Value, key: string, localNames: ReadonlySet<string>): string | undefined {
+  if (isList(value)) return findFirst(value, (item) => findRemoteReference(item, key, localNames));
   if (!isMap(value)) return undefined;
   const [kind, name, secret] = [kindsByKey.get(key), stringAt(value, "name"), stringAt(value, "secretName")];
   // An Ingress references a Service in its own namespace, and a subject may be a user.
@@ -132,10 +132,12 @@ function findRemoteReference(value: Value, key: string, here: ReadonlySet<string
     ...(kind === undefined || name === undefined || !isReference ? [] : [`${kind} ${name}`]),
     ...(secret === undefined ? [] : [`Secret ${secret}`]),
   ];
-  return named.find((one) => !here.has(one)) ?? firstOf([...value], ([below, field]) => findRemoteReference(field, below, here));
+  return (
+    named.find((one) => !localNames.has(one)) ?? findFirst([...value], ([below, field]) => findRemoteReference(field, below, localNames))
+  );
 }
 
-function firstOf<T>(all: readonly T[], find: (one: T) => string | undefined): string | undefined {
+function findFirst<T>(all: readonly T[], find: (one: T) => string | undefined): string | undefined {
   for (const one of all) {
     const found = find(one);
     if (found !== undefined) return found;

@@ -6,24 +6,24 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import { fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { appendToPointer, type RenderedObject, type Source } from "../model.ts";
 import { isLayer, type Layer, type NamedFile } from "./layerModel.ts";
 
-/** `annotated`: the same objects with origin annotations, empty if that build failed too. `originOf` resolves a copied path. */
+/** `annotated`: the same objects with origin annotations, empty if that build failed too. `findOriginal` resolves a copied path. */
 export function attachOrigins(
   plain: readonly Value[],
   annotated: readonly Value[],
-  originOf: (path: string) => Layer | NamedFile | undefined,
+  findOriginal: (path: string) => Layer | NamedFile | undefined,
   root: Layer,
 ): readonly RenderedObject[] {
   return plain.map((value, index) => {
     const text = stringAt(annotated[index], "metadata", "annotations", "config.kubernetes.io/origin") ?? "";
     const [, path = ""] = /^(?:path|configuredIn): (.*)$/m.exec(text) ?? [];
-    const origin = originOf(path) ?? root;
-    const sources = new Map<string, Source>([["", { ...unknown, file: origin.file }]]);
+    const origin = findOriginal(path) ?? root;
+    const sources = new Map<string, Source>([["", { ...unknownSource, file: origin.file }]]);
     const part = isLayer(origin) ? undefined : findSourceDocument(value, origin.documents);
-    if (part !== undefined) addEqual(value, part, "", sources);
+    if (part !== undefined) addEqualFields(value, part, "", sources);
     return { value, sources };
   });
 }
@@ -65,29 +65,29 @@ function listDeclarations({ resources, fields }: Layer): readonly Declaration[] 
 }
 
 /** A non-editable source, for fields that a patch may also set. */
-const unknown = { value: { start: 0, end: 0 }, key: undefined, isText: false, around: undefined };
+const unknownSource = { value: { start: 0, end: 0 }, key: undefined, isText: false, around: undefined };
 
 /** Finds an object's source document. The rendered name may have a prefix and a suffix. */
 function findSourceDocument(object: Value, documents: readonly LocatedValue[]): LocatedValue | undefined {
   const name = stringAt(object, "metadata", "name") ?? "";
-  const nameOf = ({ value }: LocatedValue): string => stringAt(value, "metadata", "name") ?? "";
+  const getName = ({ value }: LocatedValue): string => stringAt(value, "metadata", "name") ?? "";
   return documents
-    .filter((one) => stringAt(one.value, "kind") === stringAt(object, "kind") && name.includes(nameOf(one)))
-    .toSorted((a, b) => nameOf(b).length - nameOf(a).length)[0];
+    .filter((one) => stringAt(one.value, "kind") === stringAt(object, "kind") && name.includes(getName(one)))
+    .toSorted((a, b) => getName(b).length - getName(a).length)[0];
 }
 
-function addEqual(value: Value, part: LocatedValue, at: string, sources: Map<string, Source>): void {
-  const isWhole = isMap(value) || isList(value);
-  if (!isWhole && !equalValues(value, part.value)) return;
+function addEqualFields(value: Value, part: LocatedValue, at: string, sources: Map<string, Source>): void {
+  const isCollection = isMap(value) || isList(value);
+  if (!isCollection && !equalValues(value, part.value)) return;
   sources.set(at, { ...locateValue(part), isText: false, around: undefined });
   if (isMap(value)) {
-    for (const [name, field] of fieldsOf(part)) {
+    for (const [name, field] of getFields(part)) {
       const below = value.get(name);
-      if (below !== undefined) addEqual(below, field, appendToPointer(at, name), sources);
+      if (below !== undefined) addEqualFields(below, field, appendToPointer(at, name), sources);
     }
   }
   if (!isList(value)) return;
   const items = listItems(part);
   if (items.length === value.length)
-    for (const [index, item] of items.entries()) addEqual(value[index] ?? null, item, `${at}/${index}`, sources);
+    for (const [index, item] of items.entries()) addEqualFields(value[index] ?? null, item, `${at}/${index}`, sources);
 }

@@ -11,7 +11,7 @@ export interface RemoteEntries {
   /** The cached file or folder. Throws `Refused`. */
   resolve(address: string, at: LocatedValue): Promise<string>;
   /** The fetched checkout or file that a path lies in; undefined for the user's own. */
-  rootOf(file: string): string | undefined;
+  findRoot(file: string): string | undefined;
   /** Moves all locations in fetched files to the entries that name them. */
   relocate(rendering: Rendering): Rendering;
 }
@@ -32,9 +32,9 @@ export function createRemoteEntries({ sources, signal }: RenderContext): RemoteE
       if (!entries.has(found.path)) entries.set(found.path, at);
       return joinWithin(found.path, folder);
     },
-    rootOf: (file) => [...entries.keys()].find((root) => isWithin(file, root)),
+    findRoot: (file) => [...entries.keys()].find((root) => isWithin(file, root)),
     relocate(rendering) {
-      // Later entries first: one may stand in an earlier checkout.
+      // Relocate later entries first: one may be inside an earlier checkout.
       const moved = [...entries].reduceRight((one, [root, at]) => relocateInto(one, root, at), rendering);
       return notes.size === 0 ? moved : { ...moved, notes: [...(moved.notes ?? []), ...notes] };
     },
@@ -43,14 +43,14 @@ export function createRemoteEntries({ sources, signal }: RenderContext): RemoteE
 
 /** Moves locations below a fetched path to the line that names it, so that no finding or fix points into the cache. */
 export function relocateInto(rendering: Rendering, root: string, at: LocatedValue): Rendering {
-  const place = locateValue(at);
+  const location = locateValue(at);
   const fetched = new Set([...rendering.files.keys()].filter((file) => isWithin(file, root)));
   const moveSource = (source: Source): Source =>
     fetched.has(source.file)
-      ? { ...place, isText: false, around: undefined, isDeclaration: true, writtenBy: source.writtenBy ?? source }
+      ? { ...location, isText: false, around: undefined, isDeclaration: true, writtenBy: source.writtenBy ?? source }
       : source;
   const moveRefusal = (refusal: Refusal): Refusal =>
-    isWithin(refusal.file, root) ? { ...refusal, file: place.file, range: place.value } : refusal;
+    isWithin(refusal.file, root) ? { ...refusal, file: location.file, range: location.value } : refusal;
   const { objects, refusal, leftOut } = rendering;
   return {
     ...rendering,

@@ -9,7 +9,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { createLatestResultCache } from "../../common/lruCache.ts";
 import { createChartRenderer } from "../helm/renderer.ts";
-import { fieldsOf, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { type Refusal, Refused, type RenderedObject, type Rendering } from "../model.ts";
 import { toRefusal } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
@@ -42,13 +42,13 @@ export function createRenderer(): Renderer<string, RenderOptions> {
     const asApplied = (objects: readonly RenderedObject[], more: readonly Refusal[] = []): Rendering => ({
       objects,
       files,
-      // What brings the missing base also closes the gaps that follow from it.
+      // The next step that fetches the missing base also closes the gaps that follow from it.
       ...(leftOut && { leftOut: [leftOut.refusal, ...more.map((gap) => ({ ...leftOut.refusal, ...gap }))] }),
     });
-    const plainly = renderInProcess(root);
-    const local = leftOut === undefined || plainly !== undefined ? undefined : extractLocalPart(root, layers);
-    if (leftOut !== undefined && (plainly ?? []).length === 0 && local === undefined) throw leftOut;
-    if (plainly !== undefined) return asApplied(plainly);
+    const inProcess = renderInProcess(root);
+    const local = leftOut === undefined || inProcess !== undefined ? undefined : extractLocalPart(root, layers);
+    if (leftOut !== undefined && (inProcess ?? []).length === 0 && local === undefined) throw leftOut;
+    if (inProcess !== undefined) return asApplied(inProcess);
     if (!options.trusted)
       throw new Refused("kubectl", "this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
     const built = local?.root ?? root;
@@ -62,9 +62,9 @@ export function createRenderer(): Renderer<string, RenderOptions> {
         const plain = plainBuilds(name, digest, () => build.runPlain(top));
         return depth === "fields" ? build.locateFields(plain) : ((await build.locateObjects(plain)) ?? locate("fields"));
       });
-    const known = locate(trace);
-    if (local === undefined) return asApplied(await known);
-    const objects = await known.catch((error: unknown) => {
+    const locating = locate(trace);
+    if (local === undefined) return asApplied(await locating);
+    const objects = await locating.catch((error: unknown) => {
       throw error instanceof Refused && error.refusal.code === "failed" ? leftOut : error;
     });
     const unsure = objects.flatMap((object) => explainUncertainty(object, local) ?? []);
@@ -88,8 +88,8 @@ export function canRenderLocalPart(root: Layer): boolean {
 }
 
 /** Explains why an object's rendering is uncertain, if it depends on a remote object. */
-function explainUncertainty({ value, sources }: RenderedObject, { namesElsewhere }: LocalPart): Refusal | undefined {
-  const [name, source] = [namesElsewhere(value), sources.get("")];
+function explainUncertainty({ value, sources }: RenderedObject, { findExternalReference }: LocalPart): Refusal | undefined {
+  const [name, source] = [findExternalReference(value), sources.get("")];
   if (name === undefined) return undefined;
   const message = `it names ${name}, which may come from elsewhere under another name`;
   return { code: "remote", message, file: source?.file ?? "", range: source?.value ?? { start: 0, end: 0 } };
@@ -105,7 +105,7 @@ function digestInputs(layers: readonly Layer[], files: ReadonlyMap<string, strin
   const add = (part: LocatedValue): void => {
     const { file, value } = locateValue(part);
     hash.update(`${file}\0${value.start}\0${isMap(part.value) || isList(part.value) ? "" : printJson(part.value)}\0`);
-    for (const [name, field] of fieldsOf(part)) {
+    for (const [name, field] of getFields(part)) {
       hash.update(`${name}\0`);
       add(field);
     }

@@ -6,7 +6,7 @@
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { fieldsOf, type LocatedValue, listItems, locateSuffix, locateValue, type ValueLocation } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems, locateSuffix, locateValue, type ValueLocation } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import type { NamedFile } from "./layerModel.ts";
 
@@ -43,14 +43,14 @@ export interface Sentinels {
   /** Rewrites an env file with a sentinel for each value. */
   variables(file: NamedFile): string;
   /** Finds the sentinels in a value, in order. */
-  in(value: Value): readonly SentinelSource[];
+  findIn(value: Value): readonly SentinelSource[];
   /** Returns the source of a key if it is a sentinel. */
-  ofKey(name: string): SentinelSource | undefined;
+  findByKey(name: string): SentinelSource | undefined;
 }
 
 const [before, after] = ["ownsource", "z"];
 const firstNumber = 7_000_000_000;
-const maxMarks = 2_000_000;
+const maxSentinels = 2_000_000;
 
 /** The merge keys by which kustomize identifies list items. */
 const itemKeys: ReadonlySet<string> = new Set([
@@ -81,16 +81,16 @@ interface ValuePosition {
 }
 
 export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Sentinels {
-  const marked: SentinelSource[] = [];
+  const sources: SentinelSource[] = [];
 
   function add(one: SentinelSource): number {
-    if (marked.length >= maxMarks) throw new Refused("tooLarge", "this kustomization is too large", one.file);
-    return marked.push(one) - 1;
+    if (sources.length >= maxSentinels) throw new Refused("tooLarge", "this kustomization is too large", one.file);
+    return sources.push(one) - 1;
   }
   function addPart(part: LocatedValue, isMerged = false): number {
     return add({ ...locateValue(part), written: part.value, part, ...(isMerged && { isMerged }) });
   }
-  const textOf = (id: number): string => `${before}${id}${after}`;
+  const formatSentinel = (id: number): string => `${before}${id}${after}`;
 
   function isKept(value: Value, { name, parent, inItem }: ValuePosition): boolean {
     if (value === null || name.startsWith("$") || identities.has(name) || kept.has(name) || kept.has(parent)) return true;
@@ -103,11 +103,11 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
     const { value } = part;
     const id = addPart(part, isMerged);
     if (typeof value === "number" || typeof value === "bigint") return firstNumber + id;
-    if (typeof value !== "string") return textOf(id);
+    if (typeof value !== "string") return formatSentinel(id);
     // Keep the image name, since kustomize matches images by it.
-    if (name === "image") return `${imageName(value)}:${textOf(id)}`;
+    if (name === "image") return `${imageName(value)}:${formatSentinel(id)}`;
     const delimiter = delimiters.find((one) => value.includes(one));
-    return delimiter === undefined ? textOf(id) : value.split(delimiter).fill(textOf(id)).join(delimiter);
+    return delimiter === undefined ? formatSentinel(id) : value.split(delimiter).fill(formatSentinel(id)).join(delimiter);
   }
 
   function walk(part: LocatedValue, where: ValuePosition): Value {
@@ -117,14 +117,14 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
     if (!isMap(value)) return isKept(value, where) ? value : scalar(part, name, isMerged);
     const map = new Map<string, Value>();
     const below = { parent: name, inItem: name === "", isMerged };
-    for (const [key, field] of fieldsOf(part)) map.set(key, walk(field, { name: key, ...below }));
-    if (keys && !value.has("$patch")) map.set(textOf(addPart(part)), "");
+    for (const [key, field] of getFields(part)) map.set(key, walk(field, { name: key, ...below }));
+    if (keys && !value.has("$patch")) map.set(formatSentinel(addPart(part)), "");
     return map;
   }
 
   /** Adds sentinels to a JSON patch operation. Drops `test` operations, which would fail against sentinels. */
   function operation(part: LocatedValue): readonly Value[] {
-    const fields = fieldsOf(part);
+    const fields = getFields(part);
     const value = fields.get("value");
     if (fields.get("op")?.value === "test") return [];
     if (value === undefined || !isMap(part.value)) return [part.value];
@@ -145,17 +145,19 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
         .map((value) => `${printJson(value)}\n`)
         .join("---\n"),
     value: (part) => scalar(part),
-    key: (part) => textOf(addPart(part)),
+    key: (part) => formatSentinel(addPart(part)),
     literal(part) {
       const text = String(part.value);
       const start = text.indexOf("=") + 1;
       const value = text.slice(start);
-      const place = locateSuffix(part, start);
+      const location = locateSuffix(part, start);
       // kustomize strips quotes around a literal's value.
-      if (place === undefined || /^(["']).*\1$/s.test(value)) return textOf(addPart(part));
-      return textOf(add({ ...place, key: { start: place.value.start - start, end: place.value.start - 1 }, written: value }));
+      if (location === undefined || /^(["']).*\1$/s.test(value)) return formatSentinel(addPart(part));
+      return formatSentinel(
+        add({ ...location, key: { start: location.value.start - start, end: location.value.start - 1 }, written: value }),
+      );
     },
-    content: ({ file, text }) => textOf(add({ file, value: { start: 0, end: text.length }, key: undefined, written: text })),
+    content: ({ file, text }) => formatSentinel(add({ file, value: { start: 0, end: text.length }, key: undefined, written: text })),
     variables({ file, text }) {
       let at = 0;
       const lines = text.split("\n").map((line) => {
@@ -166,18 +168,18 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
         const written = line.slice(equals + 1).replace(/\r$/, "");
         const value = { start: start + equals + 1, end: start + equals + 1 + written.length };
         const key = { start: start + name.length - name.trimStart().length, end: start + name.length };
-        return `${name}=${textOf(add({ file, value, key, written }))}${line.slice(equals + 1 + written.length)}`;
+        return `${name}=${formatSentinel(add({ file, value, key, written }))}${line.slice(equals + 1 + written.length)}`;
       });
       return lines.join("\n");
     },
-    in(value) {
-      if (typeof value === "number") return value >= firstNumber ? [marked[value - firstNumber]].filter((one) => one !== undefined) : [];
+    findIn(value) {
+      if (typeof value === "number") return value >= firstNumber ? [sources[value - firstNumber]].filter((one) => one !== undefined) : [];
       if (typeof value !== "string") return [];
-      return [...value.matchAll(inText)].flatMap(([, id]) => marked[Number(id)] ?? []);
+      return [...value.matchAll(inText)].flatMap(([, id]) => sources[Number(id)] ?? []);
     },
-    ofKey(name) {
+    findByKey(name) {
       const id = name.startsWith(before) ? wholeKey.exec(name)?.[1] : undefined;
-      return id === undefined ? undefined : marked[Number(id)];
+      return id === undefined ? undefined : sources[Number(id)];
     },
   };
 }

@@ -6,11 +6,11 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fi
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
 import {
+  assembleList,
   assembleMap,
-  fieldsOf,
+  getFields,
   type LocatedValue,
   listItems,
-  listOf,
   locateGeneratedText,
   locateValue,
   locateWholeFile,
@@ -36,8 +36,8 @@ export function attachSources(
   const byName = new Map(marked.map((object) => [identifyAcrossBuilds(object, false), object]));
   const withoutHash = new Map(marked.map((object) => [identifyAcrossBuilds(object, true), object]));
   return plain.map((value) => {
-    const twin = byName.get(identifyAcrossBuilds(value, false)) ?? withoutHash.get(identifyAcrossBuilds(value, true));
-    return { value, sources: twin === undefined ? new Map() : collectSources(value, twin, sentinels, namespaces) };
+    const traced = byName.get(identifyAcrossBuilds(value, false)) ?? withoutHash.get(identifyAcrossBuilds(value, true));
+    return { value, sources: traced === undefined ? new Map() : collectSources(value, traced, sentinels, namespaces) };
   });
 }
 
@@ -50,19 +50,19 @@ function identifyAcrossBuilds(object: Value, withoutHash: boolean): string {
 
 function collectSources(
   object: Value,
-  twin: Value,
+  traced: Value,
   sentinels: Sentinels,
   namespaces: readonly NamespaceSetting[],
 ): ReadonlyMap<string, Source> {
   const sources = new Map<string, Source>();
-  const marksIn = (value: Value | undefined): readonly SentinelSource[] =>
-    isMap(value) ? [...value.keys()].flatMap((name) => sentinels.ofKey(name) ?? []) : [];
+  const listSentinelKeys = (value: Value | undefined): readonly SentinelSource[] =>
+    isMap(value) ? [...value.keys()].flatMap((name) => sentinels.findByKey(name) ?? []) : [];
   // A generated object has sentinels only in its data.
-  const generated = marksIn(valueAt(twin, "data"));
+  const generated = listSentinelKeys(valueAt(traced, "data"));
   const isSecret = stringAt(object, "kind") === "Secret";
   // The `namespace` setting also renames a Namespace object.
   const isNamespace = stringAt(object, "kind") === "Namespace";
-  const origin = marksIn(twin)[0] ?? generated[0];
+  const origin = listSentinelKeys(traced)[0] ?? generated[0];
 
   /** `around`: the sources of the enclosing map. */
   function visit(value: Value, other: Value | undefined, at: string, name: string, around: readonly SentinelSource[]): Source | undefined {
@@ -78,25 +78,25 @@ function collectSources(
     name: string,
     around: readonly SentinelSource[],
   ): Source | undefined {
-    const own = marksIn(other);
+    const own = listSentinelKeys(other);
     let first: Source | undefined;
     if (isMap(value)) {
-      const makers = own.length > 0 ? own : at === "" || at === "/metadata" ? generated : [];
+      const creators = own.length > 0 ? own : at === "" || at === "/metadata" ? generated : [];
       for (const [key, below] of value) {
-        const source = visit(below, isMap(other) ? other.get(key) : undefined, appendToPointer(at, key), key, makers);
+        const source = visit(below, isMap(other) ? other.get(key) : undefined, appendToPointer(at, key), key, creators);
         first ??= source;
       }
     } else {
-      const twins = isList(other) && other.length === value.length ? other : [];
+      const tracedItems = isList(other) && other.length === value.length ? other : [];
       for (const [index, below] of value.entries()) {
-        const source = visit(below, twins[index], `${at}/${index}`, "", []);
+        const source = visit(below, tracedItems[index], `${at}/${index}`, "", []);
         first ??= source;
       }
     }
-    const [maker] = own;
-    if (maker !== undefined) return locateSentinel(maker);
+    const [creator] = own;
+    if (creator !== undefined) return locateSentinel(creator);
     const written = around.flatMap(({ part }) => {
-      const field = part && fieldsOf(part).get(name);
+      const field = part && getFields(part).get(name);
       return field === undefined ? [] : toValueSource(field, field.value);
     });
     const holding = written.find(
@@ -107,45 +107,45 @@ function collectSources(
 
   function scalar(value: Value, other: Value | undefined, at: string, name: string, around: readonly SentinelSource[]): Source | undefined {
     const isEncoded = isSecret && at.startsWith("/data/") && typeof other === "string";
-    const found = sentinels.in(isEncoded ? Buffer.from(other, "base64").toString("utf8") : (other ?? null));
-    const [mark] = found;
-    if ((name === "namespace" && mark?.written !== value) || (isNamespace && at === "/metadata/name")) {
+    const found = sentinels.findIn(isEncoded ? Buffer.from(other, "base64").toString("utf8") : (other ?? null));
+    const [sentinel] = found;
+    if ((name === "namespace" && sentinel?.written !== value) || (isNamespace && at === "/metadata/name")) {
       const set = namespaces.find(({ part, reaches }) => part.value === value && origin !== undefined && reaches(origin.file));
       if (set !== undefined) return toValueSource(set.part, value);
     }
-    if (mark !== undefined)
-      return found.every((one) => one === mark) ? findValueSource(mark, value) : { ...locateSentinel(mark), around: undefined };
+    if (sentinel !== undefined)
+      return found.every((one) => one === sentinel) ? findValueSource(sentinel, value) : { ...locateSentinel(sentinel), around: undefined };
     const written = around.flatMap(({ part }) => {
-      const field = part && fieldsOf(part).get(name);
+      const field = part && getFields(part).get(name);
       return field === undefined ? [] : toValueSource(field, value);
     });
-    const [maker] = generated.length > 0 ? around : [];
+    const [creator] = generated.length > 0 ? around : [];
     return (
       written.find((one) => one.around?.before === "" && one.around.after === "") ??
       written.find((one) => one.around !== undefined) ??
       // Attribute fields that a generator adds to the generator itself.
-      (maker && { ...locateSentinel(maker), around: undefined })
+      (creator && { ...locateSentinel(creator), around: undefined })
     );
   }
 
-  visit(object, twin, "", "", []);
+  visit(object, traced, "", "", []);
   return sources;
 }
 
 /** Converts a rendered object to a located value that keeps the source of each field. */
 export function toLocatedValue({ value, sources }: RenderedObject, files: Rendering["files"]): LocatedValue {
-  const places = new Map([...files].map(([file, text]) => [file, locateWholeFile(file, text)]));
+  const locations = new Map([...files].map(([file, text]) => [file, locateWholeFile(file, text)]));
   const partAt = (below: Value, at: string, around: LocatedValue): LocatedValue => {
     const source = sources.get(at);
-    const place = source && places.get(source.file);
+    const location = source && locations.get(source.file);
     const here: LocatedValue =
-      source === undefined || place === undefined
+      source === undefined || location === undefined
         ? { ...around, value: below, text: locateGeneratedText(around) }
-        : partOfSource(below, source, place, files.get(source.file) ?? "");
+        : partOfSource(below, source, location, files.get(source.file) ?? "");
     if (isMap(below))
       return assembleMap(new Map([...below].map(([name, field]) => [name, partAt(field, appendToPointer(at, name), here)])), here);
     return isList(below)
-      ? listOf(
+      ? assembleList(
           [...below.entries()].map(([index, item]) => partAt(item, `${at}/${index}`, here)),
           here,
         )
@@ -176,13 +176,13 @@ const unchanged = { before: "", after: "" };
 /** Returns a sentinel's source location, regardless of how the value was transformed. */
 function locateSentinel({ file, value, key, part, isMerged }: SentinelSource): Source {
   const isText = part === undefined || part.text.isText === true;
-  const around = part?.text.isOnePlace === true ? undefined : unchanged;
+  const around = part?.text.isSingleRange === true ? undefined : unchanged;
   return { file, value, key, isText, around, ...(isMerged && { isMerged }) };
 }
 
-function findValueSource(mark: SentinelSource, rendered: Value): Source {
-  const source = locateSentinel(mark);
-  return { ...source, around: source.around && findAffixes(mark.written, rendered) };
+function findValueSource(sentinel: SentinelSource, rendered: Value): Source {
+  const source = locateSentinel(sentinel);
+  return { ...source, around: source.around && findAffixes(sentinel.written, rendered) };
 }
 
 /** Returns the source of a rendered value, given the located value that produced it. */
@@ -195,7 +195,7 @@ export function locateFields(object: LocatedValue): ReadonlyMap<string, Source> 
   const sources = new Map<string, Source>();
   const visit = (part: LocatedValue, at: string): void => {
     sources.set(at, toValueSource(part, part.value));
-    for (const [name, field] of fieldsOf(part)) visit(field, appendToPointer(at, name));
+    for (const [name, field] of getFields(part)) visit(field, appendToPointer(at, name));
     for (const [index, item] of listItems(part).entries()) visit(item, `${at}/${index}`);
   };
   visit(object, "");

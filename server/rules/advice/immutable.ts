@@ -1,7 +1,7 @@
 /** Advises on a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose data. */
 import { isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ImmutableChange } from "../../../shared/ownership/immutable.ts";
-import { currentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getCurrentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { quoteCommand } from "./tool.ts";
 
@@ -53,7 +53,7 @@ function describeDeletion(snapshot: Snapshot, flags: readonly string[]): string 
 
 /** The first label that this change adds to the selector or gives another value. */
 export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath }: ImmutableChange): string | undefined {
-  const [sent, current] = [object.value, currentObject(live)].map((value) => valueAt(value, "spec", "selector", "matchLabels"));
+  const [sent, current] = [object.value, getCurrentObject(live)].map((value) => valueAt(value, "spec", "selector", "matchLabels"));
   if (immutablePath !== ".spec.selector" || !isMap(sent)) return undefined;
   return [...sent].find(([key, value]) => valueAt(current, key) !== value)?.[0];
 }
@@ -61,6 +61,6 @@ export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath
 /** kustomize's commonLabels adds a label to the object and to its selector at once. */
 function isCommonLabel({ object, live, rendered, applier }: Snapshot, label: string): boolean {
   if (rendered === undefined || (applier.decided && applier.manager.startsWith("helm"))) return false;
-  const isNew = valueAt(currentObject(live), "spec", "selector", "matchLabels", label) === undefined;
+  const isNew = valueAt(getCurrentObject(live), "spec", "selector", "matchLabels", label) === undefined;
   return isNew && valueAt(object.value, "metadata", "labels", label) !== undefined;
 }

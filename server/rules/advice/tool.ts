@@ -7,7 +7,7 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 /** The flag or option that overrides conflicts, on one line; undefined where none is known. */
 export function getForceOption({ applier }: Snapshot): string | undefined {
   const forceMethod = applier.decided ? getForceMethod(applier.manager) : undefined;
-  return forceMethod?.by === "kubectl" ? "--force-conflicts" : forceMethod?.text.replace(/\s+/g, " ");
+  return forceMethod?.tool === "kubectl" ? "--force-conflicts" : forceMethod?.text.replace(/\s+/g, " ");
 }
 
 /** The arguments of one kubectl call. */

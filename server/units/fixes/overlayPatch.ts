@@ -6,7 +6,7 @@ import { isList, isMap, plainValue, stringAt, type Value, valueAt } from "../../
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { getValue, type Keys, readSection, setValue, withValue } from "../../../shared/manifest/setValue.ts";
-import { partsOf, typeAtPath } from "../../../shared/typed/atPath.ts";
+import { listParts, typeAtPath } from "../../../shared/typed/atPath.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
 import { fitFieldIntoTitle } from "../../fixes/titles.ts";
 import type { RenderedObject } from "../../render/model.ts";
@@ -105,7 +105,7 @@ function extendPatch(fix: RenderedFix, overlay: PatchLocation, identity: Value, 
 function listMergePatches(overlay: PatchLocation, texts: Texts): readonly PatchLocation[] {
   const folder = path.dirname(overlay.file);
   return ["patchesStrategicMerge", "patches"].flatMap((list) =>
-    partsOf(valueAt(overlay.value, list), undefined).flatMap(({ value: entry }, index) => {
+    listParts(valueAt(overlay.value, list), undefined).flatMap(({ value: entry }, index) => {
       if (valueAt(entry, "target") !== undefined) return [];
       const inline = stringAt(entry, "patch");
       if (inline !== undefined)
@@ -124,7 +124,7 @@ function findKeysInPatch({ object, snapshot }: RenderedFix, patch: Value, change
   const keys: (string | number)[] = [];
   for (const [depth, key] of change.keys.entries()) {
     const wanted = field[depth];
-    const items = partsOf(getValue(patch, keys), typeAtPath(type, field.slice(0, depth)));
+    const items = listParts(getValue(patch, keys), typeAtPath(type, field.slice(0, depth)));
     keys.push(
       typeof key === "string"
         ? key

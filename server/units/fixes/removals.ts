@@ -3,7 +3,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { type DroppedFields, dropFields } from "../../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { partsOf, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { listParts, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { shiftRange } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { findFieldSource, type RenderedObject, type Source } from "../../render/model.ts";
@@ -51,6 +51,6 @@ function writeNull({ key, value, around }: Source): readonly TextEdit[] | undefi
 function isOnlyWrittenIn(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): boolean {
   const source = findFieldSource(object, path, type);
   if (source !== undefined && (source.writtenBy ?? source).file !== file.path) return false;
-  const parts = partsOf(valueAtPath(object.value, path, type), typeAtPath(type, path));
+  const parts = listParts(valueAtPath(object.value, path, type), typeAtPath(type, path));
   return parts.every(({ element }) => isOnlyWrittenIn(file, object, [...path, element], type));
 }

@@ -68,7 +68,7 @@ function findValues(build: Build, release: Release): ValuesLocation | undefined 
   const { files } = build.rendering;
   const locate = (values: ValuesSource): ValuesLocation | undefined => locateValues(values, files);
   const own = release.values.map(locate).findLast((location) => location !== undefined);
-  if (own !== undefined || release.by !== undefined) return own ?? locateInDeployer(build);
+  if (own !== undefined || release.deployer !== undefined) return own ?? locateInDeployer(build);
   return release.remote === undefined ? locate(path.join(release.chart, "values.yaml")) : undefined;
 }
 

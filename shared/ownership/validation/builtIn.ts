@@ -43,7 +43,6 @@ import {
   validateWebhookService,
 } from "./otherKinds.ts";
 import {
-  schedule,
   validateCompletions,
   validateContainerNames,
   validateHostPorts,
@@ -51,6 +50,7 @@ import {
   validateReplicaRange,
   validateRequests,
   validateRestartPolicy,
+  validateSchedule,
   validateSelector,
   validateUtilization,
   validateVolumeMounts,
@@ -70,13 +70,13 @@ type ByType = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 const table: RequiredTable = data;
 
-function entriesOf(types: ByType, { type: { named = "" } }: SchemaType): Readonly<Record<string, string>> {
+function getEntries(types: ByType, { type: { named = "" } }: SchemaType): Readonly<Record<string, string>> {
   return Object.hasOwn(types, named) ? (types[named] ?? {}) : {};
 }
 
 /** The required fields of a built-in struct, each with the server's error for omitting it. */
-export function listRequiredFields(type: SchemaType): Iterable<readonly [field: string, answer: string]> {
-  return Object.entries(entriesOf(table.required, type));
+export function listRequiredFields(type: SchemaType): Iterable<readonly [field: string, serverError: string]> {
+  return Object.entries(getEntries(table.required, type));
 }
 
 /** Validates a built-in struct, except for required fields. */
@@ -90,13 +90,13 @@ export function* validateStruct(node: Node, value: ValueMap): Iterable<InvalidFi
 
 /** Reports unsupported enum values in a built-in kind. */
 function* validateEnums(node: Node, value: ValueMap): Iterable<InvalidField> {
-  for (const [key, list] of Object.entries(entriesOf(table.allowed, node.type))) {
+  for (const [key, list] of Object.entries(getEntries(table.allowed, node.type))) {
     const text = value.get(key);
     if (typeof text !== "string" || text === "" || list.split(", ").includes(quote(text))) continue;
     if (isMap(node.live) && node.live.get(key) === text) continue;
     const problem = { kind: "notAllowed", value: text, keyword: "enum", bound: parseJson(`[${list}]`).value } as const;
-    const answer = `Unsupported value: ${quote(text)}: supported values: ${list}`;
-    yield { ...reportMissing(node, key, answer), problem: { ...problem, answer } };
+    const serverError = `Unsupported value: ${quote(text)}: supported values: ${list}`;
+    yield { ...reportMissing(node, key, serverError), problem: { ...problem, serverError } };
   }
 }
 
@@ -138,7 +138,7 @@ const rules: ReadonlyMap<string, readonly Validator[]> = new Map<string, readonl
     ],
   ),
   ["api.batch.JobSpec", [validateRestartPolicy(["OnFailure", "Never"]), validateVolumeMounts("template", "spec"), validateCompletions]],
-  ["api.batch.CronJobSpec", [schedule]],
+  ["api.batch.CronJobSpec", [validateSchedule]],
   ["api.autoscaling.HorizontalPodAutoscalerSpec", [validateReplicaRange]],
   ["api.autoscaling.MetricTarget", [validateMetricTargetType]],
   ["api.autoscaling.ResourceMetricSource", [validateUtilization]],

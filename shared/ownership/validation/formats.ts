@@ -39,7 +39,7 @@ function defineRange(min: number, max: number): Format {
   return (value) => {
     // Zero means unset: the table of required fields decides about that.
     if (typeof value !== "number" || value === 0 || (min <= value && value <= max)) return undefined;
-    return { kind: "notAllowed", value, keyword: value < min ? "minimum" : "maximum", bound: value < min ? min : max, answer: "" };
+    return { kind: "notAllowed", value, keyword: value < min ? "minimum" : "maximum", bound: value < min ? min : max, serverError: "" };
   };
 }
 
@@ -129,11 +129,11 @@ const nameFormatsByKind: ReadonlyMap<string, Format> = new Map([
   ["CronJob", defineSubdomain(52)],
 ]);
 
-/** For an object that does not exist yet. */
+/** Validates the name of an object that does not exist yet. */
 export function validateObjectName({ apiVersion, kind, name = "" }: ManifestObject): readonly InvalidField[] {
   // Aggregated API servers have their own rules, and their kinds look like custom resources here.
   const mayBeAggregated = apiVersion.includes(".openshift.io/") || /[:@]/.test(name);
   const customFormat = mayBeAggregated ? undefined : subdomain;
   const problem = (findBundledKind(apiVersion, kind) === undefined ? customFormat : nameFormatsByKind.get(kind))?.(name);
-  return problem === undefined ? [] : [{ path: fieldPath("metadata", "name"), name: "metadata.name", problem, answer: "" }];
+  return problem === undefined ? [] : [{ path: fieldPath("metadata", "name"), name: "metadata.name", problem, serverError: "" }];
 }

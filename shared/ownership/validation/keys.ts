@@ -30,7 +30,7 @@ function* validateKeys(node: Node, struct: ValueMap, mapName: string, { noun, fo
   for (const key of isMap(map) ? map.keys() : []) {
     if (isValid(key) || valueAt(node.live, mapName, key) !== undefined) continue;
     const problem = { kind: "invalidName", value: key, noun, format } as const;
-    yield { path: [...node.path, field(mapName), field(key)], name: `${node.name}.${mapName}[${key}]`, problem, answer: "" };
+    yield { path: [...node.path, field(mapName), field(key)], name: `${node.name}.${mapName}[${key}]`, problem, serverError: "" };
   }
 }
 

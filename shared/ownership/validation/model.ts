@@ -6,13 +6,13 @@ import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } fro
 import type { BrokenBound } from "../../schema/bounds.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { fieldType } from "../../schema/resolve.ts";
-import { partsOf, valueBelow } from "../../typed/atPath.ts";
+import { listParts, valueBelow } from "../../typed/atPath.ts";
 
 export interface InvalidField {
   readonly path: FieldPath;
   readonly problem: Problem;
   /** The server's error text after the field path, such as "Required value"; "" if unknown. */
-  readonly answer: string;
+  readonly serverError: string;
   /** The server's name for the field: `spec.ports[0].port`. */
   readonly name: string;
 }
@@ -54,13 +54,13 @@ export function getChild({ path, name, live }: Node, key: string, value: Value, 
   };
 }
 
-export function reportMissing({ path, name }: Node, key: string, answer: string): InvalidField {
-  return { path: [...path, field(key)], name: name === "" ? key : `${name}.${key}`, problem: { kind: "missing" }, answer };
+export function reportMissing({ path, name }: Node, key: string, serverError: string): InvalidField {
+  return { path: [...path, field(key)], name: name === "" ? key : `${name}.${key}`, problem: { kind: "missing" }, serverError };
 }
 
 /** The nodes of a list's items, each paired with its live item. */
 export function listItemNodes({ path, name, type, live }: Node, items: ValueList): readonly Node[] {
-  return partsOf(items, type).flatMap(({ element, value, type: below }, index) => {
+  return listParts(items, type).flatMap(({ element, value, type: below }, index) => {
     const other = live === undefined ? undefined : valueBelow(live, element, type);
     return below === undefined ? [] : [{ path: [...path, element], name: `${name}[${index}]`, type: below, value, live: other }];
   });
@@ -78,7 +78,7 @@ export function getDescendant(node: Node | undefined, key: string): Node | undef
   return node === undefined || value === undefined || type === undefined ? undefined : getChild(node, key, value, type);
 }
 
-export function listIn(node: Node, value: ValueMap, key: string): readonly Node[] {
+export function listItemsAt(node: Node, value: ValueMap, key: string): readonly Node[] {
   const [items, type] = [value.get(key), fieldType(node.type, key)];
   return isList(items) && type !== undefined ? listItemNodes(getChild(node, key, items, type), items) : [];
 }
@@ -87,7 +87,7 @@ export function listIn(node: Node, value: ValueMap, key: string): readonly Node[
 export function requireUniqueNames(key: string): Validator {
   return function* (node, value) {
     const seen = new Map<Value, Node>();
-    for (const item of listIn(node, value, key)) {
+    for (const item of listItemsAt(node, value, key)) {
       const name = valueAt(item.value, "name");
       if (name === undefined || isUnset(name)) continue;
       const first = seen.get(name);
@@ -99,9 +99,9 @@ export function requireUniqueNames(key: string): Validator {
 }
 
 /** Requires at least one of these fields. */
-export function requireAnyOf(fields: readonly string[], answer: string): Validator {
+export function requireAnyOf(fields: readonly string[], serverError: string): Validator {
   return function* ({ path, name }, value) {
-    if (fields.every((key) => isUnset(value.get(key)))) yield { path, name, problem: { kind: "noneOf", fields }, answer };
+    if (fields.every((key) => isUnset(value.get(key)))) yield { path, name, problem: { kind: "noneOf", fields }, serverError };
   };
 }
 

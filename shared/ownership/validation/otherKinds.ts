@@ -4,10 +4,19 @@ import { compareQuantities } from "../../apply/quantity.ts";
 import { field } from "../../fieldpath/pathElement.ts";
 import { quote } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
-import { getChild, type InvalidField, isUnset, listIn, type Node, reportMissing, requireUniqueNames, type Validator } from "./model.ts";
+import {
+  getChild,
+  type InvalidField,
+  isUnset,
+  listItemsAt,
+  type Node,
+  reportMissing,
+  requireUniqueNames,
+  type Validator,
+} from "./model.ts";
 
 export function* validateServicePorts(node: Node, value: ValueMap): Iterable<InvalidField> {
-  const ports = listIn(node, value, "ports");
+  const ports = listItemsAt(node, value, "ports");
   if (ports.length === 0 && value.get("type") !== "ExternalName" && value.get("clusterIP") !== "None")
     yield reportMissing(node, "ports", "Required value");
   for (const port of ports) {
@@ -23,10 +32,10 @@ export function* validateServiceType(node: Node, value: ValueMap): Iterable<Inva
   const type = value.get("type");
   const refuse = (at: Node, key: string, found: Value): InvalidField => ({
     ...reportMissing(at, key, ""),
-    problem: { kind: "notAllowed", value: found, keyword: "serviceType", bound: type ?? null, answer: "" },
+    problem: { kind: "notAllowed", value: found, keyword: "serviceType", bound: type ?? null, serverError: "" },
   });
   if ((type === "NodePort" || type === "LoadBalancer") && value.get("clusterIP") === "None") yield refuse(node, "clusterIP", "None");
-  for (const port of type === "ClusterIP" ? listIn(node, value, "ports") : []) {
+  for (const port of type === "ClusterIP" ? listItemsAt(node, value, "ports") : []) {
     const nodePort = valueAt(port.value, "nodePort");
     if (typeof nodePort === "number" && nodePort !== 0) yield refuse(port, "nodePort", nodePort);
   }
@@ -42,16 +51,16 @@ export function* validateRuleResources(node: Node, value: ValueMap): Iterable<In
 
 /** `more`: operators allowed in addition to the standard ones. Their value counts are not checked. */
 export function validateSelectorValues(more: readonly string[]): Validator {
-  const known = ["In", "NotIn", "Exists", "DoesNotExist", ...more];
+  const operators = ["In", "NotIn", "Exists", "DoesNotExist", ...more];
   return function* (node, value) {
     const [operator, values] = [value.get("operator"), value.get("values") ?? []];
     if (typeof operator !== "string" || operator === "" || !isList(values)) return;
-    const notAllowed = (key: string, found: Value, keyword: string, bound: Value, answer: string): InvalidField => ({
-      ...reportMissing(node, key, answer),
-      problem: { kind: "notAllowed", value: found, keyword, bound, answer },
+    const notAllowed = (key: string, found: Value, keyword: string, bound: Value, serverError: string): InvalidField => ({
+      ...reportMissing(node, key, serverError),
+      problem: { kind: "notAllowed", value: found, keyword, bound, serverError },
     });
-    if (!known.includes(operator)) {
-      yield notAllowed("operator", operator, "enum", known, `Invalid value: ${quote(operator)}: not a valid selector operator`);
+    if (!operators.includes(operator)) {
+      yield notAllowed("operator", operator, "enum", operators, `Invalid value: ${quote(operator)}: not a valid selector operator`);
     } else if (["In", "NotIn"].includes(operator) && values.length === 0) {
       yield reportMissing(node, "values", "Required value: must be specified when `operator` is 'In' or 'NotIn'");
     } else if (["Exists", "DoesNotExist"].includes(operator) && values.length > 0) {
@@ -71,30 +80,36 @@ export function* validateStorageRequest(node: Node, value: ValueMap): Iterable<I
   const resources = value.get("resources");
   if (!isMap(resources) || !isUnset(valueAt(resources, "requests", "storage"))) return;
   const path = [...node.path, ...["resources", "requests", "storage"].map(field)];
-  yield { path, name: `${node.name}.resources[storage]`, problem: { kind: "missing" }, answer: "" };
+  yield { path, name: `${node.name}.resources[storage]`, problem: { kind: "missing" }, serverError: "" };
 }
 
 /** A claim's storage request cannot shrink, even if its capacity is larger, and cannot change before the claim is bound. */
 export function* validateClaimSize(node: Node, value: ValueMap): Iterable<InvalidField> {
   const steps = ["spec", "resources", "requests", "storage"];
-  const [now, before, capacity, phase] = [
+  const [requested, before, capacity, phase] = [
     valueAt(value, ...steps),
     ...[steps, ["status", "capacity", "storage"], ["status", "phase"]].map((at) => valueAt(node.live, ...at)),
   ];
   // Skip a StatefulSet's volumeClaimTemplates, which are not claims yet.
-  if (node.path.length > 0 || now === undefined || before === undefined || phase === undefined) return;
+  if (node.path.length > 0 || requested === undefined || before === undefined || phase === undefined) return;
   const isBound = phase === "Bound";
-  const against = (amount: Value | undefined): number => compareQuantities(String(now), String(amount)) ?? 0;
+  const compareWith = (quantity: Value | undefined): number => compareQuantities(String(requested), String(quantity)) ?? 0;
   // After a failed expansion the request may shrink, as long as it stays above the capacity.
   const least = (compareQuantities(String(capacity), String(before)) ?? 0) < 0 ? capacity : before;
-  if (isBound ? against(before) >= 0 || against(capacity) > 0 : against(before) === 0) return;
-  const problem = { kind: "notAllowed", value: now, keyword: isBound ? "minimum" : "unbound", bound: least ?? null, answer: "" } as const;
-  yield { path: steps.map(field), name: steps.join("."), problem, answer: "" };
+  if (isBound ? compareWith(before) >= 0 || compareWith(capacity) > 0 : compareWith(before) === 0) return;
+  const problem = {
+    kind: "notAllowed",
+    value: requested,
+    keyword: isBound ? "minimum" : "unbound",
+    bound: least ?? null,
+    serverError: "",
+  } as const;
+  yield { path: steps.map(field), name: steps.join("."), problem, serverError: "" };
 }
 
 /** An Ingress needs a default backend or rules. */
 export function* validateIngressBackends(node: Node, value: ValueMap): Iterable<InvalidField> {
-  if (!isUnset(value.get("defaultBackend")) || listIn(node, value, "rules").length > 0) return;
+  if (!isUnset(value.get("defaultBackend")) || listItemsAt(node, value, "rules").length > 0) return;
   yield reportMissing(node, isUnset(valueAt(node.live ?? null, "defaultBackend")) ? "rules" : "defaultBackend", "");
 }
 
@@ -110,11 +125,14 @@ export function* validateBackendPort(node: Node, value: ValueMap): Iterable<Inva
 /** Each limit type may occur only once. */
 export function* validateLimitTypes(node: Node, value: ValueMap): Iterable<InvalidField> {
   const seen = new Set<Value | undefined>();
-  for (const limit of listIn(node, value, "limits")) {
+  for (const limit of listItemsAt(node, value, "limits")) {
     const type = valueAt(limit.value, "type");
     if (typeof type === "string" && seen.has(type)) {
-      const answer = `Duplicate value: ${quote(type)}`;
-      yield { ...reportMissing(limit, "type", answer), problem: { kind: "notAllowed", value: type, keyword: "once", bound: type, answer } };
+      const serverError = `Duplicate value: ${quote(type)}`;
+      yield {
+        ...reportMissing(limit, "type", serverError),
+        problem: { kind: "notAllowed", value: type, keyword: "once", bound: type, serverError },
+      };
     }
     seen.add(type);
   }
@@ -122,7 +140,7 @@ export function* validateLimitTypes(node: Node, value: ValueMap): Iterable<Inval
 
 /** Service accounts in a cluster-scoped binding need a namespace. */
 export function* validateBindingSubjects(node: Node, value: ValueMap): Iterable<InvalidField> {
-  for (const subject of listIn(node, value, "subjects")) {
+  for (const subject of listItemsAt(node, value, "subjects")) {
     const isAccount = valueAt(subject.value, "kind") === "ServiceAccount";
     if (isAccount && isUnset(valueAt(subject.value, "namespace"))) yield reportMissing(subject, "namespace", "Required value");
   }
@@ -136,7 +154,7 @@ export function* validateCrdSchemaType(node: Node, value: ValueMap): Iterable<In
   if (typeof type === "string" && type !== "" && !schemaTypes.includes(type))
     yield {
       ...reportMissing(node, "type", ""),
-      problem: { kind: "notAllowed", value: type, keyword: "enum", bound: schemaTypes, answer: "" },
+      problem: { kind: "notAllowed", value: type, keyword: "enum", bound: schemaTypes, serverError: "" },
     };
   else if (type === "" && isField && !isFreeSchema(node, value)) yield reportMissing(node, "type", "");
   // The schema of the CRD kind does not declare these children as schemas, so descend explicitly.
@@ -172,10 +190,13 @@ export function* validateWebhookService(node: Node, value: ValueMap): Iterable<I
 export function validatePriority(key: string, max: number): Validator {
   return function* (node, value) {
     const number = value.get(key) ?? 0;
-    const answer = `Invalid value: ${number}: must be positive and less than ${max}`;
-    if (number === 0) yield reportMissing(node, key, answer);
+    const serverError = `Invalid value: ${number}: must be positive and less than ${max}`;
+    if (number === 0) yield reportMissing(node, key, serverError);
     else if (typeof number === "number" && number > max) {
-      yield { ...reportMissing(node, key, answer), problem: { kind: "notAllowed", value: number, keyword: "maximum", bound: max, answer } };
+      yield {
+        ...reportMissing(node, key, serverError),
+        problem: { kind: "notAllowed", value: number, keyword: "maximum", bound: max, serverError },
+      };
     }
   };
 }
@@ -186,9 +207,9 @@ export function* validatePodSecurityLabels(node: Node, value: ValueMap): Iterabl
     const label = `pod-security.kubernetes.io/${mode}`;
     const level = valueAt(value, "metadata", "labels", label);
     if (typeof level !== "string" || securityLevels.includes(level) || valueAt(node.live, "metadata", "labels", label) === level) continue;
-    const answer = `Invalid value: ${quote(level)}: must be one of ${securityLevels.join(", ")}`;
-    const problem = { kind: "notAllowed", value: level, keyword: "enum", bound: securityLevels, answer } as const;
-    yield { path: ["metadata", "labels", label].map(field), name: `metadata.labels[${label}]`, problem, answer };
+    const serverError = `Invalid value: ${quote(level)}: must be one of ${securityLevels.join(", ")}`;
+    const problem = { kind: "notAllowed", value: level, keyword: "enum", bound: securityLevels, serverError } as const;
+    yield { path: ["metadata", "labels", label].map(field), name: `metadata.labels[${label}]`, problem, serverError };
   }
 }
 
@@ -201,10 +222,15 @@ export function* validateLabels(node: Node, value: ValueMap): Iterable<InvalidFi
     if (typeof text !== "string" || text === valueAt(before, label)) continue;
     const isLong = text.length > 63;
     if (!isLong && /^(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?)?$/.test(text)) continue;
-    const answer = `Invalid value: ${quote(text)}: ${isLong ? "must be no more than 63 bytes" : noLabel}`;
+    const serverError = `Invalid value: ${quote(text)}: ${isLong ? "must be no more than 63 bytes" : noLabel}`;
     const path = [...node.path, field("labels"), field(label)];
     const name = `${node.name.replace(/\.template\.metadata$/, ".template")}.labels`;
-    yield { path, name, problem: { kind: "notAllowed", value: text, keyword: isLong ? "maxLength" : "label", bound: 63, answer }, answer };
+    yield {
+      path,
+      name,
+      problem: { kind: "notAllowed", value: text, keyword: isLong ? "maxLength" : "label", bound: 63, serverError },
+      serverError,
+    };
   }
 }
 

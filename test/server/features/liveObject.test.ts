@@ -12,12 +12,12 @@ import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { locate } from "../../../shared/manifest/locate.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { nameManager } from "../../../shared/ownership/managers.ts";
-import { findOwners, mergeKind } from "../../../shared/ownership/owners.ts";
+import { describeMergeStrategy, findOwners } from "../../../shared/ownership/owners.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { decodeLive, type LiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { partsOf } from "../../../shared/typed/atPath.ts";
+import { listParts } from "../../../shared/typed/atPath.ts";
 import { documentsOf, kindOf } from "../../support/snapshots.ts";
 
 const names = { aliases: {}, us: [] };
@@ -50,7 +50,7 @@ function noteOn(lines: readonly string[], line: number): string {
 }
 
 function leavesOf(value: Value, type: SchemaType | undefined, at: FieldPath): FieldPath[] {
-  const parts = mergeKind(type, value)?.startsWith("atomic") ? [] : partsOf(value, type);
+  const parts = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listParts(value, type);
   return parts.length === 0 ? [at] : parts.flatMap((part) => leavesOf(part.value, part.type, [...at, part.element]));
 }
 

@@ -29,7 +29,7 @@ test.each([
   const next = text.replace(before, after);
   write("a.yaml", next);
   expect(next).not.toBe(text);
-  expect(updateRendering(last, file, next)).toEqual({ ...(await createRenderer().render(root, options)), isTyped: true });
+  expect(updateRendering(last, file, next)).toEqual({ ...(await createRenderer().render(root, options)), hasPendingEdits: true });
 });
 
 test("a field on a deleted line has no location until the next render", async () => {

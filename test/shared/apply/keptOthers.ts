@@ -1,7 +1,7 @@
 /** The law that an apply without force preserves other managers' fields, checked between any two states. */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { difference, type FieldSet, has, intersection, leaves, pathsOf, union } from "../../../shared/fieldpath/set.ts";
+import { difference, type FieldSet, has, intersection, iteratePaths, leaves, union } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { compare } from "../../../shared/typed/compare.ts";
@@ -27,8 +27,8 @@ export function takenFromOthers({ before, after, last, now, others }: Observed, 
   const changed = intersection(union(modified, added), others);
   const dropped = difference(difference(ensureNamed(last, type), ensureNamed(now, type)), ensureNamed(others, type));
   const gone = difference(intersection(intersection(removed, others), leaves(fieldSetOf(before, type))), last);
-  const stolen = [...pathsOf(gone)].filter((path) => !containersOf(path).some((container) => has(dropped, container)));
-  return [...pathsOf(changed), ...stolen].map(printPath);
+  const stolen = [...iteratePaths(gone)].filter((path) => !containersOf(path).some((container) => has(dropped, container)));
+  return [...iteratePaths(changed), ...stolen].map(printPath);
 }
 
 function containersOf(path: FieldPath): readonly FieldPath[] {

@@ -9,8 +9,8 @@ import {
   type FieldSet,
   has,
   intersection,
+  iteratePaths,
   leaves,
-  pathsOf,
   recursiveDifference,
   setOf,
   size,
@@ -26,7 +26,7 @@ const set = (text: string): FieldSet =>
       .filter(Boolean)
       .map((path) => fieldPath(...path.split("."))),
   );
-const shown = (value: FieldSet): string => [...pathsOf(value)].map((path) => printPath(path).slice(1)).join(" ");
+const shown = (value: FieldSet): string => [...iteratePaths(value)].map((path) => printPath(path).slice(1)).join(" ");
 
 describe("by example", () => {
   test.each([
@@ -71,17 +71,18 @@ describe("laws", () => {
   test("difference", () => check((a, b, path) => has(difference(a, b), path) === (has(a, path) && !has(b, path))));
   test("recursive difference", () =>
     check(
-      (a, b, path) => has(recursiveDifference(a, b), path) === (has(a, path) && ![...pathsOf(b)].some((gone) => isAtOrBelow(path, gone))),
+      (a, b, path) =>
+        has(recursiveDifference(a, b), path) === (has(a, path) && ![...iteratePaths(b)].some((gone) => isAtOrBelow(path, gone))),
     ));
   test("leaves are the paths without descendants in the set", () =>
     check((a) => {
-      const paths = [...pathsOf(a)];
+      const paths = [...iteratePaths(a)];
       const isLeaf = (path: FieldPath): boolean => paths.every((other) => !isAtOrBelow(other, path) || isAtOrBelow(path, other));
       return shown(leaves(a)) === shown(setOf(...paths.filter(isLeaf)));
     }));
   test("every path of a set is in it, and is counted", () =>
-    check((a) => [...pathsOf(a)].every((path) => has(a, path)) && [...pathsOf(a)].length === size(a)));
-  test("order of building does not matter", () => check((a) => equalSets(setOf(...[...pathsOf(a)].reverse()), a)));
+    check((a) => [...iteratePaths(a)].every((path) => has(a, path)) && [...iteratePaths(a)].length === size(a)));
+  test("order of building does not matter", () => check((a) => equalSets(setOf(...[...iteratePaths(a)].reverse()), a)));
   test("a set is the union of an intersection and a difference", () =>
     check((a, b) => equalSets(union(difference(a, b), intersection(a, b)), a)));
 });

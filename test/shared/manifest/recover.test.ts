@@ -7,7 +7,7 @@ import { readTrees, splitDocuments } from "../../../shared/manifest/documents.ts
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { recover } from "../../../shared/manifest/recover.ts";
 import { evaluate } from "../../../shared/yaml/evaluate.ts";
-import { targetOf, type YamlNode } from "../../../shared/yaml/node.ts";
+import { resolveAlias, type YamlNode } from "../../../shared/yaml/node.ts";
 
 const examples = path.join(import.meta.dirname, "..", "..", "..", "examples", "shop");
 const documents = readdirSync(examples)
@@ -18,10 +18,10 @@ const documents = readdirSync(examples)
 function fieldsOf(text: string): ReadonlyMap<string, number> {
   const fields = new Map<string, number>();
   const walk = (node: YamlNode, at: string): void => {
-    const target = targetOf(node);
+    const target = resolveAlias(node);
     if (target.kind === "scalar") return;
     for (const [index, { name, value, start }] of target.entries.entries()) {
-      const item = targetOf(value);
+      const item = resolveAlias(value);
       const named = item.kind === "map" ? item.entries.find((entry) => entry.name === "name")?.value : undefined;
       const below = target.kind === "map" ? `${at}.${name}` : `${at}[${named?.kind === "scalar" ? named.text : index}]`;
       if (target.kind === "map") fields.set(below, start);

@@ -73,10 +73,10 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
 ])("%s", (_, given, expected) => expect(chooseApplier(...given)).toMatchObject(expected));
 
 test.each([
-  [[flux, flux, unknown, flux], { manager: "kustomize-controller", with: "server-side", agreeing: 3, of: 3, isClear: true }],
-  [[flux, flux, flux, flux, helm], { manager: "kustomize-controller", with: "server-side", agreeing: 4, of: 5, isClear: true }],
-  [[flux, flux, helm], { manager: "kustomize-controller", with: "server-side", agreeing: 2, of: 3, isClear: false }],
-  [[flux, flux], { manager: "kustomize-controller", with: "server-side", agreeing: 2, of: 2, isClear: false }],
+  [[flux, flux, unknown, flux], { manager: "kustomize-controller", with: "server-side", agreeing: 3, total: 3, isClear: true }],
+  [[flux, flux, flux, flux, helm], { manager: "kustomize-controller", with: "server-side", agreeing: 4, total: 5, isClear: true }],
+  [[flux, flux, helm], { manager: "kustomize-controller", with: "server-side", agreeing: 2, total: 3, isClear: false }],
+  [[flux, flux], { manager: "kustomize-controller", with: "server-side", agreeing: 2, total: 2, isClear: false }],
   [[flux, helm], undefined],
   [[], undefined],
 ])("a folder's vote %#", (appliers, vote) => {

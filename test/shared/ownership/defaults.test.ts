@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { pathsOf } from "../../../shared/fieldpath/set.ts";
+import { iteratePaths } from "../../../shared/fieldpath/set.ts";
 import { isMap, plainValue } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
@@ -106,7 +106,7 @@ test("a list is defaulted as the server stores it", () => {
   const path = pathNamed(object, of.kind.type, '.spec.template.spec.containers[name="pinned"].livenessProbe');
   expect(withDefaults(of, path, probe)).toEqual({
     value: plainValue({ tcpSocket: { port: 80 }, failureThreshold: 3, periodSeconds: 10, successThreshold: 1, timeoutSeconds: 1 }),
-    sure: true,
+    isCertain: true,
   });
 });
 
@@ -145,7 +145,7 @@ function answer(text: string, name: string, type?: SchemaType): string {
 }
 
 function pathNamed({ value }: Pick<ManifestObject, "value">, type: SchemaType, name: string): FieldPath {
-  for (const leaf of pathsOf(fieldSetOf(value, type))) {
+  for (const leaf of iteratePaths(fieldSetOf(value, type))) {
     for (let length = leaf.length; length > 0; length--) if (printPath(leaf.slice(0, length)) === name) return leaf.slice(0, length);
   }
   throw new Error(`no field at ${name}`);

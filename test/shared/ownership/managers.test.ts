@@ -21,7 +21,7 @@ describe("known manager names", () => {
     ["create", "edit", "patch", "replace", "set", "label", "annotate", "taint", "rollout", "run", "expose", "autoscale"].map(
       (verb) => `kubectl-${verb}`,
     ),
-  )("%s does not write its field again", (manager) => expect(findKnownManager(identity(manager))?.returns).toBe("no"));
+  )("%s does not write its field again", (manager) => expect(findKnownManager(identity(manager))?.reverts).toBe("no"));
 
   test.each(["team-cd", "kubectlish", "__proto__"])("%s is unknown", (manager) =>
     expect(findKnownManager(identity(manager))).toBeUndefined(),
@@ -29,7 +29,7 @@ describe("known manager names", () => {
 
   test.each(["node-fetch", "okhttp", "Go-http-client", "OpenAPI-Generator", "python-requests", "curl", "manager", "unknown"])(
     "%s is never taken for a controller, whatever it scaled",
-    (name) => expect(findKnownManager(identity(name, "Update", "scale"))?.returns).toBe("maybe"),
+    (name) => expect(findKnownManager(identity(name, "Update", "scale"))?.reverts).toBe("maybe"),
   );
 });
 
@@ -97,7 +97,7 @@ describe("the apply method and force of known deployers", () => {
       byHand: isManualClient(manager),
       way: applies ? way : undefined,
       forces: applies ? forcesConflicts(manager, way) : undefined,
-      toldBy: applies ? getForceMethod(manager)?.by : undefined,
+      toldBy: applies ? getForceMethod(manager)?.tool : undefined,
     }).toEqual({ byHand: false, ...expected });
   });
 });

@@ -45,7 +45,7 @@ test.each<[string, FieldPath, string, string[], string[]]>([
   const found = findOwners(given.live.live, path, given.kind.type);
   expect({
     kind: found.kind,
-    owners: found.owners.map(({ entry, sure }) => `${entry.manager}${sure ? "" : ", unsure"}`),
+    owners: found.owners.map(({ entry, isSameVersion }) => `${entry.manager}${isSameVersion ? "" : ", unsure"}`),
     below: found.below.map(({ owner, fields }) => `${owner.entry.manager} ${fields}`),
   }).toEqual({ kind, owners, below });
 });
