@@ -26,7 +26,7 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
   const render = (unit: ApplyUnit, open: Texts): Promise<RenderedUnit> =>
     getOrCompute(getRenderCache(open), unit.id, () => catalog.render(unit, { open }));
   const getName = (target: string): string => relativeName(target, files.getScope().repositoryRoots);
-  const isPart: Renderings["isUnitInput"] = (file, role) =>
+  const isUnitInput: Renderings["isUnitInput"] = (file, role) =>
     role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0;
 
   async function findPart(file: string, open: Texts): Promise<UnitLookup | undefined> {
@@ -90,7 +90,7 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
   }
 
   return {
-    isUnitInput: isPart,
+    isUnitInput,
     async findUnits(texts) {
       const found = new Map<string, UnitLookup>();
       for (const file of texts.keys()) {

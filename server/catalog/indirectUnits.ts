@@ -110,8 +110,8 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   async function searchBelowLive(context: RenderContext): Promise<void> {
     publish(live);
     await searchBuilds(context);
-    const made = new Set(built.map(({ declaration }) => kindAndName(declaration?.value)));
-    live = live.filter(({ declaration }) => !made.has(kindAndName(declaration?.value)));
+    const builtNames = new Set(built.map(({ declaration }) => kindAndName(declaration?.value)));
+    live = live.filter(({ declaration }) => !builtNames.has(kindAndName(declaration?.value)));
   }
 
   /** Whether the repository leaves open how a file is deployed. A manifest that names its namespace needs no deployer to be checked. */

@@ -130,9 +130,9 @@ function isLost(object: ManifestObject, { path, ordinal }: PathAtOffset, type: S
 
 /** The range to highlight during the hover: the key, or the value's first line. */
 function findHoverRange(object: ManifestObject, type: SchemaType, at: PathAtOffset, text: string): Range {
-  const place = locate(object, at.path, type).find((location) => location.ordinal === at.ordinal);
-  if (place === undefined) return { start: object.range.start, end: object.range.start };
-  const { key, value } = place;
+  const fieldLocation = locate(object, at.path, type).find((location) => location.ordinal === at.ordinal);
+  if (fieldLocation === undefined) return { start: object.range.start, end: object.range.start };
+  const { key, value } = fieldLocation;
   const end = text.slice(value.start, value.end).search(/[\r\n]/);
   if (key !== undefined && (at.part === "key" || end >= 0)) return key;
   return end < 0 ? value : { start: value.start, end: value.start + end };
@@ -149,13 +149,13 @@ function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now,
     return [...verdict.slice(0, 1), [describeMissingLiveObject(snapshot), ...as].join(" · ")].map(escapeMarkdown);
   }
   if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
-  const told =
+  const verdictLine =
     live.stale === undefined
       ? escapeMarkdown(capitalize([...verdict, ...listUncheckedAspects(snapshot)].join(" · ")))
       : describeStaleObject(snapshot).join("");
   const where = `Compared with ${nameLiveSource(live.source)}`;
   return [
-    ...(told === "" ? [] : [told]),
+    ...(verdictLine === "" ? [] : [verdictLine]),
     describeFieldCounts({ ...snapshot, live: live.live }, []) ?? describeMissingManagedFields(live.live),
     escapeMarkdown(
       [live.stale === undefined ? `${where}, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}` : where, ...as].join(
@@ -295,17 +295,17 @@ function describeStaleObject({ live, now }: Snapshot): string[] {
 
 /** Selects the actions relevant to this hover. */
 export function selectHoverActions({ live, applier, object }: Snapshot, of: "object" | "field"): readonly HoverAction[] {
-  const whole: readonly HoverAction[] = "live" in live ? ["allFields"] : [];
+  const objectActions: readonly HoverAction[] = "live" in live ? ["allFields"] : [];
   switch (live.state) {
     case "off":
       return live.connect === undefined ? [] : ["connect"];
     case "live":
     case "absent": {
-      if (live.source.from !== "cluster") return whole;
-      if (live.state === "live" && live.stale !== undefined) return [...whole, "refresh"];
-      if (of === "field") return whole;
+      if (live.source.from !== "cluster") return objectActions;
+      if (live.state === "live" && live.stale !== undefined) return [...objectActions, "refresh"];
+      if (of === "field") return objectActions;
       const isVerifiable = applier.decided && applier.with === "server-side" && !holdsPlaceholder(object);
-      return [...whole, ...(isVerifiable ? (["verify"] as const) : []), "refresh"];
+      return [...objectActions, ...(isVerifiable ? (["verify"] as const) : []), "refresh"];
     }
     case "denied":
     case "signedOut":
@@ -314,6 +314,6 @@ export function selectHoverActions({ live, applier, object }: Snapshot, of: "obj
     case "noSuchKind":
       return ["refresh"];
     default:
-      return whole;
+      return objectActions;
   }
 }

@@ -45,9 +45,9 @@ export function endsFinding(before: Snapshot, after: Snapshot, finding: FindingI
 }
 
 export function causesNewError(before: Snapshot, after: Snapshot): boolean {
-  const errorsOf = (snapshot: Snapshot): readonly string[] =>
+  const listErrors = (snapshot: Snapshot): readonly string[] =>
     check(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));
-  return hasNew(errorsOf, before, after);
+  return hasNew(listErrors, before, after);
 }
 
 /** Whether the manifest has lost a field that an empty cluster requires. The live object hides that, since it keeps the field. */
@@ -65,6 +65,6 @@ const validateAlone = memoize((snapshot: Snapshot): readonly string[] => {
 function hasNew(listProblems: (snapshot: Snapshot) => readonly string[], before: Snapshot, after: Snapshot): boolean {
   const remaining = listProblems(after);
   if (remaining.length === 0) return false;
-  const known = new Set(listProblems(before));
-  return remaining.some((key) => !known.has(key));
+  const existingProblems = new Set(listProblems(before));
+  return remaining.some((key) => !existingProblems.has(key));
 }

@@ -6,10 +6,10 @@ import { redactForFrames } from "./redactValues.ts";
 
 export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
   const findingsIn = (file: string) => objects.flatMap(({ findings }) => findings.filter((finding) => finding.file === file));
-  const indexOf = cacheByFile((file) => createLineIndex(texts.get(file) ?? ""));
+  const getLineIndex = cacheByFile((file) => createLineIndex(texts.get(file) ?? ""));
   return {
     files: [...texts.keys()],
-    positionAt: (file, offset) => indexOf(file).positionAt(offset),
+    positionAt: (file, offset) => getLineIndex(file).positionAt(offset),
     isCurrent: (file, text) => texts.get(file) === text,
     redactedLines: cacheByFile((file) => {
       const text = texts.get(file) ?? "";

@@ -28,9 +28,9 @@ export function createUnownedQueries(context: QueryContext): UnownedQueries {
       // Editors ask about the object at the cursor while the user is still typing.
       const isWholeFile = options.offset === undefined;
       if (isWholeFile) await context.withFile(uri, undefined, (file) => readRemainingObjects(context, file));
-      const buildOf = (file: OpenFile): Build | undefined =>
+      const findBuild = (file: OpenFile): Build | undefined =>
         options.offset === undefined ? context.builds.getBuild(file) : context.findBuildAt(file, options.offset);
-      return context.withFile(uri, undefined, (file) => planUnownedRemoval(context, file, buildOf(file), options), isWholeFile);
+      return context.withFile(uri, undefined, (file) => planUnownedRemoval(context, file, findBuild(file), options), isWholeFile);
     },
   };
 }

@@ -39,8 +39,8 @@ export function locateWholeFile(file: string, text: string): TextLocation {
 
 /** Returns a location for generated text that maps all of it to `part`. */
 export function locateGeneratedText(part: LocatedValue): TextLocation {
-  const whole = locateValue(part).value;
-  return { file: part.text.file, isSingleRange: true, lines: part.text.lines, toFileRange: () => whole };
+  const valueRange = locateValue(part).value;
+  return { file: part.text.file, isSingleRange: true, lines: part.text.lines, toFileRange: () => valueRange };
 }
 
 /** Assembles a list from values in several locations, itself located at `at`. */
@@ -149,13 +149,13 @@ export function locateSuffix(part: LocatedValue, start: number): ValueLocation |
 export function extractEmbeddedText(part: LocatedValue): { readonly text: string; readonly location: TextLocation } {
   const node = resolveAlias(part.node);
   const text = typeof part.value === "string" ? part.value : "";
-  const whole = part.text.toFileRange(node);
+  const valueRange = part.text.toFileRange(node);
   const { file, lines } = part.text;
   if (node.kind !== "scalar" || node.style !== "literal" || part.text.isSingleRange === true)
     return { text, location: locateGeneratedText(part) };
   const written = lines();
   const inner = createLineIndex(text);
-  const first = written.positionAt(whole.start).line + 1;
+  const first = written.positionAt(valueRange.start).line + 1;
   const filled = text.split("\n").findIndex((line) => line.trim() !== "");
   const indent = written.lineText(first + filled).length - inner.lineText(filled).length;
   const outer = (offset: number): number => {

@@ -58,7 +58,7 @@ async function findAffected(planner: Explorer, selections: Selections, files: re
   const reachesFurther = changes.some((change) => mayReachOtherUnits(change, selections));
   const isTouched = ({ unit }: Selection): boolean => affected.has(unit.id) || changes.some((change) => touches(change, unit));
   const changed = new Set(files);
-  const childrenOf = new Map<string, readonly Selection[]>();
+  const childrenById = new Map<string, readonly Selection[]>();
   const patching = new Set<string>();
 
   await explore(
@@ -72,11 +72,11 @@ async function findAffected(planner: Explorer, selections: Selections, files: re
       // A patch that was removed leaves no trace in what its target reads.
       const isKustomization = (file: string): boolean => changed.has(file) && planner.files.getRole(file).kind === "kustomization";
       if (selection.unit.source.kind !== "files" && (changed.has(declaredAt.file) || read?.some(isKustomization))) patching.add(id);
-      childrenOf.set(id, children);
+      childrenById.set(id, children);
       return children;
     },
   );
-  for (const id of patching) for (const { unit } of childrenOf.get(id) ?? []) patching.add(unit.id);
+  for (const id of patching) for (const { unit } of childrenById.get(id) ?? []) patching.add(unit.id);
   return new Set([...affected, ...patching]);
 }
 

@@ -34,20 +34,20 @@ export async function selectUnits(workspace: Workspace, inputs: readonly NamedTe
 
 function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedText[], oneCommand: boolean): readonly Selection[] {
   const named = new Set(inputs.map((input) => input.path));
-  const roleOf = (input: NamedText): string => (input.path === undefined ? "manifest" : files.getRole(input.path).kind);
+  const getRoleKind = (input: NamedText): string => (input.path === undefined ? "manifest" : files.getRole(input.path).kind);
   const usages = inputs.map((input) => {
-    const isStandalone = input.path === undefined || ["savedLive", "rules", "misconfigured"].includes(roleOf(input));
+    const isStandalone = input.path === undefined || ["savedLive", "rules", "misconfigured"].includes(getRoleKind(input));
     return { input, units: isStandalone ? [] : catalog.findUnitsUsing(input.path) };
   });
   const isNamedBy = (input: NamedText, unit: ApplyUnit): boolean =>
-    unit.source.kind !== "kustomization" || roleOf(input) === "kustomization" || named.has(unit.declaredAt.file);
+    unit.source.kind !== "kustomization" || getRoleKind(input) === "kustomization" || named.has(unit.declaredAt.file);
   const wholeUnitIds = new Set(usages.flatMap(({ input, units }) => units.filter((unit) => isNamedBy(input, unit)).map(({ id }) => id)));
 
   const groups = new Map<string, { readonly unit: ApplyUnit | string; readonly inputs: NamedText[] }>();
   for (const { input, units } of usages) {
     // A manifest that is applied as written needs no rendering, unless a single deployer decides what else happens.
     const isNeeded = (unit: ApplyUnit): boolean =>
-      wholeUnitIds.has(unit.id) || roleOf(input) !== "manifest" || (units.length === 1 && unit.deployer !== undefined);
+      wholeUnitIds.has(unit.id) || getRoleKind(input) !== "manifest" || (units.length === 1 && unit.deployer !== undefined);
     const needed = units.filter(isNeeded);
     const folder = oneCommand || input.path === undefined ? "" : path.dirname(input.path);
     for (const unit of needed.length > 0 ? needed : [folder]) {

@@ -378,7 +378,7 @@ function recoverDirectives({ sources }: RenderedObject, { files }: Rendering): s
 
 /** Extends an analysis so that a file's dependencies include its builds. */
 export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): Analysis {
-  const dependenciesOf = memoize((file: OpenFile) =>
+  const deriveDependencies = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => {
       const all = [builds.getBuild(file) ?? builds.listCandidates(file), builds.listConfiguredBy(file)].flat();
       return [
@@ -392,7 +392,7 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): An
   );
   return {
     ...analysis,
-    dependencies: (file) => dependenciesOf(file).get(),
+    dependencies: (file) => deriveDependencies(file).get(),
     async bringUpToDate(file) {
       await analysis.bringUpToDate(file);
       for (const build of [builds.getBuild(file) ?? builds.listCandidates(file), builds.listConfiguredBy(file)].flat())

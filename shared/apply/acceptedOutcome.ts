@@ -62,18 +62,18 @@ function buildManagedFields(
   owners: Owners,
   unchanged: boolean,
 ): readonly ManagedFieldsEntry[] {
-  const records: ManagedFieldsEntry[] = [];
+  const updatedEntries: ManagedFieldsEntry[] = [];
   for (const [key, owned] of owners) {
     const before = entries.get(key);
     if (key !== write.self) {
-      if (before !== undefined) records.push(owned.set === before.fields ? before : { ...before, fields: owned.set });
+      if (before !== undefined) updatedEntries.push(owned.set === before.fields ? before : { ...before, fields: owned.set });
       continue;
     }
     const fields = stripMeta(owned.set);
     const time = unchanged ? before?.time : request.time;
-    if (!isEmpty(fields)) records.push({ ...self, time, fields });
+    if (!isEmpty(fields)) updatedEntries.push({ ...self, time, fields });
   }
-  return records;
+  return updatedEntries;
 }
 
 /** Whether two managedFields lists are equal, ignoring timestamps. */

@@ -35,11 +35,11 @@ function keepChosen(spec: Map<string, Value>, old: ValueMap): void {
 /** Keeps allocated node ports, matching ports by name. */
 function keepNodePorts(spec: Map<string, Value>, before: readonly ValueMap[]): void {
   const ports = listPorts(spec);
-  const used = new Set(ports.map(nodePortOf));
-  const byName = new Map(before.map((port) => [stringAt(port, "name") ?? "", nodePortOf(port)]));
+  const used = new Set(ports.map(getNodePort));
+  const byName = new Map(before.map((port) => [stringAt(port, "name") ?? "", getNodePort(port)]));
   const kept = ports.map((port) => {
     const nodePort = byName.get(stringAt(port, "name") ?? "");
-    return nodePort === undefined || nodePortOf(port) !== undefined || used.has(nodePort) ? port : new Map(port).set("nodePort", nodePort);
+    return nodePort === undefined || getNodePort(port) !== undefined || used.has(nodePort) ? port : new Map(port).set("nodePort", nodePort);
   });
   if (kept.some((port, at) => port !== ports[at])) spec.set("ports", kept);
 }
@@ -56,9 +56,9 @@ function dropUseless(spec: Map<string, Value>, old: ValueMap): void {
     drop("ipFamilyPolicy");
   }
   if (isOnNodes(old) && !isOnNodes(spec)) {
-    const before = new Set([undefined, ...listPorts(old).map(nodePortOf)]);
+    const before = new Set([undefined, ...listPorts(old).map(getNodePort)]);
     const ports = listPorts(spec);
-    if (ports.length > 0 && ports.every((port) => before.has(nodePortOf(port)))) spec.set("ports", ports.map(withoutNodePort));
+    if (ports.length > 0 && ports.every((port) => before.has(getNodePort(port)))) spec.set("ports", ports.map(withoutNodePort));
   }
   if (isProbed(old) && !isProbed(spec)) drop("healthCheckNodePort");
   if (getServiceType(old) === "LoadBalancer" && getServiceType(spec) !== "LoadBalancer") {
@@ -100,7 +100,7 @@ function listPorts(spec: ValueMap): readonly ValueMap[] {
   return isList(ports) ? ports.filter(isMap) : [];
 }
 
-function nodePortOf(port: ValueMap): Value | undefined {
+function getNodePort(port: ValueMap): Value | undefined {
   return port.get("nodePort") || undefined;
 }
 

@@ -73,8 +73,8 @@ function compareRefusal({ conflicts }: Prediction, { code, causes }: Extract<Dry
 }
 
 function subtractCauses(causes: readonly Cause[], others: readonly Cause[]): readonly Cause[] {
-  const known = new Set(others.map(({ field, message }) => `${field}\n${message}`));
-  return causes.filter(({ field, message }) => !known.has(`${field}\n${message}`));
+  const otherKeys = new Set(others.map(({ field, message }) => `${field}\n${message}`));
+  return causes.filter(({ field, message }) => !otherKeys.has(`${field}\n${message}`));
 }
 
 function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction, object: Value): readonly Difference[] {

@@ -28,8 +28,8 @@ export interface HelmOutput {
 export const parseFile: (file: ChartFile) => readonly LocatedValue[] = memoize((file) => {
   const location = locateWholeFile(file.file, getText(file));
   return splitDocuments(getText(file)).flatMap(({ text, start: offset }) => {
-    const rangeOf = ({ start, end }: Range): Range => ({ start: start + offset, end: end + offset });
-    return parseDocument(text, { ...location, toFileRange: rangeOf }) ?? [];
+    const toFileRange = ({ start, end }: Range): Range => ({ start: start + offset, end: end + offset });
+    return parseDocument(text, { ...location, toFileRange }) ?? [];
   });
 });
 
