@@ -19,6 +19,8 @@ export interface InputFiles {
   /** Adds a file that exists only in memory. */
   add(file: string, text: string): NamedFile;
   nextId(): number;
+  /** Where a linked folder of the repository really is, since kustomize resolves `..` from there. */
+  resolveLinks(folder: string): Promise<string>;
 }
 
 const maxFiles = 10_000;
@@ -73,6 +75,10 @@ export async function createInputFiles(
       return { file, id: ids++, content: Buffer.from(text), text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
     },
     nextId: () => ids++,
+    async resolveLinks(folder) {
+      const real = isWithin(folder, top) ? await withDiskTimeout(() => realpath(folder)).catch(() => undefined) : undefined;
+      return real !== undefined && isWithin(real, realTop) ? path.join(top, path.relative(realTop, real)) : folder;
+    },
   };
 }
 

@@ -97,7 +97,7 @@ interface Reader {
 
 async function createReader(options: ReadOptions, { remotes, charts }: ExternalInputs): Promise<Reader> {
   const { open = new Map<string, string>() } = options;
-  const { texts, read: readOnce, add, nextId } = await createInputFiles(options, remotes.findRoot);
+  const { texts, read: readOnce, add, nextId, resolveLinks } = await createInputFiles(options, remotes.findRoot);
   /** By folder, the namespace that it inherits for its charts. */
   const namespaces = new Map<string, string | undefined>();
   const conflicting = new Set<string>();
@@ -106,7 +106,7 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
   async function locate({ path: name, part }: PathReference, folder: string): Promise<string> {
     if (isRemote(name)) return remotes.resolve(name, part);
     if (path.isAbsolute(name)) refuse("outside", `${name} is an absolute path`, part);
-    const target = path.resolve(folder, name);
+    const target = path.resolve(name.includes("..") ? await resolveLinks(folder) : folder, name);
     if (remotes.findRoot(target) !== remotes.findRoot(folder)) refuse("outside", `${name} lies outside of the repository`, part);
     return target;
   }
