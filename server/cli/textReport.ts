@@ -119,7 +119,9 @@ function formatReasons(plans: readonly Plan[]): string {
   const reasons = listReasonsNotChecked(plans);
   const { text, count } = findMostCommon(reasons);
   const others = reasons.length - count;
-  return count === 0 ? "" : sanitizeLine(` (${text}${others === 0 ? "" : `; ${others} for other reasons`})`);
+  // A tool's error has been printed in full above.
+  const reason = text.replace(/^(kubectl|kustomize|helm) says: .*/s, "$1 fails");
+  return count === 0 ? "" : sanitizeLine(` (${reason}${others === 0 ? "" : `; ${others} for other reasons`})`);
 }
 
 /** Colours of the text output; without colour each returns its text. */

@@ -99,6 +99,8 @@ export function describeLastError(stderr: string): string {
       .split("\n")
       .findLast((one) => one.trim() !== "") ?? "";
   if (line === "") return "said nothing";
-  const reason = line.replace(/^error: |^.*"command failed" err=/i, "").slice(-300);
+  const full = line.replace(/^error: |^.*"command failed" err=/i, "");
+  // Whole words only, since a secret is recognized by them.
+  const reason = full.length > 300 ? full.slice(-300).replace(/^\S*\s?/, "") : full;
   return `says: ${reason.replaceAll(`${os.tmpdir()}${path.sep}`, "").replace(/field-ownership-\w{6}[\\/]/g, "")}`;
 }

@@ -1,13 +1,16 @@
 /** Turns Helm's errors into messages about the user's files. */
 import path from "node:path";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { maskError } from "../maskError.ts";
 import { Refused } from "../model.ts";
 import { findTemplate } from "./chart.ts";
 import { getText } from "./chartFiles.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
 import type { Declaration } from "./release.ts";
+import { listSecretValues } from "./secretValues.ts";
 
 const maxLength = 400;
+const maxRead = 4_000;
 
 export function createRefusal({ stderr, notRun }: HelmFailure, inputs: HelmInputs): Refused {
   const { file, range } = locateFailure(stderr, inputs);
@@ -17,7 +20,8 @@ export function createRefusal({ stderr, notRun }: HelmFailure, inputs: HelmInput
   return new Refused("failed", describeFailure(stderr, inputs), file, range, nextStep);
 }
 
-export function describeFailure(stderr: string, { layers }: HelmInputs): string {
+export function describeFailure(stderr: string, inputs: HelmInputs): string {
+  const { layers } = inputs;
   const [, missing] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
   if (missing !== undefined) return `charts/ lacks ${missing}, and nothing is fetched: run "helm dependency build" first`;
   if (stderr.includes("unknown flag: --skip-schema-validation")) return "this needs Helm 3.16 or newer";
@@ -25,7 +29,7 @@ export function describeFailure(stderr: string, { layers }: HelmInputs): string 
     return `helm fails with the stored values: ${describeWithoutValues(stderr)}`;
   // The warnings before the error can quote values.
   const start = stderr.search(/^Error: /m);
-  const message = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))
+  const text = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))
     .replace("Use --debug flag to render out invalid YAML", "")
     .split(/\s+/)
     .map((word) => word.replace(/^.*field-ownership-\w{6}[\\/](?:chart[\\/])?/, ""))
@@ -34,6 +38,7 @@ export function describeFailure(stderr: string, { layers }: HelmInputs): string 
     .replace(/dependency\d+\.tgz/g, "a dependency")
     .replace(/(?:\.\/)?\bchart\.tgz|\.\/chart\b/g, "the chart")
     .trim();
+  const message = maskError(text.length > maxRead ? text.slice(0, text.lastIndexOf(" ", maxRead) + 1) : text, listSecretValues(inputs));
   if (message === "") return "helm failed without a message";
   return `helm says: ${message.length > maxLength ? `${message.slice(0, maxLength / 2)} … ${message.slice(-maxLength / 2)}` : message}`;
 }

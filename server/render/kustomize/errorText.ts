@@ -1,4 +1,4 @@
-/** Rewrites kustomize's errors, which name the files of our copy, to name the user's. */
+/** Rewrites kustomize's errors, which name the files of our copy and quote whole inputs. */
 import path from "node:path";
 import { toSlashes } from "../../files/findFiles.ts";
 import type { Layer } from "./layerModel.ts";
@@ -14,7 +14,25 @@ export function findRootCause(stderr: string): string {
       .split(/recursed (?:accumulation of|merging from) path '[^']{0,500}': /)
       .at(-1) ?? "";
   const [cause = ""] = innermost.split("': must build at directory", 1);
-  return cause.replace("accumulating resources: accumulation err='", "");
+  return dropQuotedInputs(cause.replace("accumulating resources: accumulation err='", ""));
+}
+
+/** A quoted input may hold Secret values, and several lines of it would hide the cause. */
+function dropQuotedInputs(error: string): string {
+  if (error.includes("invalid literal source ")) return "a generator's literal is not of the form key=value";
+  const withoutDumps = dropBetween(dropBetween(error, "literal sources [", "]: "), " with config: `", "`");
+  return withoutDumps
+    .replace(/\bline \[[\d ]*\] has invalid utf8 bytes.*/s, "a line is not UTF-8 text")
+    .replace(/: node contents:.*/s, "")
+    .replace(/ in object \{.*/s, " in an object")
+    .replace(/ from \[patch: .*/s, " from an inline patch")
+    .replace(/\[patch: .*/s, "an inline patch");
+}
+
+/** Removes the text from the first `start` to the last `end`. */
+function dropBetween(text: string, start: string, end: string): string {
+  const [from, to] = [text.indexOf(start), text.lastIndexOf(end)];
+  return from < 0 ? text : text.slice(0, from) + (to < from + start.length ? "" : text.slice(to + end.length));
 }
 
 export function restoreFileNames(message: string, layers: readonly Layer[], top: string): string {

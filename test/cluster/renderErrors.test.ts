@@ -1,0 +1,72 @@
+/** The errors of the real kubectl and Helm quote their input. We must pass on the cause, and no Secret value. */
+import { symlinkSync } from "node:fs";
+import path from "node:path";
+import { expect, inject, test } from "vitest";
+import { cli } from "../support/cli.ts";
+import { folderWith } from "../support/folder.ts";
+
+const tools = folderWith().root;
+symlinkSync(inject("clusterAddress").kubectlPath, path.join(tools, "kubectl"));
+symlinkSync(path.join(inject("deployers"), "helm4"), path.join(tools, "helm"));
+
+async function check(line: string, files: Readonly<Record<string, string>>): Promise<string> {
+  const { root } = folderWith({ "live.yaml": "apiVersion: v1\nkind: Namespace\nmetadata: {name: default}\n", ...files });
+  const { stdout, stderr } = await cli(`check ${line} --live live.yaml`, { cwd: root, variables: { PATH: tools } });
+  return stdout + stderr;
+}
+
+const secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {pw: canary1}\n";
+const patching = (patch: string): string => `resources: [secret.yaml]\npatches: [{target: {kind: Secret}, patch: '${patch}'}]\n`;
+
+test.each([
+  ["a literal without a key", "secretGenerator: [{name: db, literals: [pw=canary1, canary2]}]\n", "not of the form key=value"],
+  ["a repeated literal", "secretGenerator: [{name: db, literals: [pw=canary1, pw=canary2]}]\n", "repeats the key"],
+  ["an inline patch without a kind", patching("stringData: {pw: canary2}"), "unable to parse SM or JSON patch"],
+  ["a list in place of a map", patching("{kind: Secret, metadata: {name: db}, stringData: [canary2]}"), "wrong node kind"],
+  ["an inline patch that is taken for a file", "resources: [secret.yaml]\npatchesStrategicMerge: ['data: {pw: canary2}']\n", "not checked"],
+  [
+    "a replacement beyond a value",
+    `resources: [secret.yaml]
+replacements:
+- source: {kind: Secret, fieldPath: stringData.pw, options: {delimiter: x, index: 4}}
+  targets: [{select: {kind: Secret}, fieldPaths: [type]}]
+`,
+    "index 4 is out of bounds",
+  ],
+])("kustomize: %s", async (_, kustomization, cause) => {
+  const output = await check("-k app", { "app/kustomization.yaml": kustomization, "app/secret.yaml": secret });
+  expect(output).toContain(cause);
+  expect(output).not.toContain("canary");
+});
+
+test.each([
+  ["an alias", "{{ .Values.pw }}", "*canary", "unknown anchor"],
+  ["a tag", "{{ .Values.pw }}", "!!int canary", "cannot decode"],
+  ["a map as a key", "{{ .Values.pw }}", "{{canary}}", "invalid map key"],
+  ["a template", "{{ tpl .Values.pw . }}", "a{{canary}}", "not defined"],
+  ["quoted by the chart", '{{ fail (printf "%s is too short for %s" .Values.pw .Values.user) }}', "my-canary", "is too short for admin"],
+])("Helm: a password that is %s", async (_, template, password, cause) => {
+  const files = {
+    "chart/Chart.yaml": "apiVersion: v2\nname: db\nversion: 1.0.0\n",
+    "chart/templates/_helpers.tpl": `{{ define "value" }}${template}{{ end }}`,
+    "chart/templates/secret.yaml": `apiVersion: v1\nkind: Secret\nmetadata: {name: db}\n# {{ len .Values.pw }}\nstringData:\n  pw: {{ include "value" . }}\n`,
+    "prod.yaml": JSON.stringify({ pw: password, user: "admin" }),
+  };
+  for (const values of ["--values prod.yaml", `--set user=admin --set-literal pw=${password.replace(" ", "\t")}`]) {
+    const output = await check(`--helm chart --release db ${values}`, files);
+    expect(output).toContain(cause);
+    expect(output).not.toContain("canary");
+  }
+});
+
+test("a linked overlay finds its base from where it really is, as kubectl does", async () => {
+  const { root } = folderWith({
+    "live.yaml": "",
+    "apps/base/kustomization.yaml": "resources: [secret.yaml]\n",
+    "apps/base/secret.yaml": secret,
+    "apps/prod/kustomization.yaml": "namePrefix: prod-\nresources: [../base]\n",
+  });
+  symlinkSync("apps/prod", path.join(root, "current"));
+  const { stdout } = await cli("check -k current --live live.yaml -o json", { cwd: root, variables: { PATH: tools } });
+  expect(stdout).toContain('"prod-db"');
+});
