@@ -9,7 +9,7 @@ import { kustomizationNames } from "../files/kustomization.ts";
 import type { PlannedFinding } from "../model/plan.ts";
 import { redactSecrets } from "./redactSource.ts";
 
-type FindingRange = Pick<PlannedFinding, "range" | "object">;
+type FindingRange = Pick<PlannedFinding, "range" | "object" | "code">;
 
 /** The text of a file as code frames may show it, given the findings in it. */
 export function redactForFrames(file: string, text: string, findings: readonly FindingRange[]): string {
@@ -22,10 +22,25 @@ export function redactForFrames(file: string, text: string, findings: readonly F
     const { kind, objects } = parseDocument(document);
     const isValuesFile = kind === "other" && !kustomizationNames.includes(path.basename(file));
     const feedsOthers = own.some(({ object }) => objects.length > 0 && objects.every(({ kind }) => kind !== object.kind));
-    if (isValuesFile) return showMarkedValues(document, start, own);
+    if (isValuesFile)
+      return showMarkedValues(
+        document,
+        start,
+        own.filter((finding) => isAboutValue(finding, text)),
+      );
     return feedsOthers || inlineValues.test(document) ? showMarkedValues(redactSecrets(document), start, own) : redactSecrets(document);
   });
   return documents.join("");
+}
+
+/** A finding that no value causes stands at the top of the values file, whatever is written there. */
+function isAboutValue({ range, code }: FindingRange, text: string): boolean {
+  if (range.start === range.end) return false;
+  // Only a value that switches an object off can cause a deletion.
+  return (
+    code !== "removes-object" ||
+    /^[^\n:]{0,200}: {0,9}(?:false|0|null|""|\[\]|\{\})? {0,9}(?:[#,}\r\n]|$)/.test(text.slice(range.start, range.start + 300))
+  );
 }
 
 /** Kinds and keys under which deployers and kustomize take values or variables. */

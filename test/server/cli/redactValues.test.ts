@@ -6,7 +6,7 @@ const head = (kind: string): string => `apiVersion: example.test/v1\nkind: ${kin
 function redact(file: string, text: string, kind = "Deployment"): string {
   const start = text.indexOf("replicas");
   const object = { apiVersion: "v1", kind, namespace: "shop", name: "web" };
-  return redactForFrames(file, text, [{ range: { start, end: start + 8 }, object }]);
+  return redactForFrames(file, text, [{ range: { start, end: start + 8 }, object, code: "apply-conflict" }]);
 }
 
 test.each([
@@ -25,6 +25,16 @@ test.each([
   expect(shown).not.toContain("canary");
   expect(shown.indexOf("replicas: 2")).toBe(text.indexOf("replicas: 2"));
   expect(redact(file, text, "Secret")).not.toMatch(/canary|replicas/);
+});
+
+test.each([
+  { code: "immutable-field", end: 0, line: "password: canary", isShown: false },
+  { code: "removes-object", end: 8, line: "password: canary", isShown: false },
+  { code: "removes-object", end: 7, line: "enabled: false", isShown: true },
+  { code: "apply-conflict", end: 8, line: "replicas: 2", isShown: true },
+])("$code at the first line of a values file shows $line: $isShown", ({ code, end, line, isShown }) => {
+  const object = { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: "web" };
+  expect(redactForFrames("values.yaml", `${line}\n`, [{ range: { start: 0, end }, object, code }]).trim()).toBe(isShown ? line : "");
 });
 
 test("a plain manifest keeps its context lines", () => {
