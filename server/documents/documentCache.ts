@@ -75,7 +75,7 @@ export function createDocumentCache(graph: Graph, { recovers, isBatch = false }:
   function parse(part: YamlDocument): ManifestDocument {
     const existing = parsed.get(part);
     if (existing !== undefined) return existing;
-    const fresh = part.text.includes("apiVersion") ? hideSecrets(parseDocument(part.text)) : summarizeNonManifest(part.text);
+    const fresh = mayHoldObject(part.text) ? hideSecrets(parseDocument(part.text)) : summarizeNonManifest(part.text);
     parsed.set(part, fresh);
     return fresh;
   }
@@ -114,6 +114,7 @@ export function createDocumentCache(graph: Graph, { recovers, isBatch = false }:
     const before = part.before?.summary?.objects;
     part.summary = {
       kind: parse(part).kind,
+      lacks: parse(part).lacks,
       objects: before !== undefined && isSameText(before, objects) ? before : objects,
       ranges: ranges.map((range) => mapRangeToCurrentText(lastValidParse, range)),
     };
@@ -182,6 +183,11 @@ export function isCompared(object: ObjectSummary, role: FileRole): boolean {
 }
 
 /** Values files, package.json and all the other YAML and JSON of a workspace are not worth parsing. */
+function mayHoldObject(text: string): boolean {
+  // A rendered object is JSON with sorted keys.
+  return text.includes("apiVersion") || (/^kind:/m.test(text) && /^metadata:/m.test(text)) || /"kind":"\w+","metadata":/.test(text);
+}
+
 function summarizeNonManifest(text: string): ManifestDocument {
   const blank = /^(?:---)?(?:\s|#[^\n]*\n)*$/.test(`${text}\n`);
   return { text, kind: blank ? "empty" : "other", problems: [], objects: [] };

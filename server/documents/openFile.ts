@@ -49,6 +49,7 @@ export interface LastValidParse {
 /** A summary of a document's content, kept while its file is open. */
 export interface DocumentSummary {
   readonly kind: ManifestDocument["kind"];
+  readonly lacks?: ManifestDocument["lacks"];
   /** The array keeps its identity until an edit changes an entry. */
   readonly objects: readonly ObjectSummary[];
   /** The range of each object, relative to the document. */

@@ -131,6 +131,7 @@ export interface SkippedDocument {
   readonly broken: boolean;
   /** True if the document is applied anyway and so could conflict. */
   readonly isApplied?: boolean;
+  readonly nextStep?: string;
 }
 
 export interface LocatedSnapshot {

@@ -69,7 +69,9 @@ export function planFile(
   });
   return {
     objects,
-    gaps: skipped.filter(({ isApplied }) => isApplied).map(({ reason, file, range }) => ({ reason, nextStep: pipeResult, file, range })),
+    gaps: skipped
+      .filter(({ isApplied }) => isApplied)
+      .map(({ reason, nextStep = pipeResult, file, range }) => ({ reason, nextStep, file, range })),
     leftOut: skipped.filter(({ isApplied }) => !isApplied),
     warnings: file.ruleWarnings,
     texts: sourceMap.texts,

@@ -21,7 +21,7 @@ export function listSkippedDocuments(
   part: YamlDocument,
   problem: string | undefined,
 ): readonly SkippedDocument[] {
-  const { kind, objects, ranges } = documentCache.summary(part);
+  const { kind, objects, ranges, lacks } = documentCache.summary(part);
   const documentRange: Range = { start: part.start, end: part.start + part.text.length };
   if (file.role.kind === "rules") return listSkippedConfig(file);
   if (kind === "empty") return [];
@@ -31,19 +31,26 @@ export function listSkippedDocuments(
     const isApplied = problem !== undefined || ["overlayInput", "template", "unread"].includes(file.role.kind);
     return [{ range: documentRange, reason: fileReason, broken: misconfigured, isApplied }];
   }
+  const incomplete = lacks !== undefined && file.role.kind === "manifest" ? [describeIncomplete(lacks, documentRange)] : [];
+  if (kind === "other" && incomplete.length > 0) return incomplete;
   if (kind !== "objects") {
     const broken = kind === "broken";
     return [
       { range: documentRange, reason: describeSkippedDocument(documentCache, file, part), broken, isApplied: !broken && kind !== "other" },
     ];
   }
-  return objects.flatMap((object, item) => {
+  const skipped = objects.flatMap((object, item) => {
     const isView = isReadOnlyView(live, file, object) || file.role.kind === "savedLive";
     const reason = isView ? "this is a live object" : object.namelessReason;
     // A hook or an object with a generated name is new each time, so it cannot conflict.
     const isApplied = !isView && Object.values(object.key).some((name = "") => isPlaceholderName(name));
     return reason === undefined ? [] : [{ range: shiftRange(ranges[item] ?? documentRange, part.start), reason, broken: false, isApplied }];
   });
+  return [...skipped, ...incomplete];
+}
+
+function describeIncomplete(field: string, range: Range): SkippedDocument {
+  return { range, reason: `an object has no ${field}, so it cannot be applied`, nextStep: `Set ${field}`, broken: false, isApplied: true };
 }
 
 /** A `.field-ownership.yaml` is skipped silently, unless it has errors. */

@@ -27,6 +27,8 @@ export interface ManifestDocument {
   readonly problems: readonly ManifestProblem[];
   /** One, or the items of a `kind: List`. Empty unless `kind` is `objects`. */
   readonly objects: readonly ManifestObject[];
+  /** The identifying field that an object, or an item of a list, lacks. Such an object is not in `objects`, and no tool can apply it. */
+  readonly lacks?: "apiVersion" | "kind" | "metadata.name";
 }
 
 /** A syntax or structure problem in the manifest's text. */

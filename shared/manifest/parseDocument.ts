@@ -3,7 +3,8 @@
  * Invariant: never throws, marks at most one line per problem, and ignores documents that are not objects to apply.
  */
 import { printPath } from "../fieldpath/printPath.ts";
-import { isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { findBundledKind } from "../schema/bundled.ts";
 import { deducedType } from "../schema/deduced.ts";
 import { evaluate, type LostKey } from "../yaml/evaluate.ts";
 import { type MapNode, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
@@ -42,7 +43,8 @@ export function parseDocument(text: string): ManifestDocument {
   if (roots.length === 0) return createPlainDocument(text, "empty", problems);
   if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops")))) return createPlainDocument(text, "encrypted");
   const objects = roots.flatMap(({ node, value }) => listObjects(text, node, value));
-  if (objects.length === 0) return createPlainDocument(text, "other", problems);
+  const [lacks] = roots.flatMap(({ value }) => listMissingIdentity(value));
+  if (objects.length === 0) return { ...createPlainDocument(text, "other", problems), ...(lacks && { lacks }) };
   for (const { node, value } of roots) {
     const problem = checkMetadata(value);
     const root = resolveAlias(node);
@@ -53,7 +55,7 @@ export function parseDocument(text: string): ManifestDocument {
       createProblem("bad-object", `${printPath(problem.path).slice(1)} must be ${problem.wanted}`, wordRange(text, start, end)),
     );
   }
-  return { text, kind: "objects", problems, objects };
+  return { text, kind: "objects", problems, objects, ...(lacks && { lacks }) };
 }
 
 function createPlainDocument(text: string, kind: ManifestDocument["kind"], problems: readonly ManifestProblem[] = []): ManifestDocument {
@@ -76,6 +78,22 @@ function listObjects(text: string, node: YamlNode, value: Value): ManifestObject
     const at = resolveAlias(entry.value);
     return at.kind === "map" && item !== undefined ? toManifestObject(text, at, item, directives) : [];
   });
+}
+
+/** Other YAML may have a `kind` or `metadata` too, so only a document with most of an object's identity counts as one. */
+function listMissingIdentity(value: Value): readonly NonNullable<ManifestDocument["lacks"]>[] {
+  const [apiVersion = "", kind = ""] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
+  if (isForTool(apiVersion, kind)) return [];
+  const items = valueAt(value, "items");
+  if (isList(items))
+    return apiVersion === "" || kind === ""
+      ? []
+      : items.flatMap((item) => listMissingIdentity(inheritListType(item, kind.replace(/List$/, ""), apiVersion) ?? null));
+  const hasMetadata = valueAt(value, "metadata") !== undefined;
+  const isNamed = ["name", "generateName"].some((key) => (stringAt(value, "metadata", key) ?? "") !== "");
+  if (apiVersion === "") return isNamed && /^[A-Z]/.test(kind) && kind !== "Kustomization" ? ["apiVersion"] : [];
+  if (kind === "") return isNamed ? ["kind"] : [];
+  return !isNamed && (hasMetadata || findBundledKind(apiVersion, kind) !== undefined) ? ["metadata.name"] : [];
 }
 
 function toManifestObject(text: string, root: MapNode, value: Value, directives: Directives): ManifestObject[] {
