@@ -83,8 +83,10 @@ function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction
   );
   if (result === undefined) return notThere;
   const { type, resetFields } = snapshot.kind;
+  // The server drops the namespace of a cluster-scoped object.
+  const ignored = snapshot.kind.namespaced ? writeMetadata : [...writeMetadata, fieldPath("metadata", "namespace")];
   const { removed, modified, added } = compare(result.object, object, type);
-  const values = highest(union(union(removed, modified), added)).filter((path) => !writeMetadata.some((own) => isAtOrBelow(path, own)));
+  const values = highest(union(union(removed, modified), added)).filter((path) => !ignored.some((own) => isAtOrBelow(path, own)));
   const filled = withDefaults(snapshot, [], result.object);
   return [
     ...values.map((path): Difference => {
@@ -94,7 +96,7 @@ function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction
       const same = explainScalarNotation(predicted, server, typeAtPath(type, path)) !== undefined;
       const cause = reset
         ? "reset"
-        : predicted === undefined
+        : (predicted ?? null) === null || (!same && isDefaulted(filled.value, path, server, type))
           ? classifyAddition(filled, path, server, type)
           : same
             ? "canonical"
@@ -112,9 +114,14 @@ function classifyAddition(
   server: Value | undefined,
   type: SchemaType,
 ): "defaulted" | "admitted" | "filledIn" {
-  const expected = valueAtPath(value, path, type);
-  if (expected !== undefined && server !== undefined && equalValues(expected, server)) return "defaulted";
+  if (isDefaulted(value, path, server, type)) return "defaulted";
   return isCertain ? "admitted" : "filledIn";
+}
+
+/** An atomic list or map differs as a whole where a default was added inside it. */
+function isDefaulted(defaulted: Value, path: FieldPath, server: Value | undefined, type: SchemaType): boolean {
+  const expected = valueAtPath(defaulted, path, type);
+  return expected !== undefined && server !== undefined && equalValues(expected, server);
 }
 
 /** Metadata that every write sets, even in a dry run. */

@@ -186,3 +186,27 @@ test("--verify of a client-side apply is not an unreachable cluster", async () =
 test("an apply without findings is accepted", async () => {
   expect(await kubectlApply(cluster, clean, "ci")).toMatchObject({ code: 0 });
 });
+
+test("--verify expects defaults inside atomic lists, a CRD's status and a dropped namespace", async () => {
+  const manifests = `apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: defaulted}
+spec: {podSelector: {}, ingress: [{ports: [{port: 80}]}]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: verified, namespace: default}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: dryruns.verified.example.org}
+spec:
+  group: verified.example.org
+  scope: Namespaced
+  names: {kind: DryRun, plural: dryruns}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+`;
+  writeFileSync(join(folder, "defaulted.yaml"), manifests);
+  const { stdout } = await check("-f", "defaulted.yaml", "--verify", "--field-manager", "ci", "--apply-with", "server-side");
+  expect(stdout.match(/: (?:Not as|As) expected/g)).toEqual(Array(3).fill(": As expected"));
+});
