@@ -2,6 +2,7 @@
  * A TTL cache in which concurrent callers share one request per key. The request is aborted when its last caller leaves. Failures
  * get a shorter TTL so that they are retried.
  */
+import { setMaxListeners } from "node:events";
 import { createLruCache } from "../common/lruCache.ts";
 
 export interface SingleFlightCache<T> {
@@ -58,6 +59,8 @@ export function createSingleFlightCache<T>(getTtlMs: (answer: T) => number, max:
       if (signal.aborted) return undefined;
       const flight = flights.get(key) ?? start(key, request);
       flight.waiting++;
+      // One signal may wait for every kind of a cluster, and Node 20 warns of a leak from the eleventh listener on.
+      setMaxListeners(0, signal);
       return new Promise((resolve, reject) => {
         const onAbort = (): void => {
           flight.waiting--;
