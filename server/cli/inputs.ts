@@ -3,12 +3,13 @@
  * explicit path may be a pipe, such as `<(…)`; files found in a folder must be regular files.
  */
 
-import { constants, type Dirent, openSync, readSync } from "node:fs";
+import { constants, type Dirent, existsSync, openSync, readSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { Socket } from "node:net";
 import path from "node:path";
 import type { Readable } from "node:stream";
 import { type Crd, parseCrds } from "../files/customKinds.ts";
+import { kustomizationNames } from "../files/kustomization.ts";
 import { createErrorWithCode, getErrorCode, listFolder, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 
@@ -49,7 +50,7 @@ type InputName = Omit<Input, "text">;
 export async function readInputs(names: readonly string[], reading: ReadOptions): Promise<Inputs> {
   const listed: (InputName | { readonly problem: string })[] = [];
   const seen = new Set<string | undefined>();
-  for (const name of names) {
+  for (const name of names.flatMap((one) => splitAtCommas(one, reading.cwd))) {
     for (const found of await listFiles(name, reading)) {
       if (!("problem" in found)) {
         if (seen.has(found.path)) continue;
@@ -71,6 +72,11 @@ export async function readInputs(names: readonly string[], reading: ReadOptions)
     }
   }
   return { inputs, problems };
+}
+
+/** kubectl and Helm take `a.yaml,b.yaml` as two files. */
+function splitAtCommas(name: string, cwd: string): readonly string[] {
+  return name.includes(",") && !existsSync(path.resolve(cwd, name)) ? name.split(",").filter(Boolean) : [name];
 }
 
 interface GivenDefinitions {
@@ -151,7 +157,11 @@ async function listFiles(name: string, { cwd, recursive }: ReadOptions): Promise
     if (!(await stat(given)).isDirectory()) return [{ name, path: given, isNamed: true }];
     const entries = await listEntries(given, recursive);
     const files = entries
-      .filter((entry) => !entry.isDirectory() && (extensions.includes(path.extname(entry.name)) || isHelmfileTemplate(entry)))
+      .filter(
+        (entry) =>
+          !entry.isDirectory() &&
+          (extensions.includes(path.extname(entry.name)) || kustomizationNames.includes(entry.name) || isHelmfileTemplate(entry)),
+      )
       .map((entry) => path.join(name, path.relative(given, path.join(entry.parentPath, entry.name))))
       .sort();
     if (files.length > 0) return files.map((file) => ({ name: file, path: path.resolve(cwd, file), isNamed: false }));

@@ -1,4 +1,5 @@
 /** `save`: what the inputs need of the cluster, for checks without access to it. */
+import { statSync } from "node:fs";
 import path from "node:path";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { getErrorCode } from "../../files/regularFile.ts";
@@ -8,7 +9,7 @@ import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";
 import { combineFlags, UsageError } from "../flags.ts";
-import { type Environment, exitCodes } from "../model.ts";
+import { type Environment, exitCodes, type PlanRun } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";
 import { printSavedCluster } from "../saved/format.ts";
@@ -53,6 +54,8 @@ async function save(options: SaveOptions, environment: Environment): Promise<num
     return fail("some inputs or live objects could not be read", code);
   if (contexts.size > 1)
     return fail(`the inputs belong to several contexts (${[...contexts].join(", ")}). Save each by itself`, exitCodes.usage);
+  if (run !== undefined && options.file !== undefined && isInput(path.resolve(environment.cwd, options.file), run))
+    return fail(`${options.file} is one of the inputs. Give --to another file`, exitCodes.usage);
   try {
     if (options.file === undefined) environment.stdout(printSavedCluster(saved));
     else writeAtomically(path.resolve(environment.cwd, options.file), printSavedCluster(saved), 0o600);
@@ -61,4 +64,18 @@ async function save(options: SaveOptions, environment: Environment): Promise<num
   }
   printLine(environment.stderr, `Saved the state of ${formatCount(saved.objects.size, "object")} in ${saved.context}`);
   return exitCodes.clean;
+}
+
+/** Compares inodes, since a link or another spelling may name the same file. */
+function isInput(file: string, { plans }: PlanRun): boolean {
+  const identify = (name: string): string | undefined => {
+    try {
+      const { dev, ino } = statSync(name, { bigint: true });
+      return `${dev}/${ino}`;
+    } catch {
+      return undefined;
+    }
+  };
+  const target = identify(file);
+  return target !== undefined && plans.some(({ texts }) => texts.files.some((input) => identify(input) === target));
 }
