@@ -6,7 +6,7 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import { parseCrds } from "../files/customKinds.ts";
 import { getDisplayName } from "../files/findFiles.ts";
-import { listChangedFiles } from "../files/gitChanges.ts";
+import { type Changes, listChangedFiles } from "../files/gitChanges.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import { openService } from "../service/factory.ts";
@@ -91,10 +91,10 @@ async function planWith(
     const units = await service.findUnits(inputs, {
       only: unit,
       whole: request.whole === true,
-      changed: changed.files,
+      changed: changed.changes,
       shard: options.shard,
     });
-    if (changed.files !== undefined)
+    if (changed.changes !== undefined)
       printNote(`the changes since ${options.changedSince} affect ${formatCount(units.length, "apply unit")}`);
     const planOptions = { ...request, ...toClusterOptions(options, printNote), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
@@ -129,7 +129,7 @@ async function findChanges(
   { changedSince }: CheckOptions,
   repositoryRoots: readonly string[],
   { variables }: Environment,
-): Promise<{ readonly files?: readonly string[] } | { readonly problem: string }> {
+): Promise<{ readonly changes?: Changes } | { readonly problem: string }> {
   if (changedSince === undefined) return {};
   const [root, ...others] = repositoryRoots;
   if (root === undefined || others.length > 0) return { problem: "the inputs must be files of one Git repository" };

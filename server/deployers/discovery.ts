@@ -14,11 +14,17 @@ export interface Discovery extends DeclarationReader {
   accepts(declaration: Declaration): boolean;
   /** `object`: the declaring object as it is built. Throws `Refused`. */
   render(declaration: Declaration, object: LocatedValue, workspace: UnitWorkspace): Promise<DeployedRendering>;
+  /** For a deployer with objects that generate others. */
+  readonly generator?: Generator;
   /** For a deployer whose objects may exist in the cluster only. */
   readonly live?: ListedResource & {
     /** Whether a live object certainly deploys from this repository, to its own cluster. */
     pointsAt(object: Value, repository: Repository): boolean;
   };
+}
+
+export interface Generator {
+  accepts(object: Value): boolean;
 }
 
 export interface DeployedRendering {

@@ -21,6 +21,8 @@ export interface RepositoryIndex {
   countSearches(): number;
   /** All declarations that are written in the workspace, patches included. */
   listWritten(): readonly Declaration[];
+  /** All of the deployers' own objects, also those that declare nothing. */
+  listWrittenObjects(): readonly (WrittenObject & { readonly file: string })[];
   findDeclaredIn(file: string): readonly Declaration[];
   /** The declarations that name this path as their folder or as an input. */
   findNaming(target: string): readonly Declaration[];
@@ -34,6 +36,7 @@ export interface RepositoryIndex {
   findFilesWith(kind: string, name: string): readonly string[];
   /** Whether a kustomization takes the file as a patch or another input, and none as a resource. */
   isFragment(file: string): boolean;
+  readonly listIncludingFolders: Kustomizations["listIncludingFolders"];
   /** The templates, patches and incomplete objects whose declarations only a build shows. */
   listIndirectFiles(): readonly string[];
   /** Declarations that builds or the cluster showed, and the written ones whose folders they correct. */
@@ -45,7 +48,7 @@ export interface RepositoryIndex {
 
 export interface IndexOptions {
   readonly readers: () => readonly DeclarationReader[];
-  readonly kustomizations: Pick<Kustomizations, "isFragment" | "findUsage">;
+  readonly kustomizations: Pick<Kustomizations, "isFragment" | "findUsage" | "listIncludingFolders">;
   /** Saved live objects apply nothing. */
   readonly isSavedLive: (file: string) => boolean;
   readonly onUnread: OnUnread;
@@ -148,6 +151,8 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
     countSearches: () => searches,
     isSearched: () => written !== undefined,
     listWritten: () => written ?? [],
+    listWrittenObjects: () =>
+      [...files.all()].flatMap(([file]) => (isSavedLive(file) ? [] : objectsIn(file).map((one) => ({ ...one, file })))),
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (byFile.get(file) ?? [])),
     findNaming(target) {
       const naming = byPath.get(target);
@@ -163,6 +168,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
       [...files.all()].find(([file]) => file.startsWith(target) && isWithin(file, target))?.[0],
     findFilesWith: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
     isFragment: kustomizations.isFragment,
+    listIncludingFolders: kustomizations.listIncludingFolders,
     listIndirectFiles: () =>
       [...files.all()].flatMap(([file, { parsed }]) => {
         if (parsed === undefined) return [];

@@ -17,6 +17,7 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotChecked, SourceLocation } from "../deployers/applyUnit.ts";
+import type { Changes } from "../files/gitChanges.ts";
 import type { LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
@@ -212,7 +213,7 @@ export interface NamedText {
 
 export interface UnitFilter {
   /** Keeps the units that these files affect; deleted files count too. */
-  readonly changed?: readonly string[] | undefined;
+  readonly changed?: Changes | undefined;
   /** Keeps one share of the units. `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly count: number } | undefined;
 }

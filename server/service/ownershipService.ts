@@ -88,7 +88,11 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         inputs.push(input);
         texts.set(input.path ?? input.name, input.text);
       }
-      await index([...texts.keys(), ...(filter.changed ?? []), ...(only === undefined ? [] : listEntryFiles(only))]);
+      await index([
+        ...texts.keys(),
+        ...(filter.changed?.files.map(({ file }) => file) ?? []),
+        ...(only === undefined ? [] : listEntryFiles(only)),
+      ]);
       if (only === undefined) await discoverUnits();
       const selected = only
         ? [{ unit: only, inputs: named, isWhole: true }]

@@ -41,6 +41,8 @@ export const applicationDiscovery: Discovery = {
     return renderApplication(template ? attachExpandedValues(template, value) : object, workspace);
   },
 
+  generator: { accepts: (object) => isKind(object, "argoproj.io", "ApplicationSet") },
+
   live: {
     apiVersion: "argoproj.io/v1alpha1",
     kind: "Application",

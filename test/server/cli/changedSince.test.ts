@@ -1,0 +1,133 @@
+/** `--changed-since` with changes that no rendering lists: behind links, deleted, or read by a generator. */
+import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import type { JsonUnit } from "../../../server/cli/jsonReport.ts";
+import { findAliases } from "../../../server/files/symbolicLinks.ts";
+import { cli } from "../../support/cli.ts";
+import { pathWithHelm } from "../../support/helm.ts";
+import { repositoryWith } from "../../support/repository.ts";
+
+/** A text, `-> target` for a link, or undefined for a deleted file. */
+type Tree = Readonly<Record<string, string | undefined>>;
+
+const account = (name: string): string => `apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: ${name}\n`;
+const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {word: a}\n`;
+const application = (name: string, source: string): string =>
+  `metadata: {name: "${name}"}, spec: {destination: {namespace: shop}, source: {repoURL: "https://example.org/fleet.git", ${source}}}`;
+const chart = (folder: string): Tree => ({
+  [`${folder}/Chart.yaml`]: `apiVersion: v2\nname: ${path.basename(folder)}\nversion: 1.0.0\n`,
+  [`${folder}/values.yaml`]: '{"dns": "None"}\n',
+  [`${folder}/templates/a.yaml`]: account("a"),
+});
+
+async function listAffected(before: Tree, change: Tree, folder = "."): Promise<readonly string[]> {
+  const { root, write, commit } = repositoryWith();
+  function apply(tree: Tree): void {
+    for (const [name, text] of Object.entries(tree)) {
+      const file = path.join(root, name);
+      rmSync(file, { force: true, recursive: true });
+      if (text?.startsWith("-> ")) {
+        mkdirSync(path.dirname(file), { recursive: true });
+        symlinkSync(text.slice(3), file);
+      } else if (text !== undefined) write(name, text);
+    }
+  }
+  apply(before);
+  commit();
+  apply(change);
+  const variables = { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) };
+  const { stdout } = await cli(`check -R -o json -f ${folder} --changed-since main`, { cwd: root, cluster: {}, variables });
+  return (JSON.parse(stdout).units as JsonUnit[]).map(({ name }) => name).sort();
+}
+
+describe.skipIf(process.platform === "win32")("links", () => {
+  const tree: Tree = {
+    "shared/a.yaml": account("a"),
+    "base/source/b.yaml": account("b"),
+    "common/kustomization.yaml": "resources: [c.yaml]\n",
+    "common/c.yaml": account("c"),
+    "base/kustomization.yaml": "resources: [b.yaml]\n",
+    "base/b.yaml": "-> source/b.yaml",
+    "other/kustomization.yaml": "resources: [../common]\n",
+    "deploy/plain/a.yaml": "-> ../../shared/a.yaml",
+    "deploy/overlay/kustomization.yaml": "resources: [base]\n",
+    "deploy/overlay/base": "-> ../../base",
+    "deploy/apart/kustomization.yaml": "resources: [d.yaml]\n",
+    "deploy/apart/d.yaml": account("d"),
+  };
+  test.each<[string, Tree, string[]]>([
+    ["a linked file", { "shared/a.yaml": account("new") }, ["deploy/plain/a.yaml"]],
+    ["a linked file in a linked base", { "base/source/b.yaml": account("new") }, ["deploy/overlay"]],
+    ["a link with another target", { "deploy/overlay/base": "-> ../../other" }, ["deploy/overlay"]],
+    ["an unrelated file", { "deploy/apart/d.yaml": account("new") }, ["deploy/apart"]],
+  ])("%s", async (_, change, names) => expect(await listAffected(tree, change, "deploy")).toEqual(names));
+
+  test("what a linked base includes", async () => {
+    const including = { ...tree, "base/kustomization.yaml": "resources: [../common]\n" };
+    expect(await listAffected(including, { "common/c.yaml": account("new") })).toEqual(["base", "deploy/overlay", "other"]);
+  });
+
+  test.each(["charts/web/templates/a.yaml", "shared/values.yaml"])("%s of a linked chart", async (file) => {
+    const linked: Tree = {
+      ...chart("charts/web"),
+      "shared/values.yaml": '{"a": 1}\n',
+      web: "-> charts/web",
+      "values.yaml": "-> shared/values.yaml",
+      "deploy/app.yaml": `{apiVersion: argoproj.io/v1alpha1, kind: Application, ${application("web", "path: web, helm: {valueFiles: [/values.yaml]}")}}`,
+    };
+    expect(await listAffected(linked, { "other.txt": "" }, "deploy")).toEqual([]);
+    expect(await listAffected(linked, { [file]: `${linked[file]}\n` }, "deploy")).toEqual(["web"]);
+  });
+
+  test("links that lead in circles end", () => {
+    const toTop = (name: string) => ({ file: `/top/${name}`, target: "/top" });
+    expect(findAliases(["/top/a"], [toTop("loop")])).toEqual(new Map([["/top/loop/a", "/top/a"]]));
+    expect(findAliases(["/top/a"], [..."bcdefghijklm"].map(toTop))).toBeUndefined();
+  });
+});
+
+describe("deleted inputs", () => {
+  const flux = (name: string, more = ""): string =>
+    `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: ${name}}\nspec:\n  path: ./${name}\n  sourceRef: {kind: GitRepository, name: ${name}}\n${more}`;
+  const tree: Tree = {
+    "flux/shop.yaml": flux("shop", "  postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}\n"),
+    "flux/mail.yaml": flux("mail"),
+    "inputs/vars.yaml": configMap("vars"),
+    "inputs/unused.yaml": configMap("unused"),
+    "inputs/source.yaml": "apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: mail}\nspec: {url: x}\n",
+    "shop/a.yaml": account("shop"),
+    "mail/a.yaml": account("mail"),
+    ...chart("charts/web"),
+    "values/one.yaml": '{"a": 1}',
+    "values/two.yaml": '{"b": 1}',
+    "flux/app.yaml": `{apiVersion: argoproj.io/v1alpha1, kind: Application, ${application("web", 'path: charts/web, helm: {valueFiles: ["/values/*.yaml"]}')}}`,
+  };
+  test.each<[string, Tree, string[]]>([
+    ["deleted variables", { "inputs/vars.yaml": undefined }, ["shop"]],
+    ["emptied variables", { "inputs/vars.yaml": "" }, ["shop"]],
+    ["renamed variables", { "inputs/vars.yaml": configMap("renamed") }, ["shop"]],
+    ["a deleted source", { "inputs/source.yaml": undefined }, ["mail"]],
+    ["a values file that a pattern found", { "values/two.yaml": undefined }, ["web"]],
+    ["a ConfigMap that nothing refers to", { "inputs/unused.yaml": undefined }, []],
+  ])("%s", async (_, change, names) => expect(await listAffected(tree, change, "flux")).toEqual(names));
+});
+
+describe("the inputs of an ApplicationSet", () => {
+  const createTree = (git: string, template: string): Tree => ({
+    "argo/set.yaml": `{apiVersion: argoproj.io/v1alpha1, kind: ApplicationSet, metadata: {name: set}, spec: {generators: [{git: {${git}}}], template: {${template}}}}`,
+    "envs/dev/config.yaml": "folder: one\n",
+    "envs/prod/config.yaml": "folder: one\n",
+    "one/a.yaml": account("one"),
+    "two/a.yaml": account("two"),
+  });
+  const byFiles = createTree('files: [{path: "envs/*/config.yaml"}]', application("{{path.basename}}", 'path: "{{folder}}"'));
+  const byFolders = createTree('directories: [{path: "envs/*"}]', application("{{path.basename}}", "path: one"));
+  test.each<[string, Tree, Tree, string[]]>([
+    ["an edited file", byFiles, { "envs/dev/config.yaml": "folder: two\n" }, ["dev"]],
+    ["a comment", byFiles, { "envs/dev/config.yaml": "folder: one # same\n" }, []],
+    ["a deleted file", byFiles, { "envs/dev": undefined }, ["argo/set.yaml"]],
+    ["a new folder", byFolders, { "envs/test/config.yaml": "a: 1\n" }, ["test"]],
+    ["a deleted folder", byFolders, { "envs/dev": undefined }, ["argo/set.yaml"]],
+  ])("%s", async (_, tree, change, names) => expect(await listAffected(tree, change, "argo")).toEqual(names));
+});
