@@ -15,13 +15,15 @@ import type { ApplyUnit, NotChecked } from "../deployers/applyUnit.ts";
 import { isTrackedBy, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { Deployer, Tracker } from "../deployers/deployer.ts";
 import { diffInventory, type InventoryDiff } from "../deployers/inventory.ts";
-import { findDeployer } from "../deployers/registry.ts";
+import { findDeployer, hasCascade } from "../deployers/registry.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { type TargetedKey, targetId } from "../documents/targets.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import { type Inventories, type Inventory, isMemberOf } from "../live/inventories.ts";
 import type { LiveStore } from "../live/liveStore.ts";
+import { losesData } from "../rules/removesObject.ts";
+import { type CascadedRemovals, followCascades } from "./cascade.ts";
 import { createRemovalFindings, type Removal, type RemovalFindings, summarizeUnit, type UnitSummary } from "./removalFindings.ts";
 
 export interface Pruning extends RemovalFindings {
@@ -29,7 +31,7 @@ export interface Pruning extends RemovalFindings {
   render(file: OpenFile): Promise<void>;
   /** Call when a text changed, in the editor or on disk. Returns whether anything must be rendered again. */
   invalidate(): boolean;
-  /** The objects that a file's unit no longer has, which the caller reads. */
+  /** The objects that a file's unit no longer has and those that go with them, which the caller reads. */
   missing(file: OpenFile): readonly TargetedKey[];
   /** Keeps its identity while its content is the same. Undefined where no deployer applies the file. */
   getRemovals(file: OpenFile): Removals | undefined;
@@ -37,9 +39,13 @@ export interface Pruning extends RemovalFindings {
   replacedBy(file: OpenFile, key: ObjectKey): readonly Value[];
 }
 
-interface Removals {
-  /** The missing objects that are still in the cluster. */
+export interface Removals {
+  /** The missing objects that are still in the cluster, and those that go with them and hold data. Each gets a finding. */
   readonly objects: readonly Removal[];
+  /** The other objects that go with them. */
+  readonly cascaded: readonly Removal[];
+  /** See `CascadedRemovals.keys`. */
+  readonly cascadedKeys: readonly ObjectKey[];
   /** Why the apply may delete more. */
   readonly gap: NotChecked | undefined;
 }
@@ -114,10 +120,13 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
       const cause = summary.findCause?.(key);
       const location = { ...(cause ?? summary.defaultLocation), successor: cause === undefined ? successor : undefined };
-      return [{ ...deployer.prunePolicy(config, object), ...location, key, live: object, source: answer.source }];
+      return [
+        { ...deployer.prunePolicy(config, object), ...location, key, live: object, source: answer.source, cascades: hasCascade(object) },
+      ];
     });
     const prunes = deployer.prunePolicy(config, null).keptBecause === undefined;
-    return { objects, gap: prunes ? (describeUnread(unread) ?? inventory.gap ?? describeDoubt(incompleteReason)) : undefined };
+    const gap = prunes ? (describeUnread(unread) ?? inventory.gap ?? describeDoubt(incompleteReason)) : undefined;
+    return joinRemovals(objects, followCascades(live, target, objects, summary?.objects ?? []), gap);
   }
 
   function getComparison(file: OpenFile, controller: DeployerObject | undefined): Comparison | undefined {
@@ -169,11 +178,23 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
       for (const id of renderings.keys()) renderings.set(id, undefined);
       return renderings.size > 0;
     },
-    missing: (file) => (deriveComparison(file).get()?.diff.get().missing ?? []).map(({ key }) => ({ target: file.target, key })),
+    missing(file) {
+      const keys = (deriveComparison(file).get()?.diff.get().missing ?? []).map(({ key }) => key);
+      return [...keys, ...(getRemovals(file)?.cascadedKeys ?? [])].map((key) => ({ target: file.target, key }));
+    },
     replacedBy: (file, { kind, name, namespace }) =>
       (getRemovals(file)?.objects ?? []).flatMap(({ successor, live }) =>
         successor?.kind === kind && successor.name === name && (namespace === undefined || namespace === successor.namespace) ? [live] : [],
       ),
+  };
+}
+
+export function joinRemovals(direct: readonly Removal[], cascade: CascadedRemovals, gap: NotChecked | undefined): Removals {
+  return {
+    objects: [...direct, ...cascade.objects.filter(losesData)],
+    cascaded: cascade.objects.filter((one) => !losesData(one)),
+    cascadedKeys: cascade.keys,
+    gap: gap ?? cascade.gap,
   };
 }
 
@@ -190,5 +211,6 @@ function describeDoubt(reason: string | undefined): NotChecked | undefined {
 }
 
 function areSameRemovals(before: Removals, after: Removals): boolean {
-  return isSameText(before, after) && before.objects.every(({ live }, index) => equalValues(live, after.objects[index]?.live ?? null));
+  const listLive = ({ objects, cascaded }: Removals): Value => [...objects, ...cascaded].map(({ live }) => live);
+  return isSameText(before, after) && equalValues(listLive(before), listLive(after));
 }

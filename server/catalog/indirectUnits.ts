@@ -2,9 +2,10 @@
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { isOwnedBy } from "../deployers/deployer.ts";
 import { discoveries } from "../deployers/registry.ts";
 import type { Declaration } from "../files/declarations.ts";
 import type { Files } from "../files/files.ts";
@@ -198,11 +199,4 @@ function describe(declaration: Declaration | undefined): string {
 
 function describeAll(units: readonly ApplyUnit[]): string {
   return units.map(({ id, declaration }) => `${id} ${describe(declaration)}`).join("\n");
-}
-
-function isOwnedBy(object: Value | undefined, owner: Value): boolean {
-  return listAt(object, "metadata", "ownerReferences").some(
-    (reference) =>
-      stringAt(reference, "kind") === stringAt(owner, "kind") && stringAt(reference, "name") === stringAt(owner, "metadata", "name"),
-  );
 }

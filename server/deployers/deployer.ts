@@ -1,6 +1,6 @@
 /** A deployer is a tool that applies units. Everything specific to one tool lives in its folder, behind this interface. */
 
-import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import type { ApplyWith, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
@@ -29,8 +29,19 @@ export interface Deployer {
   findTracker(live: Value, config: DeployerConfig): Tracker | undefined;
   /** The objects that it applied last, from the status of its live controller object. */
   inventory?(liveController: Value): readonly ObjectKey[];
+  /** What goes with one of this tool's live objects when that is deleted; undefined for nothing, and for other objects. */
+  findCascade?(owner: Value): Cascade | undefined;
   /** The object with the tool's cluster-wide settings. */
   settingsKey?(controller: ControllerObject): ObjectKey | undefined;
+}
+
+export interface Cascade {
+  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "keepsManualAnnotation">;
+  /** Undefined where the owner does not list them, or they are in another cluster. */
+  readonly keys: readonly ObjectKey[] | undefined;
+  /** They are deleted even if another unit has taken them over. */
+  readonly ignoresTracking?: true;
+  deletes(live: Value): boolean;
 }
 
 export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value">;
@@ -72,6 +83,17 @@ export interface Tracker {
 /** "Kustomization apps", "Application shop" */
 export function describeController(controller: ControllerObject | undefined): string {
   return `${stringAt(controller?.value, "kind") ?? ""} ${controller?.name ?? ""}`;
+}
+
+export function toControllerObject(value: Value): ControllerObject {
+  return { name: stringAt(value, "metadata", "name") ?? "", namespace: stringAt(value, "metadata", "namespace"), value };
+}
+
+export function isOwnedBy(object: Value | undefined, owner: Value): boolean {
+  return listAt(object, "metadata", "ownerReferences").some(
+    (reference) =>
+      stringAt(reference, "kind") === stringAt(owner, "kind") && stringAt(reference, "name") === stringAt(owner, "metadata", "name"),
+  );
 }
 
 export function isSameTracker(a: Tracker, b: Tracker): boolean {

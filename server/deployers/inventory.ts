@@ -40,9 +40,9 @@ export function diffInventory(applied: readonly ObjectKey[], rendered: readonly 
 }
 
 /** Indexes object keys. A missing namespace matches any, because kustomize also sets one on cluster-scoped custom kinds. */
-function indexKeys(
+export function indexKeys(
   keys: readonly ObjectKey[],
-  identify: (key: ObjectKey) => string,
+  identify: (key: ObjectKey) => string = getIdentity,
 ): { readonly kinds: ReadonlySet<string>; has(key: ObjectKey): boolean } {
   const getNamespace = ({ namespace = "" }: ObjectKey): string => (isPlaceholderName(namespace) ? "" : namespace);
   const namespaces = new Map<string, Set<string>>();

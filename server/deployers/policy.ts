@@ -7,7 +7,7 @@ import { forcesConflicts } from "../../shared/ownership/managers.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTracker } from "./deployer.ts";
 import { helmCommand } from "./helm/command.ts";
-import { findDeployer, findDeployerOfApplier } from "./registry.ts";
+import { findDeployer, findDeployerOfApplier, hasCascade } from "./registry.ts";
 
 /**
  * The unit's deployer as the applier; undefined where the unit has none. It wins over another tool that managedFields name (`recorded`).
@@ -56,7 +56,7 @@ export function resolvePolicy(applier: Applier, request: ApplyRequest): ApplyPol
 /** What becomes of live objects that a unit no longer has. */
 export function resolveRemovals(config: DeployerConfig, objects: readonly Value[]): readonly RemovedObject[] {
   const deployer = findDeployer(config);
-  return deployer === undefined ? [] : objects.map((live) => ({ ...deployer.prunePolicy(config, live), live }));
+  return deployer === undefined ? [] : objects.map((live) => ({ ...deployer.prunePolicy(config, live), live, cascades: hasCascade(live) }));
 }
 
 /** Hides the unit's configuration from another tool that the user named as the applier. */

@@ -12,6 +12,9 @@ import type { Rule } from "./rule.ts";
  * the name or namespace has the same effect: the old one is deleted, and the new one starts empty. Where the old one stays, this is
  * information. The message starts with "Data loss" for claims, volumes, Namespaces and CRDs.
  *
+ * A Flux `Kustomization` or `HelmRelease`, or an Argo CD `Application` or `ApplicationSet`, may take along all that it deployed. The plan lists
+ * those objects too, and each that holds data gets a finding of its own.
+ *
  * The finding appears at the chart value that turns the object off, or at the name of the object that takes its place. Otherwise it appears
  * in Chart.yaml, at the kustomization's `resources` or at the folder's first object, and in the file from which you have just removed it.
  *
@@ -44,12 +47,16 @@ export function describeRemoval(
     const names = objects.filter(({ keptBecause }) => keptBecause === reason).map(formatObjectName);
     return { path, severity: "information", verdict: "keeps", detail: `delete ${formatList(names)}, no longer in the files: ${reason}` };
   }
-  const names = deleted.map((object) => `${formatObjectName(object)}${describeLoss(object) ?? ""}`);
+  const names = deleted.map(
+    (object) => `${formatObjectName(object)}${describeLoss(object) ?? (object.cascades ? " with what it deployed" : "")}`,
+  );
+  const { unit, cause: otherCause } = deleted.find((object) => object.cause === undefined) ?? first;
+  const cause = otherCause ?? `${pluralize(names.length, "it is", "they are")} no longer part of ${unit}`;
   return {
     path,
     severity: "warning",
-    verdict: describeLoss(first) === undefined ? "changes" : "losesData",
-    detail: `delete ${formatList(names)}: ${pluralize(names.length, "it is", "they are")} no longer part of ${first.unit}`,
+    verdict: losesData(first) ? "losesData" : "changes",
+    detail: `delete ${formatList(names)}: ${cause}`,
     advice: adviseKeeping(first, deleted.length === 1 ? source : undefined),
   };
 }
@@ -62,7 +69,11 @@ export function explainRemoval(object: RemovedObject): readonly string[] {
 
 /** Sorts objects that hold data first. */
 export function compareByDataLoss(a: RemovedObject, b: RemovedObject): number {
-  return Number(describeLoss(b) !== undefined) - Number(describeLoss(a) !== undefined);
+  return Number(losesData(b)) - Number(losesData(a));
+}
+
+export function losesData(object: RemovedObject): boolean {
+  return describeLoss(object) !== undefined;
 }
 
 function adviseKeeping({ live, tool, keepAnnotation, keepsManualAnnotation }: RemovedObject, source: LiveSource | undefined): string {

@@ -4,6 +4,7 @@
  */
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
+import { readInRounds } from "../analysis/cascade.ts";
 import type { Pruning } from "../analysis/pruning.ts";
 import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
@@ -85,7 +86,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
       await read([...listEagerObjects(file), ...listDeployerObjects(file)]);
       await namespaces.fetch(listTargetedKeys(file), ageMs);
       await pruning.render(file);
-      await read(pruning.missing(file));
+      await readInRounds(() => pruning.missing(file), read);
     }
     if (options.keepsFresh) updateWatches();
   }

@@ -128,4 +128,8 @@ export interface PrunePolicy {
 
 export interface RemovedObject extends PrunePolicy {
   readonly live: Value;
+  /** Why it is deleted, where that is not its absence from the unit's files. */
+  readonly cause?: string;
+  /** Deleting it also deletes what it deployed. */
+  readonly cascades?: boolean;
 }

@@ -1,12 +1,13 @@
 /** How Argo CD syncs an Application. Counterparts in Go: its `SyncAppState`, and `applyObject` of gitops-engine. */
 
-import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Adoption, ApplyPolicy, Recreation } from "../../../shared/ownership/applyPolicy.ts";
 import type { Statement } from "../../../shared/ownership/finding.ts";
 import { argo, kubectlClientSide } from "../../../shared/ownership/managers.ts";
 import type { ApplyWith } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, identifyObject, isSameTracker } from "../deployer.ts";
+import { findArgoCascade, listResources } from "./cascade.ts";
 import { applicationDiscovery } from "./discovery.ts";
 import { readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { checkResourceFilters } from "./settings.ts";
@@ -28,6 +29,7 @@ export const argoApplication: Deployer = {
   }),
   findTracker,
   inventory: readInventory,
+  findCascade: findArgoCascade,
   settingsKey: ({ namespace }) =>
     namespace === undefined ? undefined : { apiVersion: "v1", kind: "ConfigMap", namespace, name: "argocd-cm" },
 };
@@ -149,10 +151,5 @@ function findKeepReason(config: DeployerConfig, live: Value): string | undefined
 
 function readInventory(application: Value): readonly ObjectKey[] {
   // A plugin may render other objects in the cluster than here.
-  if (stringAt(application, "status", "sourceType") === "Plugin") return [];
-  return listAt(application, "status", "resources").flatMap((entry) => {
-    const [group, version, kind, namespace, name] = ["group", "version", "kind", "namespace", "name"].map((key) => stringAt(entry, key));
-    if (valueAt(entry, "hook") === true || !version || !kind || !name) return [];
-    return { apiVersion: group ? `${group}/${version}` : version, kind, namespace: namespace || undefined, name };
-  });
+  return stringAt(application, "status", "sourceType") === "Plugin" ? [] : listResources(application);
 }

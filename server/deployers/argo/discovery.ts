@@ -9,6 +9,7 @@ import { fieldAt, isKind, isSet } from "../locatedFields.ts";
 import { mayBeOwnRepository } from "../sourceFolders.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
 import { readBuildSettings } from "./buildSettings.ts";
+import { deploysToOwnCluster } from "./cascade.ts";
 import { renderApplication } from "./renderApplication.ts";
 import { detectSourceType, isRegistrySource, listSources } from "./source.ts";
 import { findLocalValueFiles } from "./valueFiles.ts";
@@ -49,8 +50,7 @@ export const applicationDiscovery: Discovery = {
     plural: "applications",
     usualNamespace: "argocd",
     pointsAt: (object, { remotes }) =>
-      (stringAt(object, "spec", "destination", "name") === "in-cluster" ||
-        stringAt(object, "spec", "destination", "server") === "https://kubernetes.default.svc") &&
+      deploysToOwnCluster(object) &&
       listSources(object).some(
         (source) => !isRegistrySource(source) && remotes.some((url) => isSameRepository(url, stringAt(source, "repoURL") ?? "")),
       ),

@@ -38,6 +38,12 @@ export function readInventory(liveController: Value): readonly ObjectKey[] {
   });
 }
 
+/** What a controller object in this cluster has applied; undefined where that is not recorded, or is in another cluster. */
+export function readLocalInventory(liveController: Value): readonly ObjectKey[] | undefined {
+  const isKnown = isMap(valueAt(liveController, "status", "inventory")) && !isMap(valueAt(liveController, "spec", "kubeConfig"));
+  return isKnown ? readInventory(liveController) : undefined;
+}
+
 /** Lists unknown options, which a newer Flux may have added at this path of the controller object. */
 export function findUnknownOptions({ controller }: ApplyRequest, path: readonly string[], known: readonly string[]): readonly string[] {
   const options = valueAt(controller?.value, ...path);

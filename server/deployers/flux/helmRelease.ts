@@ -1,11 +1,20 @@
 /** How helm-controller applies a HelmRelease. Counterpart in Go: its package `internal/action`. */
-import { listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import type { Adoption, ApplyPolicy, ReleaseIdentity } from "../../../shared/ownership/applyPolicy.ts";
 import { isApplyOf } from "../../../shared/ownership/owners.ts";
 import type { ApplyWith } from "../../../shared/ownership/snapshot.ts";
-import { type ApplyRequest, type Deployer, describeController } from "../deployer.ts";
+import { type ApplyRequest, type Cascade, type Deployer, describeController } from "../deployer.ts";
 import { findLastHelmMethod, readResourcePolicy } from "../helm/command.ts";
-import { checkTargetCluster, createOwnerLabels, findUnknownOptions, hasMetadata, readOwnerLabels } from "./controller.ts";
+import { isKind } from "../locatedFields.ts";
+import {
+  checkTargetCluster,
+  createOwnerLabels,
+  findUnknownOptions,
+  hasMetadata,
+  readLocalInventory,
+  readOwnerLabels,
+} from "./controller.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 
@@ -21,7 +30,20 @@ export const fluxHelmRelease: Deployer = {
   policy: createPolicy,
   prunePolicy: ({ controller }, live) => ({ tool: "Flux", unit: describeController(controller), ...readResourcePolicy(live) }),
   findTracker: (live) => readOwnerLabels(group, live),
+  findCascade,
 };
+
+/** Deleting a HelmRelease uninstalls its release. Counterpart in Go: `reconcileDelete`. */
+function findCascade(owner: Value): Cascade | undefined {
+  if (!isKind(owner, group, "HelmRelease") || valueAt(owner, "spec", "suspend") === true) return undefined;
+  return {
+    policy: { tool: "Flux", ...readResourcePolicy(null) },
+    keys: readLocalInventory(owner),
+    ignoresTracking: true,
+    // The inventory also lists the chart's crds folder, which is no part of the release and stays.
+    deletes: (live) => readReleaseAnnotations(live) !== undefined && readResourcePolicy(live).keptBecause === undefined,
+  };
+}
 
 function chooseMethod(request: ApplyRequest, inferred: ApplyWith | undefined): ApplyWith {
   const spec = valueAt(request.controller?.value, "spec");

@@ -1,15 +1,33 @@
 /** How kustomize-controller applies a Kustomization. Counterpart in Go: its `apply` and `prune`, and fluxcd/pkg/ssa. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { listAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Adoption, ApplyPolicy, Recreation } from "../../../shared/ownership/applyPolicy.ts";
 import { flux } from "../../../shared/ownership/managers.ts";
-import { type ApplyRequest, type Deployer, type DeployerConfig, describeController } from "../deployer.ts";
-import { checkTargetCluster, createOwnerLabels, findUnknownOptions, hasMetadata, readInventory, readOwnerLabels } from "./controller.ts";
+import {
+  type ApplyRequest,
+  type Cascade,
+  type Deployer,
+  type DeployerConfig,
+  describeController,
+  isSameTracker,
+  toControllerObject,
+} from "../deployer.ts";
+import { isKind } from "../locatedFields.ts";
+import {
+  checkTargetCluster,
+  createOwnerLabels,
+  findUnknownOptions,
+  hasMetadata,
+  readInventory,
+  readLocalInventory,
+  readOwnerLabels,
+} from "./controller.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 
 const group = "kustomize.toolkit.fluxcd.io";
+const keepAnnotation = `${group}/prune: disabled`;
 
 export const fluxKustomization: Deployer = {
   discovery: kustomizationDiscovery,
@@ -26,10 +44,11 @@ export const fluxKustomization: Deployer = {
     tool: "Flux",
     unit: describeController(config.controller),
     keptBecause: findKeepReason(config, live),
-    keepAnnotation: `${group}/prune: disabled`,
+    keepAnnotation,
   }),
   findTracker: (live) => readOwnerLabels(group, live),
   inventory: readInventory,
+  findCascade,
 };
 
 function createPolicy(request: ApplyRequest): ApplyPolicy {
@@ -91,5 +110,25 @@ function findRecreation({ controller, manifest, live }: ApplyRequest): Recreatio
 
 function findKeepReason({ controller }: DeployerConfig, live: Value): string | undefined {
   if (valueAt(controller?.value, "spec", "prune") !== true) return `prune is off in ${describeController(controller)}`;
-  return hasMetadata(`${group}/prune`, "disabled", live) ? `it has ${group}/prune: disabled` : findExclusion(live);
+  return findOwnKeepReason(live);
+}
+
+function findOwnKeepReason(live: Value): string | undefined {
+  return hasMetadata(`${group}/prune`, "disabled", live) ? `it has ${keepAnnotation}` : findExclusion(live);
+}
+
+/** Counterpart in Go: `finalize`. */
+function findCascade(owner: Value): Cascade | undefined {
+  if (!isKind(owner, group, "Kustomization") || valueAt(owner, "spec", "suspend") === true) return undefined;
+  const deletionPolicy = stringAt(owner, "spec", "deletionPolicy") || "MirrorPrune";
+  const prunes = deletionPolicy === "MirrorPrune" ? valueAt(owner, "spec", "prune") === true : deletionPolicy !== "Orphan";
+  if (!prunes || readInventory(owner).length === 0) return undefined;
+  return {
+    policy: { tool: "Flux", keepAnnotation },
+    keys: readLocalInventory(owner),
+    deletes(live) {
+      const tracker = readOwnerLabels(group, live);
+      return tracker !== undefined && isSameTracker(tracker, toControllerObject(owner)) && findOwnKeepReason(live) === undefined;
+    },
+  };
 }

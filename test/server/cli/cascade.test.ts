@@ -1,0 +1,120 @@
+/** Deleting a deployer's object also deletes what it deployed. */
+import { expect, test } from "vitest";
+import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import { parseJson } from "../../../shared/fieldpath/json.ts";
+import { cli } from "../../support/cli.ts";
+import { folderWith } from "../../support/folder.ts";
+
+interface Manifest {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+}
+
+const create = (apiVersion: string, kind: string, name: string, metadata: object = {}, rest: object = {}) => ({
+  apiVersion,
+  kind,
+  metadata: { name, namespace: "shop", ...metadata },
+  ...rest,
+});
+const trackedBy = (name: string) => ({
+  labels: { "kustomize.toolkit.fluxcd.io/name": name, "kustomize.toolkit.fluxcd.io/namespace": "shop" },
+});
+const listInventory = (objects: readonly Manifest[]) => ({
+  inventory: {
+    entries: objects.map(({ apiVersion, kind, metadata }) => {
+      const [v, group = ""] = apiVersion.split("/").reverse();
+      return { id: `shop_${metadata.name}_${group}_${kind}`, v };
+    }),
+  },
+});
+const kustomization = (name: string, parent: string, objects: readonly Manifest[], spec: object = {}) =>
+  create("kustomize.toolkit.fluxcd.io/v1", "Kustomization", name, trackedBy(parent), {
+    spec: { path: `./${name}`, prune: true, ...spec },
+    status: listInventory(objects),
+  });
+const web = create("v1", "ConfigMap", "web", trackedBy("root"));
+
+/** Plans the Kustomization `root`, whose files no longer have `removed`. */
+async function check(removed: Manifest, others: readonly Manifest[], files: Record<string, string> = {}) {
+  const root = kustomization("root", "root", [web, removed]);
+  const { root: cwd } = folderWith({
+    "flux.yaml": `apiVersion: ${root.apiVersion}\nkind: Kustomization\nmetadata: {name: root, namespace: shop}\nspec: {path: ./root, prune: true}\n`,
+    "root/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\n",
+    ...files,
+  });
+  const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
+  const cluster = Object.fromEntries(
+    [root, web, removed, ...others].map((one) => [
+      one.metadata.name,
+      { state: "live", object: parseJson(JSON.stringify(one)).value, source, readAt: 0 } as const,
+    ]),
+  );
+  const { units, findings }: JsonReport = JSON.parse((await cli("check -f root -R -o json", { cwd, cluster })).stdout);
+  return {
+    deleted: units.flatMap(({ objects }) => objects.flatMap(({ action, object }) => (action === "delete" ? object.name : []))),
+    gaps: units.flatMap(({ notChecked }) => notChecked.map(({ reason }) => reason).filter((reason) => reason.startsWith("deletions"))),
+    messages: findings.filter(({ code }) => code === "removes-object").map(({ message }) => message),
+  };
+}
+
+test("follows Kustomizations through several levels, and warns of data only", async () => {
+  const data = create("v1", "PersistentVolumeClaim", "data", trackedBy("inner"));
+  const inner = kustomization("inner", "apps", [data]);
+  const members = [
+    inner,
+    create("v1", "ConfigMap", "settings", trackedBy("apps")),
+    create("v1", "ConfigMap", "moved", trackedBy("other")),
+    create("v1", "ConfigMap", "kept", { ...trackedBy("apps"), annotations: { "kustomize.toolkit.fluxcd.io/prune": "disabled" } }),
+  ];
+  const { deleted, gaps, messages } = await check(kustomization("apps", "root", members), [...members, data]);
+  expect([deleted, gaps]).toEqual([["data", "apps", "inner", "settings"], []]);
+  expect(messages).toEqual([
+    expect.stringMatching(/^Data loss: .*PersistentVolumeClaim shop\/data.*: it goes with Kustomization shop\/inner/),
+    expect.stringContaining("Kustomization shop/apps with what it deployed"),
+  ]);
+});
+
+const settings = create("v1", "ConfigMap", "settings", trackedBy("apps"));
+
+test.each([
+  [{ prune: false }, ["apps"]],
+  [{ suspend: true }, ["apps"]],
+  [{ deletionPolicy: "Orphan" }, ["apps"]],
+  [{ prune: false, deletionPolicy: "Delete" }, ["apps", "settings"]],
+])("a Kustomization with %j", async (spec, deleted) => {
+  expect(await check(kustomization("apps", "root", [settings], spec), [settings])).toMatchObject({ deleted, gaps: [] });
+});
+
+test("an object that moves into the pruning unit stays", async () => {
+  const files = { "root/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings, namespace: shop}\n" };
+  expect((await check(kustomization("apps", "root", [settings]), [settings], files)).deleted).toEqual(["apps"]);
+});
+
+test("a HelmRelease is uninstalled", async () => {
+  const annotations = { "meta.helm.sh/release-name": "db", "meta.helm.sh/release-namespace": "shop" };
+  const members = [
+    create("v1", "Service", "service", { annotations }),
+    create("v1", "Secret", "kept", { annotations: { ...annotations, "helm.sh/resource-policy": "keep" } }),
+    create("apiextensions.k8s.io/v1", "CustomResourceDefinition", "crd"),
+  ];
+  const release = (rest: object) => create("helm.toolkit.fluxcd.io/v2", "HelmRelease", "db", trackedBy("root"), rest);
+  expect(await check(release({ status: listInventory(members) }), members)).toMatchObject({ deleted: ["db", "service"], gaps: [] });
+  expect(await check(release({}), members)).toMatchObject({ deleted: ["db"], gaps: [expect.stringContaining("HelmRelease shop/db")] });
+  expect(await check(release({ spec: { suspend: true } }), members)).toMatchObject({ deleted: ["db"], gaps: [] });
+});
+
+test.each([
+  [["resources-finalizer.argocd.argoproj.io/background"], "in-cluster", ["app", "service"], 0],
+  [["resources-finalizer.argocd.argoproj.io"], "remote", ["app"], 1],
+  [[], "in-cluster", ["app"], 0],
+])("an Application with the finalizers %j for %s", async (finalizers, name, deleted, gapCount) => {
+  const members = [
+    create("v1", "Service", "service"),
+    create("v1", "Secret", "kept", { annotations: { "argocd.argoproj.io/sync-options": "Delete=false" } }),
+  ];
+  const resources = members.map(({ kind, metadata }) => ({ version: "v1", kind, namespace: "shop", name: metadata.name }));
+  const rest = { spec: { destination: { name } }, status: { resources } };
+  const found = await check(create("argoproj.io/v1alpha1", "Application", "app", { ...trackedBy("root"), finalizers }, rest), members);
+  expect([found.deleted, found.gaps.length]).toEqual([deleted, gapCount]);
+});
