@@ -1,5 +1,6 @@
 /** The half of a deployer that finds what it applies and hands that to the renderers. */
 import type { Value } from "../../shared/fieldpath/value.ts";
+import type { PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import type { ListedResource } from "../cluster/ports.ts";
 import type { Declaration, DeclarationReader, Repository } from "../files/declarations.ts";
 import type { Release } from "../render/helm/release.ts";
@@ -25,6 +26,14 @@ export interface Discovery extends DeclarationReader {
 
 export interface Generator {
   accepts(object: Value): boolean;
+  /** Selects from the live objects that it owns those that it no longer generates. */
+  findUngenerated(generator: Value, owned: readonly Value[], repository: Repository): Promise<Ungenerated>;
+  prunePolicy(generator: Value): PrunePolicy;
+}
+
+export interface Ungenerated {
+  readonly certain: readonly Value[];
+  readonly possible: readonly Value[];
 }
 
 export interface DeployedRendering {

@@ -17,6 +17,7 @@ import type { WriteRequest } from "../../shared/ownership/predictWrite.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
+import type { DeployerObjectInFile } from "../catalog/deployerObjects.ts";
 import type { ListLiveObjects, UnitCatalog } from "../catalog/model.ts";
 import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
 import type { Capabilities, Cluster, Log, ObjectKey, ReleaseAnswer, SeenRelease } from "../cluster/ports.ts";
@@ -26,7 +27,7 @@ import type { HoverAction } from "../features/hover.ts";
 import type { Files } from "../files/files.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { RenderedObject } from "../render/model.ts";
-import type { ObjectOutcome, OwnershipService, Plan, PlanOptions, ReadableRelease, VerifyReport } from "./plan.ts";
+import type { ObjectOutcome, OwnershipService, Plan, PlannedObject, PlanOptions, ReadableRelease, VerifyReport } from "./plan.ts";
 import type { UnownedOptions, UnownedRemoval } from "./unowned.ts";
 
 /** A file to open. Its initial text counts as saved. */
@@ -215,6 +216,11 @@ export interface Session {
   readonly listLiveObjects: ListLiveObjects;
   /** The plan of a unit that consists of these open files and renderings. */
   planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan>;
+  /** What a generator deletes, given its own entry in a plan; undefined for nothing. The cluster is listed once in a session. */
+  planUngenerated(
+    request: { readonly unit: ApplyUnit; readonly generator: DeployerObjectInFile; readonly planned: PlannedObject },
+    options: PlanOptions,
+  ): Promise<Plan | undefined>;
   /** Waits at most 250 ms for a live object that was not read yet. */
   hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
   /** The field managers of the lines in a range, at most one entry per line. */

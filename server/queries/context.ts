@@ -10,6 +10,7 @@ import type { OpenFiles } from "../documents/openFiles.ts";
 import { isMalformedInputFinding } from "../documents/unfinished.ts";
 import type { Files } from "../files/files.ts";
 import type { Clusters } from "../live/clusters.ts";
+import type { ObjectLists } from "../live/objectLists.ts";
 import type { Releases } from "../live/releases.ts";
 import type { Build, Builds } from "../units/builds.ts";
 import { findRenderedFieldAt, type RenderedPosition } from "../units/sourceHover.ts";
@@ -26,8 +27,9 @@ export interface QueriesOptions {
   readonly releases: Releases;
   readonly verifications: Verifications;
   readonly clusters: Clusters;
+  readonly objectLists: ObjectLists;
   readonly changeEvents: Pick<ChangeEvents, "markDelivered" | "notify" | "notifyLater">;
-  readonly files: Pick<Files, "isSaved" | "getRules">;
+  readonly files: Pick<Files, "isSaved" | "getRules" | "index">;
   /** Resolves when disk reads have finished or timed out. */
   readonly ready: () => Promise<void>;
   /** Like `ready`, but does not wait for a render that typing started: the last rendering follows the edits until that one arrives. */

@@ -78,7 +78,7 @@ function planRendered(planning: PlanContext, build: Build, options: PlanOptions)
 }
 
 /** `isSaved`: the texts are those on disk, so a fix may be a command that names them. */
-function createPlanContext(context: QueryContext, isSaved = false): PlanContext {
+export function createPlanContext(context: QueryContext, isSaved = false): PlanContext {
   const { analysis, sources, open, verifications } = context;
   return {
     analysis,

@@ -9,6 +9,7 @@ import { createOwnerQueries, type OwnerQueries } from "./owners.ts";
 import { createPlanQueries, type PlanQueries } from "./plans.ts";
 import { createReportQueries, type ReportQueries } from "./reports.ts";
 import { createStatusQueries, type StatusQueries } from "./status.ts";
+import { createUngeneratedQueries, type UngeneratedQueries } from "./ungenerated.ts";
 import { createUnownedQueries, type UnownedQueries } from "./unowned.ts";
 
 type Queries = PlanQueries &
@@ -19,6 +20,7 @@ type Queries = PlanQueries &
   OwnerQueries &
   StatusQueries &
   ReportQueries &
+  UngeneratedQueries &
   ClusterQueries;
 
 export function createQueries(options: QueriesOptions): Queries {
@@ -31,6 +33,7 @@ export function createQueries(options: QueriesOptions): Queries {
     ...createOwnerQueries(context),
     ...createStatusQueries(context),
     ...createPlanQueries(context),
+    ...createUngeneratedQueries(context),
     ...createReportQueries(context),
     ...createClusterQueries(context),
   };

@@ -76,7 +76,9 @@ export function losesData(object: RemovedObject): boolean {
   return describeLoss(object) !== undefined;
 }
 
-function adviseKeeping({ live, tool, keepAnnotation, keepsManualAnnotation }: RemovedObject, source: LiveSource | undefined): string {
+function adviseKeeping(object: RemovedObject, source: LiveSource | undefined): string {
+  const { live, tool, keepAnnotation, keepsManualAnnotation, keepAdvice } = object;
+  if (keepAdvice !== undefined) return keepAdvice;
   if (!keepsManualAnnotation) return `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`;
   const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLive(live) }), keepAnnotation.replace(": ", "=")];
   const command = source && composeKubectl({ source, namespace: stringAt(live, "metadata", "namespace") }, args);

@@ -9,16 +9,18 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createTargets } from "../documents/targets.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusters } from "../live/clusters.ts";
-import type { NamedText, OwnershipService, Plan } from "../model/plan.ts";
-import type { SessionOptions } from "../model/session.ts";
+import type { NamedText, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
+import type { Session, SessionOptions } from "../model/session.ts";
 import { excuseOtherEnvironment } from "../plan/otherEnvironment.ts";
 import { createSharedCreationCheck } from "../plan/sharedCreations.ts";
 import { filterUnits } from "./affectedUnits.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
+import { planGenerators } from "./planGenerators.ts";
 import { type Planner, planSelection } from "./planSelection.ts";
 import { type Selection, selectUnits, type Workspace } from "./selectUnits.ts";
 import { createSession } from "./session.ts";
 import { createUnitFiles } from "./unitFiles.ts";
+import { planCrashed } from "./unplannedInputs.ts";
 
 /** More than there are cores: a unit also waits for the cluster, and reads that are asked for together become one LIST. */
 const maxUnitsAtOnce = Math.min(64, 8 * availableParallelism());
@@ -32,6 +34,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   const filesFor = createUnitFiles(files, inputs);
   const { cluster: loadCluster } = options;
   let cluster: Promise<Cluster> | undefined;
+  let generatorSession: Session | undefined;
   let gitOpsScan: Promise<unknown> | undefined;
 
   const shareCluster =
@@ -82,6 +85,15 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     await catalog.discover({ open: texts, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
   }
 
+  async function planWithGenerators(selection: Selection, planOptions: PlanOptions) {
+    const planned = await planSelection(planner, selection, planOptions);
+    const getSession = (): Session => (generatorSession ??= planner.openSession(undefined));
+    const generated = await planGenerators(planner, getSession, selection, planned.plan, planOptions).catch((error: unknown) => [
+      planCrashed(selection, error),
+    ]);
+    return { ...planned, generated };
+  }
+
   return {
     async findUnits(named, { only, whole = false, ...filter } = {}) {
       for (const input of named) {
@@ -113,8 +125,8 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         await index(level.flatMap(listEntryFiles));
         const next: ApplyUnit[] = [];
         const selected = level.map((unit) => selections.get(unit.id) ?? { unit, inputs: [], isWhole: true });
-        for await (const { plan, children } of mapConcurrently(selected, maxUnitsAtOnce, (one) =>
-          planSelection(planner, one, planOptions),
+        for await (const { plan, children, generated } of mapConcurrently(selected, maxUnitsAtOnce, (one) =>
+          planWithGenerators(one, planOptions),
         )) {
           if (signal?.aborted) return;
           for (const child of children) {
@@ -126,11 +138,15 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
           onProgress?.(++done, total);
           const isOneOfSeveral = options.together === "found" && sharesBase(workspace, plan);
           yield checkSharedCreations(isOneOfSeveral ? excuseOtherEnvironment(plan) : plan);
+          yield* generated;
         }
         level = next;
       }
     },
-    dispose: () => void cluster?.then((loaded) => loaded.dispose()).catch(() => undefined),
+    dispose() {
+      generatorSession?.dispose();
+      void cluster?.then((loaded) => loaded.dispose()).catch(() => undefined);
+    },
   };
 }
 

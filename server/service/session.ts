@@ -262,6 +262,7 @@ export function createSession(options: SessionOptions): Session {
       releases,
       verifications,
       clusters,
+      objectLists,
       changeEvents,
       files: disk,
       ready,

@@ -124,6 +124,8 @@ export interface PrunePolicy {
   readonly keepAnnotation: string;
   /** That annotation may be put on the live object by hand: the deployer does not remove it. */
   readonly keepsManualAnnotation?: true;
+  /** How to keep an object that no annotation keeps. */
+  readonly keepAdvice?: string;
 }
 
 export interface RemovedObject extends PrunePolicy {

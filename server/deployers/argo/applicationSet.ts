@@ -11,6 +11,8 @@ export interface ExpandedSet {
   readonly applications: readonly Value[];
   /** Why the list is incomplete; completes "ApplicationSet NAME …". */
   readonly gap?: string;
+  /** A git generator matches nothing, so its last file or folder may have been deleted. */
+  readonly hasEmptyGenerator?: boolean;
 }
 
 /** The expansion budget in characters; enough for several thousand Applications. */
@@ -41,7 +43,7 @@ export async function expandApplicationSet(set: Value, repository: Repository): 
         gap = data.isPartial ? "has a generator whose results are not in the repository" : "has a template that cannot be evaluated here";
     }
   }
-  return { applications, ...(gap !== undefined && { gap }) };
+  return { applications, hasEmptyGenerator: expansion.emptyGenerators.length > 0, ...(gap !== undefined && { gap }) };
 }
 
 function renderApplication(template: Value, patch: string, data: TemplateData, { substitute }: Expansion): Value | undefined {
@@ -73,7 +75,7 @@ function createExpansion(usesGoTemplate: boolean, repository: Repository): Expan
     if (isList(value)) return value.map((item) => substitute(item, data));
     return isMap(value) ? new Map([...value].map(([key, child]) => [render(key, data), substitute(child, data)])) : value;
   }
-  return { repository, usesGoTemplate, budget, substitute };
+  return { repository, usesGoTemplate, budget, substitute, emptyGenerators: [] };
 }
 
 function hasPlaceholder(value: Value | undefined): boolean {

@@ -12,6 +12,7 @@ import { readBuildSettings } from "./buildSettings.ts";
 import { deploysToOwnCluster } from "./cascade.ts";
 import { renderApplication } from "./renderApplication.ts";
 import { detectSourceType, isRegistrySource, listSources } from "./source.ts";
+import { applicationSetGenerator } from "./ungenerated.ts";
 import { findLocalValueFiles } from "./valueFiles.ts";
 
 export const applicationDiscovery: Discovery = {
@@ -42,7 +43,7 @@ export const applicationDiscovery: Discovery = {
     return renderApplication(template ? attachExpandedValues(template, value) : object, workspace);
   },
 
-  generator: { accepts: (object) => isKind(object, "argoproj.io", "ApplicationSet") },
+  generator: applicationSetGenerator,
 
   live: {
     apiVersion: "argoproj.io/v1alpha1",

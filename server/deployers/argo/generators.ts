@@ -22,6 +22,8 @@ export interface Expansion {
   readonly repository: Repository;
   readonly usesGoTemplate: boolean;
   readonly budget: Budget;
+  /** The git generators for this working tree that match nothing in it; filled while expanding. */
+  readonly emptyGenerators: Value[];
   /** Renders all strings of a value; those that cannot be rendered keep their `{{ }}`. */
   substitute(value: Value, data: TemplateData): Value;
 }
@@ -81,7 +83,10 @@ async function mergeByKeys(settings: Value, expansion: Expansion): Promise<reado
   return [...merged.values()].map(toCompleteRow);
 }
 
-async function generateFromGit(git: Value, { repository, budget, usesGoTemplate }: Expansion): Promise<readonly TemplateData[]> {
+async function generateFromGit(
+  git: Value,
+  { repository, budget, usesGoTemplate, emptyGenerators }: Expansion,
+): Promise<readonly TemplateData[]> {
   if (!mayBeOwnRepository(stringAt(git, "repoURL"), repository.remotes)) return unknownRows;
   const isDirectoryGenerator = listAt(git, "directories").length > 0;
   const patterns = listAt(git, isDirectoryGenerator ? "directories" : "files").map((entry) => {
@@ -104,8 +109,11 @@ async function generateFromGit(git: Value, { repository, budget, usesGoTemplate 
   if (
     chosen.length === 0 &&
     !files.some((name) => patterns.some(({ glob }) => glob?.test(isDirectoryGenerator ? path.posix.dirname(name) : name)))
-  )
+  ) {
+    const followsDefaultBranch = ["", "HEAD", "main", "master"].includes(stringAt(git, "revision") ?? "");
+    if (repository.remotes.length > 0 && followsDefaultBranch) emptyGenerators.push(git);
     return unknownRows;
+  }
   const prefix = stringAt(git, "pathParamPrefix");
   const withPath = (content: Value, folder: string, filename?: string): TemplateData => {
     const parameters = buildPathParameters(folder, filename, usesGoTemplate);
