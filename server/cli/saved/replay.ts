@@ -28,7 +28,9 @@ export function replayCluster(saved: SavedCluster, file: string): Cluster {
     },
     capabilities: async () => saved.capabilities,
     releaseObjects: async (_target, { namespace, name }) => saved.releases.get(requestId(namespace, name)) ?? { problem: message },
-    listObjects: async (_target, { apiVersion, kind }) => saved.lists.get(requestId(apiVersion, kind)) ?? [],
+    listObjects: async (_target, { apiVersion, kind }) =>
+      saved.lists.get(requestId(apiVersion, kind)) ??
+      saved.items.filter((one) => stringAt(one, "apiVersion") === apiVersion && stringAt(one, "kind") === kind),
     findKindByName: async () => undefined,
     helmReleases: async () => [],
     releasedManifest: async () => ({ problem: message }),
