@@ -33,6 +33,7 @@ export function createCatalog(files: Files, options: CatalogOptions = {}): UnitC
       chartTargets = targets;
     },
     findUnitsUsing: (file) => finder.findUnitsUsing(file).map(withMissingSource),
+    findUnitsReferringTo: (file) => files.index.findReferringTo(file).flatMap(finder.findInstances),
     async findUnitsListedIn(file, text) {
       const units = /^kind:/m.test(text) ? [] : await catalog.findUnitsDeclaredIn(file, text);
       return units.filter(({ declaration }) => declaration?.isManifest === false);

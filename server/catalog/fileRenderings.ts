@@ -7,9 +7,7 @@ import { groupBy } from "../common/groupBy.ts";
 import { getOrCompute, indexBy } from "../common/maps.ts";
 import { type ApplyUnit, relativeName } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
-import { kindAndName } from "../files/indexedFile.ts";
-import type { RenderedObject } from "../render/model.ts";
-import { listBuiltObjects } from "./builtObjects.ts";
+import { findReleasesEditedBy, setsContent } from "./configuredUnits.ts";
 import type { UnitCatalog } from "./model.ts";
 import type { RenderedUnit, Renderings, UnitLookup } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
@@ -73,16 +71,10 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
 
   /** The units that a file declares, and those that it patches or gives values, a source or a version. */
   async function findConfiguredUnits(file: string, text: string, open: Texts): Promise<readonly ApplyUnit[]> {
-    const units = [...(await catalog.findUnitsDeclaredIn(file, text)), ...files.index.findReferringTo(file).flatMap(finder.findInstances)];
+    const units = [...(await catalog.findUnitsDeclaredIn(file, text)), ...catalog.findUnitsReferringTo(file)];
     const parents = files.isChanged(file) || files.getRole(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
-    for (const parent of parents.length > maxCandidates ? [] : parents) {
-      const rendered = await render(parent, open);
-      if (listBuiltObjects(rendered.rendering).length === 0) continue;
-      const edited = new Set(rendered.rendering.objects.filter((one) => setsContent(one, file)).map(({ value }) => kindAndName(value)));
-      const isEdited = ({ source, declaration }: ApplyUnit): boolean =>
-        source.kind === "chart" && [kindAndName(declaration?.value), ...(declaration?.references ?? [])].some((name) => edited.has(name));
-      units.push(...(await catalog.findChildUnits(rendered)).filter(isEdited));
-    }
+    for (const parent of parents.length > maxCandidates ? [] : parents)
+      units.push(...(await findReleasesEditedBy(file, await render(parent, open), catalog)));
     const setsFields = ({ declaration, source }: ApplyUnit): boolean => declaration?.changes === "fields" || source.kind === "remote";
     // The file is shown as a part of its last configured release, and configures the others too.
     const releases = finder.findReleasesUsing(file).filter(({ declaration }) => declaration === undefined);
@@ -126,10 +118,6 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
 
 function uniqueById(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
   return [...new Map(units.map((unit) => [unit.id, unit])).values()];
-}
-
-function setsContent({ sources }: RenderedObject, file: string): boolean {
-  return [...sources].some(([field, source]) => source.file === file && field !== "" && !field.startsWith("/metadata"));
 }
 
 /** For each unit, the path that selects it as `overlay`: its folder, its deployer's file, or those of a unit above it. */

@@ -22,6 +22,8 @@ export interface UnitCatalog extends ChartTargetConsumer {
    * Reads only the index, so that it is cheap for thousands of files.
    */
   findUnitsUsing(file: string): readonly ApplyUnit[];
+  /** The units that refer to an object in the file by its kind and name, for values or a source. Reads only the index. */
+  findUnitsReferringTo(file: string): readonly ApplyUnit[];
   /** The units that a file declares as it is written: its Flux and Argo CD objects, or a helmfile's releases. */
   findUnitsDeclaredIn(file: string, text: string): Promise<readonly ApplyUnit[]>;
   /** Like `findUnitsDeclaredIn`, but only for a file that lists units and is not a manifest. */

@@ -17,6 +17,7 @@ import { filterUnits } from "./affectedUnits.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
 import { planGenerators } from "./planGenerators.ts";
 import { type Planner, planSelection } from "./planSelection.ts";
+import { selectConfiguredUnits } from "./selectConfigured.ts";
 import { type Selection, selectUnits, type Workspace } from "./selectUnits.ts";
 import { createSession } from "./session.ts";
 import { createUnitFiles } from "./unitFiles.ts";
@@ -111,7 +112,9 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         : await selectUnits(workspace, named, options.together === "applied");
       await index(selected.flatMap(({ unit }) => listEntryFiles(unit)));
       const narrowed = await narrowByCluster(planner, selected);
-      for (const selection of narrowed) selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
+      const configured = only ? [] : await selectConfiguredUnits(planner, narrowed);
+      for (const selection of [...narrowed, ...configured])
+        selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
       return filterUnits({ ...planner, index: (units) => index(units.flatMap(listEntryFiles)) }, selections, filter);
     },
     async *analyze(units, planOptions = {}) {
