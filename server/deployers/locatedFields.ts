@@ -2,6 +2,7 @@
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import {
   assembleMap,
+  attachExpandedValues,
   extractEmbeddedText,
   getFields,
   type LocatedValue,
@@ -40,7 +41,25 @@ export function parseData(text: string): Value | undefined {
 /** The YAML documents in a string value. Throws `Refused`. */
 export function parseEmbedded(part: LocatedValue): readonly LocatedValue[] {
   const { text, location } = extractEmbeddedText(part);
-  return parseLocatedDocuments(text, location);
+  const { file, fileText } = part.text;
+  if (fileText === text) return parseLocatedDocuments(text, locateWholeFile(file, text));
+  const documents = parseLocatedDocuments(text, location);
+  // Substituted variables shift the offsets, so the values are matched with the written ones by their keys.
+  const written = fileText === undefined ? [] : parseIfValid(file, fileText);
+  return documents.map((document, index) => {
+    const original = written.length === documents.length ? written[index] : undefined;
+    return original === undefined ? document : attachExpandedValues(original, document.value);
+  });
+}
+
+/** A text with variables need not be valid YAML before they are substituted. */
+function parseIfValid(file: string, text: string): readonly LocatedValue[] {
+  try {
+    return parseLocatedDocuments(text, locateWholeFile(file, text));
+  } catch (error) {
+    toRefusal(error);
+    return [];
+  }
 }
 
 /** Applies a JSON merge patch and keeps the location of each value. */

@@ -13,7 +13,7 @@ import type { Clusters } from "../live/clusters.ts";
 import type { ObjectLists } from "../live/objectLists.ts";
 import type { Releases } from "../live/releases.ts";
 import type { Build, Builds } from "../units/builds.ts";
-import { findRenderedFieldAt, type RenderedPosition } from "../units/sourceHover.ts";
+import { findRenderedFieldAt, isGeneratorInput, type RenderedPosition } from "../units/sourceHover.ts";
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import type { Verifications } from "./verifications.ts";
 
@@ -93,7 +93,11 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
   function findBuildAt(file: OpenFile, offset: number): Build | undefined {
     const cursor = { start: offset, end: offset };
     const isFound = (build: Build): boolean => listFindingsFromFile(analysis, build, file).some(({ range }) => touches(range, cursor));
-    return builds.listConfiguredBy(file).find(isFound) ?? builds.getBuild(file);
+    const [own, configured] = [builds.getBuild(file), builds.listConfiguredBy(file)];
+    const setsField = (build: Build): boolean => findRenderedFieldAt(analysis, build, file, offset) !== undefined;
+    // A generator's input is one string to its own unit, but each of its lines is a value to a release.
+    const releases = own !== undefined && isGeneratorInput(own, file) ? configured.filter(({ release }) => release !== undefined) : [];
+    return configured.find(isFound) ?? releases.find(setsField) ?? own;
   }
 
   function findPositionAt(file: OpenFile, offset: number): ObjectPosition | undefined {

@@ -26,6 +26,8 @@ export interface TextLocation {
   readonly isSingleRange?: boolean;
   /** True for raw text that is a substring of a value. */
   readonly isText?: boolean;
+  /** Set for a string that is the content of a whole file, such as a generator's input: that file's text. */
+  readonly fileText?: string;
   /** The lines of the file. */
   readonly lines: () => LineIndex;
   /** Converts a range in the text to a range in the file. */

@@ -16,7 +16,7 @@ import type { DocumentCache } from "../documents/documentCache.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
 import type { LocatedHover } from "../model/session.ts";
-import { findFieldSource, type RenderedObject, type Source } from "../render/model.ts";
+import { findFieldSource, isSetIn, type RenderedObject, type Source } from "../render/model.ts";
 import type { Build } from "./builds.ts";
 import { formatSourceLine, isOwn, listFindingsFromFile, listRenderedIndexes, toFieldPath } from "./sourceLocations.ts";
 
@@ -66,6 +66,12 @@ export function findRenderedFieldAt(analysis: Analysis, build: Build, file: Open
     isOwn: isOwn(rendered, nearest.source),
     isReported: reportedDocuments.has(nearest.index),
   };
+}
+
+/** Whether the build takes the file's whole text as the value of a field. */
+export function isGeneratorInput({ rendering }: Build, { path = "" }: OpenFile): boolean {
+  const isWholeFile = ({ file, isText, key, value }: Source): boolean => file === path && isText && key === undefined && value.start === 0;
+  return rendering.objects.some((object) => isSetIn(object, path) && [...object.sources.values()].some(isWholeFile));
 }
 
 /** Adapts a build's hover to the source file. `fixes`: the fixes for findings at that position. */

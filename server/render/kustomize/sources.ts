@@ -157,7 +157,9 @@ export function toLocatedValue({ value, sources }: RenderedObject, files: Render
 function partOfSource(value: Value, { value: range, key, isText, around }: Source, text: TextLocation, content: string): LocatedValue {
   const style = styles.get(content[range.start] ?? "") ?? "plain";
   const part: LocatedValue = { value, node: scalarNode(range, style, value), key: key && scalarNode(key), text };
-  return !isText && around?.before === "" && around.after === "" ? part : { ...part, text: locateGeneratedText(part) };
+  if (!isText && around?.before === "" && around.after === "") return part;
+  const isWholeFile = isText && key === undefined && range.start === 0 && range.end === content.length;
+  return { ...part, text: { ...locateGeneratedText(part), ...(isWholeFile && { fileText: content }) } };
 }
 
 const styles: ReadonlyMap<string, ScalarStyle> = new Map([
