@@ -55,7 +55,7 @@ function addOverrides(
     const fix = listFixesInRange(analysis, build.file, built.range, undefined).find((one) => one.preferred && followsCluster(one));
     const rendered = fix && readRenderedFix(analysis, build, built.document, fix.edits);
     const override = rendered && buildOverrideFix(rendered, texts);
-    if (override === undefined) continue;
+    if (override === undefined || (override.alsoFor ?? []).length > 0) continue;
     const { file } = override;
     const text = build.rendering.files.get(file) ?? "";
     texts.set(file, override.text);

@@ -39,6 +39,8 @@ export interface RenderedObject {
   readonly unknownInputs?: readonly UnknownInput[];
   /** Present, even if empty, where the deployer substitutes variables in the object. */
   readonly unsetVariables?: readonly UnsetVariables[];
+  /** The entry of `helmCharts` that renders the object, and the kustomization that holds it. */
+  readonly chartEntry?: { readonly file: string; readonly value: Value; readonly isFetched?: true };
 }
 
 export interface Source {
@@ -69,9 +71,13 @@ export interface Source {
     readonly around: Source["around"];
     /** The release's own values do not set it. */
     readonly isDefault: boolean;
+    /** kustomize changes the field or a part of it after Helm, so the chart value alone does not decide it. */
+    readonly isTransformed?: true;
   };
   /** The field is written in a packed or fetched chart, and this is the line that declares that chart: no fix may edit it. */
   readonly isDeclaration?: true;
+  /** For a field of a kustomization's remote base, its source in the download cache. It is read to write a patch, and never edited. */
+  readonly inRemoteBase?: Source;
 }
 
 /** Returns the source of an object's field. */

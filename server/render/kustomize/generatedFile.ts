@@ -30,15 +30,18 @@ export function createGeneratedFile(file: string, objects: readonly RenderedObje
 function restoreSources(built: RenderedObject, file: string, origins: ReadonlyMap<number, Origin>): RenderedObject {
   const sources = new Map<string, Source>();
   const movedTo = new Map<string, string>();
+  const transformed: string[] = [];
   let original: RenderedObject | undefined;
   for (const [field, source] of built.sources) {
     const origin = source.file === file ? origins.get(source.value.start) : undefined;
     const before = source.file === file ? origin?.object?.sources.get(origin.field) : source;
     const isChanged = origin !== undefined && (source.around?.before !== "" || source.around.after !== "");
     if (before !== undefined) sources.set(field, isChanged ? { ...before, around: undefined } : before);
+    if (isChanged || source.file !== file) transformed.push(field);
     if (origin !== undefined) movedTo.set(origin.field, field);
     if (field === "") original = origin?.object;
   }
+  if (original !== undefined) markTransformed(sources, transformed);
   const move = (field: string): string => movedTo.get(field) ?? field;
   const unknownInputs = original?.unknownInputs?.map((input) => ({
     ...input,
@@ -46,4 +49,14 @@ function restoreSources(built: RenderedObject, file: string, origins: ReadonlyMa
     incomplete: input.incomplete.map(move),
   }));
   return { ...original, ...built, sources, ...(unknownInputs && { unknownInputs }) };
+}
+
+/** Marks the chart values behind these fields, and behind the maps and lists around them. */
+function markTransformed(sources: Map<string, Source>, fields: readonly string[]): void {
+  for (const field of fields) {
+    for (let at = field; at !== ""; at = at.slice(0, at.lastIndexOf("/"))) {
+      const source = sources.get(at);
+      if (source?.chartValue !== undefined) sources.set(at, { ...source, chartValue: { ...source.chartValue, isTransformed: true } });
+    }
+  }
 }

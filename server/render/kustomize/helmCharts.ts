@@ -10,6 +10,7 @@ import { refuseAt, throwRefusal } from "../refusals.ts";
 import type { Renderer } from "../renderer.ts";
 import { createGeneratedFile, type GeneratedFile } from "./generatedFile.ts";
 import type { BuildOverrides } from "./layerModel.ts";
+import { relocatePulledChart } from "./pulledChart.ts";
 
 /** One entry of `helmCharts`. */
 export interface ChartEntry {
@@ -55,7 +56,10 @@ export function createChartInflater(
       if (rendering.refusal !== undefined) throwRefusal(rendering.refusal);
       const isSkipped = ({ value }: RenderedObject): boolean =>
         valueAt(entry.value, "skipTests") === true && /\btest\b/.test(stringAt(value, "metadata", "annotations", "helm.sh/hook") ?? "");
-      const objects = rendering.objects.filter((one) => !isSkipped(one)).map((one) => ({ ...one, value: markGenerated(one.value, true) }));
+      const chartEntry = { file: entry.text.file, value: entry.value };
+      const objects = rendering.objects
+        .filter((one) => !isSkipped(one))
+        .map((one) => ({ ...relocatePulledChart(one, release, entry), chartEntry, value: markGenerated(one.value, true) }));
       const line = entry.text.lines().positionAt(locateValue(entry).value.start);
       const generated = createGeneratedFile(`${entry.text.file}:${line.line + 1}:${line.column + 1}`, objects);
       charts.push({ rendering, generated });

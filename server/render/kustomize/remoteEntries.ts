@@ -35,19 +35,29 @@ export function createRemoteEntries({ sources, signal }: RenderContext): RemoteE
     findRoot: (file) => [...entries.keys()].find((root) => isWithin(file, root)),
     relocate(rendering) {
       // Relocate later entries first: one may be inside an earlier checkout.
-      const moved = [...entries].reduceRight((one, [root, at]) => relocateInto(one, root, at), rendering);
+      const moved = [...entries].reduceRight((one, [root, at]) => relocateInto(one, root, at, true), rendering);
       return notes.size === 0 ? moved : { ...moved, notes: [...(moved.notes ?? []), ...notes] };
     },
   };
 }
 
-/** Moves locations below a fetched path to the line that names it, so that no finding or fix points into the cache. */
-export function relocateInto(rendering: Rendering, root: string, at: LocatedValue): Rendering {
+/**
+ * Moves locations below a fetched path to the line that names it, so that no finding or fix points into the cache. `isBase`: a
+ * kustomization names the path, and can therefore patch its objects.
+ */
+export function relocateInto(rendering: Rendering, root: string, at: LocatedValue, isBase = false): Rendering {
   const location = locateValue(at);
   const fetched = new Set([...rendering.files.keys()].filter((file) => isWithin(file, root)));
   const moveSource = (source: Source): Source =>
     fetched.has(source.file)
-      ? { ...location, isText: false, around: undefined, isDeclaration: true, writtenBy: source.writtenBy ?? source }
+      ? {
+          ...location,
+          isText: false,
+          around: undefined,
+          isDeclaration: true,
+          writtenBy: source.writtenBy ?? source,
+          ...(isBase && { inRemoteBase: source.inRemoteBase ?? source }),
+        }
       : source;
   const moveRefusal = (refusal: Refusal): Refusal =>
     isWithin(refusal.file, root) ? { ...refusal, file: location.file, range: location.value } : refusal;
@@ -56,6 +66,7 @@ export function relocateInto(rendering: Rendering, root: string, at: LocatedValu
     ...rendering,
     objects: objects.map((object) => ({
       ...object,
+      ...(object.chartEntry && fetched.has(object.chartEntry.file) && { chartEntry: { ...object.chartEntry, isFetched: true } }),
       sources: new Map([...object.sources].map(([field, source]) => [field, moveSource(source)])),
     })),
     ...(refusal && { refusal: moveRefusal(refusal) }),

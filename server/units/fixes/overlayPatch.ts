@@ -1,15 +1,15 @@
-/** Makes a fix in one overlay, by a patch, when the field is written in a base. */
+/** Makes a fix in one overlay, by a patch, when the field is written in a local or remote base. */
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { comparePathElements } from "../../../shared/fieldpath/pathElement.ts";
-import { isList, isMap, plainValue, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, plainValue, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { getValue, type Keys, readSection, setValue, withValue } from "../../../shared/manifest/setValue.ts";
 import { listParts, typeAtPath } from "../../../shared/typed/atPath.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
 import { fitFieldIntoTitle } from "../../fixes/titles.ts";
-import type { RenderedObject } from "../../render/model.ts";
+import type { RenderedObject, Source } from "../../render/model.ts";
 import { toFieldPath } from "../sourceLocations.ts";
 import { type Override, type RenderedFix, toPointer, type ValueChange } from "./renderedFix.ts";
 
@@ -35,7 +35,8 @@ export function patchOverlay(fix: RenderedFix, texts: Texts): Override | undefin
   const patched = extendPatch(fix, overlay, identity, texts) ?? addPatch(fix, overlay, identity, texts);
   const isRemoval = changes.every(({ value }) => value === undefined);
   const field = toFieldPath(isRemoval ? object.value : fixed, first.at, snapshot.kind.type).filter(({ kind }) => kind !== "index");
-  const unit = build.name.length > 24 ? `…${build.name.slice(-23)}` : build.name;
+  const unitName = build.name === "." ? path.basename(path.dirname(overlay.file)) : build.name;
+  const unit = unitName.length > 24 ? `…${unitName.slice(-23)}` : unitName;
   return (
     patched && { ...patched, title: fitFieldIntoTitle(field, (name) => `${isRemoval ? "Remove" : "Use the live"} ${name} in ${unit} only`) }
   );
@@ -54,7 +55,7 @@ function readDocuments(file: string, texts: Texts): readonly PatchLocation[] {
 function findIdentity({ build: { rendering }, object, snapshot }: RenderedFix): Value | undefined {
   const { apiVersion, kind } = snapshot.object;
   const writtenMetadata = ({ sources }: RenderedObject): Value | undefined => {
-    const origin = sources.get("");
+    const origin = findWrittenSource(sources.get(""));
     const written = origin && readSection(rendering.files.get(origin.file) ?? "", origin.value.start)?.value;
     return stringAt(written, "kind") === kind ? valueAt(written, "metadata") : undefined;
   };
@@ -73,14 +74,19 @@ function findIdentity({ build: { rendering }, object, snapshot }: RenderedFix): 
  */
 function isPatchable({ build, object }: RenderedFix, overlay: PatchLocation, { keys, at }: ValueChange): boolean {
   const isOverlays = (file: string): boolean => file.startsWith(path.dirname(overlay.file) + path.sep) || file === build.deployer?.file;
-  if (isOverlays(object.sources.get("")?.file ?? "")) return false;
+  if (isOverlays(findWrittenSource(object.sources.get(""))?.file ?? "")) return false;
   if (["patchesJson6902", "replacements", "transformers"].some((key) => valueAt(overlay.value, key) !== undefined)) return false;
-  return [...object.sources].every(([below, { file, around, writtenBy }]) => {
+  return [...object.sources].every(([below, source]) => {
     if (below !== at && !below.startsWith(`${at}/`)) return true;
+    const { file, around, writtenBy } = source.inRemoteBase ?? source;
     const isAsWritten = around === undefined ? isCollection(getValue(object.value, keys)) : around.before + around.after === "";
     const isFinal = isAsWritten || (keys.at(-1) === "image" && valueAt(overlay.value, "images") === undefined);
     return isFinal && !isOverlays(file) && writtenBy === undefined;
   });
+}
+
+function findWrittenSource(source: Source | undefined): Source | undefined {
+  return source?.inRemoteBase ?? source;
 }
 
 function isCollection(value: Value | undefined): boolean {
@@ -104,7 +110,11 @@ function extendPatch(fix: RenderedFix, overlay: PatchLocation, identity: Value, 
 /** The overlay's own patches without a target: one with a target may select several objects. */
 function listMergePatches(overlay: PatchLocation, texts: Texts): readonly PatchLocation[] {
   const folder = path.dirname(overlay.file);
-  return ["patchesStrategicMerge", "patches"].flatMap((list) =>
+  const lists = ["patchesStrategicMerge", "patches"];
+  const isRemote = (entry: Value): boolean => /^https?:/.test(stringAt(entry, "path") ?? String(entry));
+  // A remote patch may run later and undo an edit, whereas a new patch runs last.
+  if (lists.some((list) => listAt(overlay.value, list).some(isRemote))) return [];
+  return lists.flatMap((list) =>
     listParts(valueAt(overlay.value, list), undefined).flatMap(({ value: entry }, index) => {
       if (valueAt(entry, "target") !== undefined) return [];
       const inline = stringAt(entry, "patch");

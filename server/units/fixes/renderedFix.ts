@@ -39,6 +39,8 @@ export interface Override {
   readonly file: string;
   /** The whole new text of the file. */
   readonly text: string;
+  /** The other units that the edit changes too, although it was simulated for one only. */
+  readonly alsoFor?: readonly string[];
 }
 
 /** `edits` change the rendered text, within this one of its documents. */
@@ -80,12 +82,18 @@ export function stripAround(value: Value, around: Source["around"]): Value | und
  * would get their live values. `isFed` picks their sources among scalars, or among lists and maps if that is what is
  * written.
  */
-export function suitsAllUses({ analysis, build }: RenderedFix, written: Value, isFed: (source: Source) => boolean): boolean {
+export function suitsAllUses(
+  { analysis, build }: RenderedFix,
+  written: Value,
+  isFed: (source: Source, object: RenderedObject) => boolean,
+): boolean {
   const isCollection = (value: Value): boolean => isMap(value) || isList(value);
   const uses = build.rendering.objects.flatMap((object, index) =>
     listFields(object.value, "").flatMap(([at, value]) => {
       const source = object.sources.get(at);
-      return source !== undefined && isFed(source) && isCollection(value) === isCollection(written) ? [{ object, index, at, source }] : [];
+      return source !== undefined && isFed(source, object) && isCollection(value) === isCollection(written)
+        ? [{ object, index, at, source }]
+        : [];
     }),
   );
   if (uses.length <= 1) return true;

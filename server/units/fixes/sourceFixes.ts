@@ -80,22 +80,31 @@ export function followsCluster({ id, preferred }: LocatedFix): boolean {
 
 /** `texts`: the unit's files, with the overrides that were made before this one. Values of a Secret are never copied. */
 export function buildOverrideFix(fix: RenderedFix, texts: ReadonlyMap<string, string>): Override | undefined {
-  const { release } = fix.build;
   if (fix.snapshot.object.hidesValues) return undefined;
-  return release === undefined ? patchOverlay(fix, texts) : overrideValues(fix, release, texts);
+  const isFromChart = fix.build.release !== undefined || fix.object.chartEntry !== undefined;
+  return isFromChart ? overrideValues(fix, texts) : patchOverlay(fix, texts);
 }
 
-function locateOverride({ rendering, findUri }: Build, file: OpenFile, fix: LocatedFix, { title, file: path, text }: Override): LocatedFix {
+function locateOverride({ rendering, findUri }: Build, file: OpenFile, fix: LocatedFix, override: Override): LocatedFix {
+  const { file: path, text, alsoFor = [] } = override;
+  const title = nameOtherUsers(override, alsoFor);
   const before = rendering.files.get(path) ?? "";
   const otherFile = path === file.path ? undefined : { path, uri: findUri(path), text: before };
-  return { ...fix, title, link: title, edits: [editBetween(before, text)], ...(otherFile && { otherFile }) };
+  return {
+    ...fix,
+    title,
+    link: title,
+    preferred: fix.preferred && alsoFor.length === 0,
+    edits: [editBetween(before, text)],
+    ...(otherFile && { otherFile }),
+  };
 }
 
 function describeNull(name: string): string {
   return `Write null for ${name}`;
 }
 
-function nameOtherUsers({ title, shortTitle = title }: LocatedFix, others: readonly string[]): string {
+function nameOtherUsers({ title, shortTitle = title }: Pick<LocatedFix, "title" | "shortTitle">, others: readonly string[]): string {
   if (others.length === 0) return title;
   const suffix = `, also for ${others.length === 1 ? others.join() : formatCount(others.length, "other")}`;
   return (title.length + suffix.length <= maxTitle ? title : shortTitle) + suffix;

@@ -1,0 +1,20 @@
+/** kustomize keeps the charts that it pulls in `chartHome`. They are downloads, so no finding or fix may point into them. */
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { isWithin } from "../../files/findFiles.ts";
+import type { Release } from "../helm/release.ts";
+import { getFields, type LocatedValue, locateValue } from "../locatedValues.ts";
+import type { RenderedObject, Source } from "../model.ts";
+
+/** Moves what a pulled chart alone decides to the version of its entry in `helmCharts`, as for a fetched chart. */
+export function relocatePulledChart(object: RenderedObject, { chart, remote }: Release, entry: LocatedValue): RenderedObject {
+  if (remote !== undefined || !stringAt(entry.value, "repo")) return object;
+  const fields = getFields(entry);
+  const { file, value } = locateValue(fields.get("version") ?? fields.get("name") ?? entry);
+  const move = (source: Source): Source => {
+    const { chartValue, writtenBy = source } = source;
+    // The entry may name a file of the chart as its values file.
+    if (!isWithin(source.file, chart) || chartValue?.isDefault === false) return source;
+    return { file, key: value, value, isText: false, around: undefined, isDeclaration: true, writtenBy, ...(chartValue && { chartValue }) };
+  };
+  return { ...object, sources: new Map([...object.sources].map(([field, source]) => [field, move(source)])) };
+}
