@@ -25,7 +25,10 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
     getOrCompute(getRenderCache(open), unit.id, () => catalog.render(unit, { open }));
   const getName = (target: string): string => relativeName(target, files.getScope().repositoryRoots);
   const isUnitInput: Renderings["isUnitInput"] = (file, role) =>
-    role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0;
+    role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0 || isInflated(file, role);
+  /** Whether a kustomization's `helmCharts` renders this file of a local chart. */
+  const isInflated: Renderings["isUnitInput"] = (file, role) =>
+    ["chart", "values", "template"].includes(role) && finder.findUnitsUsing(file).some(({ source }) => source.kind === "kustomization");
 
   async function findPart(file: string, open: Texts): Promise<UnitLookup | undefined> {
     const available = finder.findUnitsUsing(file).filter(({ source }) => source.kind !== "unavailable");
