@@ -8,7 +8,13 @@ import { readSettings } from "../../server/lsp/editorSettings.ts";
 import { openSession } from "../../server/service/factory.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { folderWith } from "../support/folder.ts";
-import { createLoopbackResolver, createSourceEnvironment, startChartRepository } from "../support/remoteSources.ts";
+import {
+  createLoopbackResolver,
+  createSourceEnvironment,
+  startChartRepository,
+  startGitServer,
+  startHttpServer,
+} from "../support/remoteSources.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -21,7 +27,7 @@ const readSpec = async (name: string): Promise<unknown> => JSON.parse(await kube
 beforeAll(() => kubectl(`create namespace ${namespace}`).then(() => undefined));
 
 /** Opens a file and makes the first fix of each of its errors, until none has one. Returns the titles. */
-async function fixErrors(root: string, name: string, apply = {}): Promise<readonly string[]> {
+async function fixErrors(root: string, name: string, apply = {}, mirrors = {}): Promise<readonly string[]> {
   const env = { ...createSourceEnvironment(path.join(inject("deployers"), "helm4")), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
   const file = path.join(root, name);
   const titles: string[] = [];
@@ -29,7 +35,7 @@ async function fixErrors(root: string, name: string, apply = {}): Promise<readon
     const session = openSession({
       settings: readSettings({ apply, cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace } }),
       disk: { roots: [root], liveGlobs: [] },
-      catalog: { env, sources: createLoopbackResolver(env) },
+      catalog: { env, sources: createLoopbackResolver(env, { mirrors }) },
       cluster: async () => createCluster(),
       ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
     });
@@ -109,6 +115,36 @@ test.each([
   120_000,
 );
 
+test.each(["repository", "file"])(
+  "a conflict in a remote %s is patched in the overlay",
+  async (form) => {
+    const base = { "kustomization.yaml": "resources: [web.yaml]\n", "web.yaml": deployment("web", "2", "1.9", "[{key: pool}]") };
+    const git = await startGitServer();
+    git.publish("acme/web", base, "v1");
+    const site = "https://files.example.test";
+    const files = await startHttpServer((_, response) => response.end(base["web.yaml"]));
+    const address = form === "file" ? `${site}/web.yaml` : `${git.url}/acme/web.git?ref=v1`;
+    const { root } = folderWith({ "prod/kustomization.yaml": `resources:\n- ${address}\nnamespace: ${namespace}\nnamePrefix: ${form}-\n` });
+    // Files are fetched over HTTPS or from a mirror, and kustomize knows no mirrors.
+    const apply = (): Promise<string> => {
+      const text = readFileSync(`${root}/prod/kustomization.yaml`, "utf8").replace(site, files.url);
+      return kubectl(`apply --server-side -k ${folderWith({ "kustomization.yaml": text }).root}`);
+    };
+    await apply();
+    const before = await changeInCluster(`${form}-web`, "kube-controller-manager");
+    await expect(apply()).rejects.toThrow("3 conflicts");
+
+    expect(await fixErrors(root, "prod/kustomization.yaml", {}, { [site]: files.url })).toEqual([
+      "Remove replicas in prod only",
+      "Use the live containers[app].image in prod only",
+      "Use the live tolerations in prod only",
+    ]);
+    await apply();
+    expect(await readSpec(`${form}-web`)).toEqual(before);
+  },
+  120_000,
+);
+
 describe("a chart's default is overridden in the user's values", () => {
   const chart = {
     "Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\nappVersion: '1.9'\n",
@@ -157,6 +193,63 @@ describe("a chart's default is overridden in the user's values", () => {
       return [];
     });
   }, 120_000);
+
+  describe("of helmCharts", () => {
+    const serverSide = { manager: "kubectl", with: "server-side", force: "off" };
+    const entry = (release: string, options = ""): string =>
+      `- name: web\n  releaseName: ${release}\n  namespace: ${namespace}\n${options && `  ${options}\n`}`;
+
+    /** Applies the build of the real kustomize, and changes the release in the cluster. */
+    async function deploy(release: string, kustomization: string, home = "app/charts") {
+      const { root, write } = folderWith({
+        ...Object.fromEntries(Object.entries(local).map(([name, text]) => [`${home}/${name}`, text])),
+        ...{ "app/kustomization.yaml": kustomization, "app/main.yaml": "other: 1\n", "app/last.yaml": "other: 2\n" },
+      });
+      const build = ["kustomize", "--enable-helm", `--helm-command=${path.join(inject("deployers"), "helm3")}`, "app"];
+      const apply = async (): Promise<string> =>
+        kubectl(`apply --server-side -f ${write("built.txt", await programs(root).must("kubectl", build))}`);
+      await apply();
+      const before = await changeInCluster(release, "ops");
+      return { apply, before, fix: (name = "app/charts/web/values.yaml") => fixErrors(root, name, serverSide) };
+    }
+
+    test.each([
+      ["no-values", "", "kustomization.yaml"],
+      ["inline", "valuesFile: main.yaml\n  valuesInline: {other: 3}", "kustomization.yaml"],
+      ["main", "valuesFile: main.yaml", "main.yaml"],
+      ["merged", "valuesFile: main.yaml\n  valuesInline: {other: 3}\n  valuesMerge: merge", "main.yaml"],
+      ["replaced", "valuesInline: {other: 3}\n  valuesMerge: replace", "kustomization.yaml"],
+      ["additional", "valuesInline: {other: 3}\n  additionalValuesFiles: [main.yaml, last.yaml]", "last.yaml"],
+    ])(
+      "%s, beside another release of the chart",
+      async (release, options, file) => {
+        const { apply, before, fix } = await deploy(release, `helmCharts:\n${entry(`${release}-other`)}${entry(release, options)}`);
+        const other = await readSpec(`${release}-other`);
+        await expect(apply()).rejects.toThrow("3 conflicts");
+        expect(await fix()).toEqual(titlesIn(file));
+        await apply();
+        expect([await readSpec(release), await readSpec(`${release}-other`)]).toEqual([before, other]);
+      },
+      120_000,
+    );
+
+    test("a chart that kustomize has pulled is fixed from the kustomization", async () => {
+      const pulled = entry("pulled", "repo: http://127.0.0.1:1\n  version: 1.0.0");
+      const { apply, before, fix } = await deploy("pulled", `helmCharts:\n${pulled}`, "app/charts/web-1.0.0");
+      expect(await fix("app/kustomization.yaml")).toEqual(titlesIn("kustomization.yaml"));
+      await apply();
+      expect(await readSpec("pulled")).toEqual(before);
+    }, 120_000);
+
+    test("no override is offered for a list that a patch extends", async () => {
+      const patch = JSON.stringify([{ op: "add", path: "/spec/template/spec/tolerations/-", value: { key: "gpu" } }]);
+      const { fix } = await deploy(
+        "extended",
+        `helmCharts:\n${entry("extended")}patches:\n- target: {kind: Deployment}\n  patch: '${patch}'\n`,
+      );
+      expect((await fix()).filter((title) => title.startsWith("Set"))).toEqual(titlesIn("kustomization.yaml").slice(0, 2));
+    }, 120_000);
+  });
 
   const helmRelease = (url: string): string => `apiVersion: helm.toolkit.fluxcd.io/v2
 kind: HelmRelease
