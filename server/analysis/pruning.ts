@@ -24,7 +24,14 @@ import { type Inventories, type Inventory, isMemberOf } from "../live/inventorie
 import type { LiveStore } from "../live/liveStore.ts";
 import { losesData } from "../rules/removesObject.ts";
 import { type CascadedRemovals, followCascades } from "./cascade.ts";
-import { createRemovalFindings, type Removal, type RemovalFindings, summarizeUnit, type UnitSummary } from "./removalFindings.ts";
+import {
+  createRemovalFindings,
+  locateWithoutCause,
+  type Removal,
+  type RemovalFindings,
+  summarizeUnit,
+  type UnitSummary,
+} from "./removalFindings.ts";
 
 export interface Pruning extends RemovalFindings {
   /** Renders a file's unit and reads its inventory, unless they are known. */
@@ -119,7 +126,7 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
       const cause = summary.findCause?.(key);
-      const location = { ...(cause ?? summary.defaultLocation), successor: cause === undefined ? successor : undefined };
+      const location = { ...(cause ?? locateWithoutCause(summary, object)), successor: cause === undefined ? successor : undefined };
       return [
         { ...deployer.prunePolicy(config, object), ...location, key, live: object, source: answer.source, cascades: hasCascade(object) },
       ];

@@ -1,4 +1,5 @@
 /** Locates the findings about removed objects, which have no text of their own. */
+import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { RemovedObject } from "../../shared/ownership/applyPolicy.ts";
 import { composeHeadline } from "../../shared/ownership/finding.ts";
@@ -16,9 +17,15 @@ import type { LocatedFinding, LocatedHover } from "../model/session.ts";
 import { createDisablingValueFinder } from "../render/helm/disablingValue.ts";
 import { createTextFinding } from "../rules/check.ts";
 import { describeRemoval, explainRemoval, removesObject } from "../rules/removesObject.ts";
+import { findRenderingChart, type IncludedChart, listIncludedCharts, locateChartLine } from "./chartLines.ts";
 
-/** Without a range, the finding is shown at the top of the file. */
-type RemovalLocation = Pick<SourceLocation, "file"> & Partial<SourceLocation>;
+interface RemovalLocation {
+  readonly file: string;
+  /** Without a range, the finding is shown at the top of the file. */
+  readonly range?: Range;
+  /** Set if no value is known to cause the removal, so that an edit of another file may have. */
+  readonly isCauseUnknown?: true;
+}
 
 export interface Removal extends MissingObject, RemovedObject, RemovalLocation {
   readonly source: LiveSource;
@@ -30,6 +37,7 @@ export interface UnitSummary {
   readonly incompleteKinds: readonly string[];
   /** Where a finding about the whole unit is shown. */
   readonly defaultLocation: RemovalLocation;
+  readonly includedCharts: readonly IncludedChart[];
   /** The value that keeps a chart from rendering an object. */
   readonly findCause: ((key: ObjectKey) => SourceLocation | undefined) | undefined;
 }
@@ -43,18 +51,28 @@ export interface RemovalFindings {
   summarizeDeletions(applied: OpenFile): { readonly count: number; readonly reason: string } | undefined;
 }
 
-export function summarizeUnit({ path, rendering, release, unit }: RenderedUnit): UnitSummary {
+export function summarizeUnit(rendered: RenderedUnit): UnitSummary {
+  const { path, rendering, release, unit } = rendered;
   const { files } = rendering;
   const objects = rendering.objects.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file }));
   const file = files.has(path) ? path : release === undefined ? objects[0]?.file : undefined;
+  // The file of a deployer object may hold other documents above it.
+  const isDeclaration = file === undefined || (unit.declaration !== undefined && file === unit.declaredAt.file);
   // The templates are read only once an object is missing.
   const getFinder = memoize((chart: NonNullable<typeof release>) => createDisablingValueFinder(chart, files));
   return {
     objects,
     incompleteKinds: rendering.leftOut?.flatMap(({ kinds = [] }) => kinds) ?? [],
-    defaultLocation: file === undefined ? unit.declaredAt : { file },
+    defaultLocation: (release && locateChartLine(release, files)) ?? (isDeclaration ? unit.declaredAt : { file }),
+    includedCharts: listIncludedCharts(rendered),
     findCause: release && ((key) => getFinder(release)(key)),
   };
+}
+
+/** Where the removal of a live object is shown if no value causes it. */
+export function locateWithoutCause({ includedCharts, defaultLocation }: UnitSummary, live: Value): RemovalLocation {
+  const { file, range } = findRenderingChart(includedCharts, live) ?? defaultLocation;
+  return { file, ...(range && { range }), isCauseUnknown: true };
 }
 
 export function createRemovalFindings(
@@ -62,9 +80,9 @@ export function createRemovalFindings(
   getRemovals: (applied: OpenFile) => readonly Removal[],
 ): RemovalFindings {
   /** Whether the user may just have removed the object by editing this file. */
-  function wasRemovedIn(file: OpenFile, { key, range }: Removal): boolean {
+  function wasRemovedIn(file: OpenFile, { key, isCauseUnknown }: Removal): boolean {
     const [opened = []] = file.earlierParts;
-    if (opened === file.parts || range !== undefined) return false;
+    if (opened === file.parts || !isCauseUnknown) return false;
     // An overlay may put a prefix or suffix around the name.
     const isMatch = ({ key: own }: { readonly key: ObjectKey }): boolean => own.kind === key.kind && key.name.includes(own.name);
     const countIn = (parts: OpenFile["parts"]): number =>
@@ -105,7 +123,7 @@ export function createRemovalFindings(
 export function locateRemoval(file: OpenFile, removal: Removal): LocatedFinding | undefined {
   const finding = createTextFinding(file, removesObject, {
     ...describeRemoval([removal], removal.source),
-    range: removal.range ?? findHead(file),
+    range: (removal.file === file.path ? removal.range : undefined) ?? findHead(file),
   });
   return finding && { ...finding, object: removal.key, document: 0, item: 0 };
 }

@@ -52,8 +52,8 @@ export function parseEmbedded(part: LocatedValue): readonly LocatedValue[] {
   });
 }
 
-/** A text with variables need not be valid YAML before they are substituted. */
-function parseIfValid(file: string, text: string): readonly LocatedValue[] {
+/** The documents of a file; none if it is no valid YAML, as while it is typed or before its variables are substituted. */
+export function parseIfValid(file: string, text: string): readonly LocatedValue[] {
   try {
     return parseLocatedDocuments(text, locateWholeFile(file, text));
   } catch (error) {

@@ -29,7 +29,7 @@ export type HoverQueries = Pick<Session, "hoverAt">;
 
 export function createHoverQueries(context: QueryContext): HoverQueries {
   const { open, analysis, builds, sources, verifications, readyWhileTyping, findBuildAt, findPositionAt } = context;
-  const { live, documentCache, pruning } = sources;
+  const { live, documentCache } = sources;
 
   return {
     async hoverAt(uri, offset) {
@@ -37,7 +37,7 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
       const file = open.get(uri);
       const overlay = file && chooseOverlay(context, file, offset);
       const build = overlay ?? (file && findBuildAt(file, offset));
-      const pruned = file && pruning.hoverAt(file, build?.file ?? file, offset);
+      const pruned = file && findRemovalHover(context, file, build, offset);
       if (pruned !== undefined) return pruned;
       const replaced = file && build && describeOverriddenValue(analysis, documentCache, build, file, offset);
       if (replaced !== undefined) return replaced;
@@ -69,11 +69,25 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
 /** Of several overlays that may apply a file, the one with an error at the offset, or else the first. The hover names it. */
 function chooseOverlay({ analysis, builds }: QueryContext, file: OpenFile, offset: number): Build | undefined {
   const overlays = builds.listCandidates(file);
-  const hasError = (build: Build): boolean =>
-    listFindingsFromFile(analysis, build, file).some(
-      ({ range, severity }) => severity === "error" && touches(range, { start: offset, end: offset }),
-    );
-  return overlays.find(hasError) ?? overlays[0];
+  return overlays.find((build) => hasErrorAt(analysis, build, file, offset)) ?? overlays[0];
+}
+
+function hasErrorAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): boolean {
+  return listFindingsFromFile(analysis, build, file).some(
+    ({ range, severity }) => severity === "error" && touches(range, { start: offset, end: offset }),
+  );
+}
+
+/** A chart's version line can carry both a deletion and an error. The error comes first, since its hover links to the fixes. */
+function findRemovalHover(
+  { analysis, builds, sources: { pruning } }: QueryContext,
+  file: OpenFile,
+  build: Build | undefined,
+  offset: number,
+): LocatedHover | undefined {
+  const applied = [build?.file ?? file, ...builds.listConfiguredBy(file).map((one) => one.file)];
+  const [hover] = applied.flatMap((one) => pruning.hoverAt(file, one, offset) ?? []);
+  return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
 }
 
 /** `problem`: why the object's rendered form is unknown. */

@@ -16,6 +16,13 @@ export function updateRendering(rendering: Rendering, file: string, text: string
   return { ...rendering, objects, files: new Map([...rendering.files, [file, text]]), hasPendingEdits: true };
 }
 
+/** Where a range of a text lies after an edit. A range that the edit cut becomes the start of the edit. */
+export function followEdit(range: Range, before: string, after: string): Range {
+  if (before === after) return range;
+  const change = diffTexts(before, after);
+  return isCut(range, change) ? { start: change.start, end: change.start } : shiftRange(range, change);
+}
+
 /** The replaced range, and the shift of the text after it. */
 interface Change extends Range {
   readonly delta: number;
