@@ -46,6 +46,8 @@ export interface UnitSummary {
 export interface RemovalFindings {
   /** An object that another one replaces is reported at that one instead, by the rule. */
   findingsIn(file: OpenFile, applied: OpenFile): readonly LocatedFinding[];
+  /** The findings that belong in another file, `origin`, and that `findingsIn` leaves out. They are moved to the top of `file`. */
+  listMovedFrom(origin: string, file: OpenFile, applied: OpenFile): readonly LocatedFinding[];
   hoverAt(file: OpenFile, applied: OpenFile, offset: number): LocatedHover | undefined;
   /** The number of deleted objects, and a sentence that describes them. */
   summarizeDeletions(applied: OpenFile): { readonly count: number; readonly reason: string } | undefined;
@@ -100,6 +102,10 @@ export function createRemovalFindings(
 
   return {
     findingsIn,
+    listMovedFrom: (origin, file, applied) =>
+      getRemovals(applied)
+        .filter((one) => one.file === origin && one.successor === undefined && !wasRemovedIn(file, one))
+        .flatMap((removal) => locateRemoval(file, removal) ?? []),
     hoverAt(file, applied, offset) {
       const finding = findingsIn(file, applied).find(({ range }) => range.start <= offset && offset <= range.end);
       const removal = getRemovals(applied).find(({ key }) => key === finding?.object);
@@ -129,7 +135,7 @@ export function locateRemoval(file: OpenFile, removal: Removal): LocatedFinding 
 }
 
 /** The key `resources` of a kustomization, else the first key of the file. */
-function findHead({ text, role }: OpenFile): Range {
+export function findHead({ text, role }: OpenFile): Range {
   const found = (role.kind === "kustomization" ? /^resources/m.exec(text) : null) ?? /^\w+/m.exec(text);
   return found === null ? { start: 0, end: 0 } : { start: found.index, end: found.index + found[0].length };
 }

@@ -6,6 +6,8 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { getOrCompute, indexBy } from "../common/maps.ts";
 import { type ApplyUnit, relativeName } from "../deployers/applyUnit.ts";
+import { toRelease } from "../deployers/helm/configuredRelease.ts";
+import { createReleaseUnit } from "../deployers/helm/discovery.ts";
 import type { Files } from "../files/files.ts";
 import { findReleasesEditedBy, setsContent } from "./configuredUnits.ts";
 import type { UnitCatalog } from "./model.ts";
@@ -17,6 +19,8 @@ type Texts = ReadonlyMap<string, string>;
 
 /** With more units than this, the user is asked which is meant before any is rendered. */
 const maxCandidates = 10;
+/** Opening a `.field-ownership.yaml` renders at most this many releases. The others show their findings in their values files. */
+const maxListedReleases = 50;
 const chooseHint = 'choose one with "overlay" in .field-ownership.yaml';
 
 export function createFileRenderings(files: Files, finder: UnitFinder, catalog: UnitCatalog): Renderings {
@@ -81,7 +85,9 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
     const setsFields = ({ declaration, source }: ApplyUnit): boolean => declaration?.changes === "fields" || source.kind === "remote";
     // The file is shown as a part of its last configured release, and configures the others too.
     const releases = finder.findReleasesUsing(file).filter(({ declaration }) => declaration === undefined);
-    return uniqueById([...units.filter(setsFields), ...releases.slice(-maxCandidates, -1)]);
+    const listed = files.listRemoteReleasesIn(file).slice(0, maxListedReleases);
+    const listedUnits = listed.map((entry) => createReleaseUnit(toRelease(entry), files.getScope().repositoryRoots));
+    return uniqueById([...units.filter(setsFields), ...releases.slice(-maxCandidates, -1), ...listedUnits]);
   }
 
   return {

@@ -86,6 +86,8 @@ export interface Files {
   getRules(file: string): FileRules | undefined;
   /** The releases in `.field-ownership.yaml` that a file of a chart, or a values file, is a part of. */
   listConfiguredReleases(file: string): readonly ConfiguredRelease[];
+  /** The releases whose chart and version this `.field-ownership.yaml` sets. */
+  listRemoteReleasesIn(file: string): readonly ConfiguredRelease[];
 }
 
 /** A generous cap on saved-object globs. */
@@ -220,6 +222,7 @@ export function createFiles(initial: FilesOptions): Files {
       }),
     getRules,
     listConfiguredReleases: (file) => projectConfigs.listReleasesOf(path.resolve(file), repositoryRoots()),
+    listRemoteReleasesIn: (file) => projectConfigs.listRemoteReleasesIn(path.resolve(file), repositoryRoots()),
   };
 }
 

@@ -33,6 +33,8 @@ export interface ProjectConfigs {
   getRules(file: string, repositoryRoots: readonly string[]): FileRules | undefined;
   /** The releases that a file of a chart, or a values file, is a part of, in the order of their entries. */
   listReleasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
+  /** The releases whose chart and version this `.field-ownership.yaml` sets; none for any other file. */
+  listRemoteReleasesIn(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
 }
 
 export interface ConfiguredRelease extends ReleaseEntry {
@@ -61,13 +63,16 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
     return [];
   }
 
-  function listReleasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
+  function listNearestReleases(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
     const [configFile, config] = findNearest(file, repositoryRoots);
     if (configFile === undefined || config === undefined) return [];
     const all = releases.get(config) ?? listReleases(config, configFile, repositoryRoots);
     releases.set(config, all);
-    return selectReleases(all, file);
+    return all;
   }
+
+  const listReleasesOf: ProjectConfigs["listReleasesOf"] = (file, repositoryRoots) =>
+    selectReleases(listNearestReleases(file, repositoryRoots), file);
 
   return {
     refresh(folders, repositoryRoots, within) {
@@ -83,6 +88,8 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
       return release?.rules ?? { file: configFile, ...problems, ...mergeRules(config, matchEntries(config, configFile, file)) };
     },
     listReleasesOf,
+    listRemoteReleasesIn: (file, repositoryRoots) =>
+      listNearestReleases(file, repositoryRoots).filter(({ remote, rules }) => remote !== undefined && rules.file === file),
   };
 }
 

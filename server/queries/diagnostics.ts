@@ -3,8 +3,9 @@ import { readPathRules } from "../../shared/manifest/pathRules.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import type { Session } from "../model/session.ts";
-import { listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
+import type { LocatedFinding, Session } from "../model/session.ts";
+import type { Build } from "../units/builds.ts";
+import { listChartNotes, listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
 /** Files with more objects than this are not analyzed ahead of the rest of their overlay. */
@@ -40,21 +41,24 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
     return file;
   }
 
+  function listBuildFindings(build: Build, file: OpenFile): readonly LocatedFinding[] {
+    const moved = build.closedConfig === undefined ? [] : pruning.listMovedFrom(build.closedConfig, file, build.file);
+    return [
+      ...listFindingsFromFile(analysis, build, file),
+      ...pruning.findingsIn(file, build.file),
+      ...moved.map((finding) => ({ ...finding, related: listChartNotes(build) })),
+    ];
+  }
+
   return {
     async getDiagnostics(uri) {
       await readyWhileTyping();
       const file = (await loadAheadOfBuild(uri)) ?? (await analyzeNow(uri, false));
       if (file === undefined) return [];
       const build = builds.getBuild(file);
-      const own = build === undefined ? listObjectFindings(analysis, file) : listFindingsFromFile(analysis, build, file);
-      return [
-        ...own,
-        ...pruning.findingsIn(file, build?.file ?? file),
-        ...[...builds.listCandidates(file), ...builds.listConfiguredBy(file)].flatMap((one) => [
-          ...listFindingsFromFile(analysis, one, file),
-          ...pruning.findingsIn(file, one.file),
-        ]),
-      ];
+      const own =
+        build === undefined ? [...listObjectFindings(analysis, file), ...pruning.findingsIn(file, file)] : listBuildFindings(build, file);
+      return [...own, ...[...builds.listCandidates(file), ...builds.listConfiguredBy(file)].flatMap((one) => listBuildFindings(one, file))];
     },
     getRuleWarnings: (uri) => open.get(uri)?.ruleWarnings ?? [],
     async getRulesProblems(uri) {

@@ -38,7 +38,8 @@ export function listReleaseLenses(context: QueryContext, file: OpenFile): readon
     if (plan === undefined || plan.objects.some(({ live }) => live?.state === "pending")) return [];
     const isAmbiguous = releases.filter((other) => other.name === name).length > 1;
     const target = isAmbiguous ? ` in ${[release?.rules?.context, release?.namespace].filter(Boolean).join("/")}` : "";
-    const start = unit.declaration !== undefined && unit.declaredAt.file === file.path ? unit.declaredAt.range.start : 0;
+    const isDeclaredHere = unit.declaredAt.file === file.path && (unit.declaration !== undefined || file.role.kind === "rules");
+    const start = isDeclaredHere ? unit.declaredAt.range.start : 0;
     return { range: { start, end: start }, title: toOneLine(describePlan(plan, name + target)), opens: "preview", unit: unit.id };
   });
 }

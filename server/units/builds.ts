@@ -63,6 +63,8 @@ export interface Build extends RenderedUnit {
   readonly file: OpenFile;
   /** Returns the URI of the open file at a path. */
   readonly findUri: (path: string) => string | undefined;
+  /** The `.field-ownership.yaml` that sets the chart's version, unless the editor shows its findings. The values files show them then. */
+  readonly closedConfig?: string | undefined;
 }
 
 type CachedBuild = { readonly build: Build } | Unbuilt;
@@ -230,7 +232,10 @@ export function createBuilds(
         const rendering = current.get(uri)?.rendering ?? applyPendingEdits(renderedUnit.rendering, visible);
         const file = current.get(uri)?.file ?? openBuilt(uri, { ...renderedUnit, rendering });
         current.set(uri, { rendering, file });
-        return { ...renderedUnit, rendering, file, findUri };
+        const { release, unit } = renderedUnit;
+        const config = release?.remote && release.rules?.file;
+        const isShown = configuredUnits?.get(config ?? "")?.some((other) => other.unit.id === unit.id);
+        return { ...renderedUnit, rendering, file, findUri, closedConfig: isShown ? undefined : config };
       };
       const unfinished = visible.filter((file) => wasUnfinished.has(file) || isUnfinished(file));
       const kept = new Set<OpenFile>();
@@ -386,7 +391,7 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): An
         builds.getProblem(file),
         builds.listDeclaredUnits(file),
         builds.listRefused(file),
-        ...all.flatMap((build) => [build.rendering, analysis.dependencies(build.file)]),
+        ...all.flatMap((build) => [build.rendering, build.closedConfig, analysis.dependencies(build.file)]),
       ];
     }, areSame),
   );
@@ -417,7 +422,7 @@ function areSameBuilds(before: readonly Build[], after: readonly Build[]): boole
 /** Whether two builds have the same source texts and options. */
 function isSameBuild(before: Build, after: Build): boolean {
   const [one, other] = [before.rendering.files, after.rendering.files];
-  if (before.rendering.hasPendingEdits !== after.rendering.hasPendingEdits) return false;
+  if (before.rendering.hasPendingEdits !== after.rendering.hasPendingEdits || before.closedConfig !== after.closedConfig) return false;
   // The same files render differently for another cluster or chart version.
   if (
     serializeRendering(before.rendering) !== serializeRendering(after.rendering) ||

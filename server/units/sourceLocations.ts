@@ -9,7 +9,9 @@ import { type Advice, restate } from "../../shared/ownership/finding.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listParts, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Analysis } from "../analysis/analysis.ts";
+import { locateChartLine } from "../analysis/chartLines.ts";
 import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
+import { findHead } from "../analysis/removalFindings.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import { findDocumentAt, type OpenFile, type YamlDocument } from "../documents/openFile.ts";
@@ -35,23 +37,30 @@ export function pairFindingsWithSources(analysis: Analysis, build: Build, file: 
   return build.file.parts.flatMap((part, index) => {
     const object = build.rendering.objects[index];
     const hasRejections = index === 0 && build.rendering.errors !== undefined;
-    if (object === undefined || !(hasRejections || isSetIn(object, file.path ?? "") || locateOrigin(build, index).file === file.path))
-      return [];
+    const isShownHere = (path: string): boolean => isSetIn(object, path) || locateOrigin(build, index).file === path;
+    if (object === undefined || !(hasRejections || [file.path ?? [], build.closedConfig ?? []].flat().some(isShownHere))) return [];
     return locateDocumentFindings(analysis.getDocument(build.file, part), part, index).flatMap((finding) => {
       if (finding.code === namespaceMissing.code && isForOtherCluster(analysis, build)) return [];
       const { file: path, related, ...located } = locateFinding(analysis, build, finding);
       const type = analysis.snapshots(build.file, part)[finding.item]?.kind.type;
-      const range = path === file.path ? located.range : type && locateDeletedField(file, object, finding.path, type);
+      const own = path === file.path ? located.range : type && locateDeletedField(file, object, finding.path, type);
+      const range = own ?? (path === build.closedConfig ? findHead(file) : undefined);
       if (range === undefined) return [];
-      const notes = related.map(({ file: other, ...note }): LocatedNote => {
-        const uri = build.findUri(other);
-        return uri === undefined
-          ? { ...note, uri: pathToFileURL(other).href, closedText: build.rendering.files.get(other) ?? "" }
-          : { ...note, uri };
-      });
+      const notes = [...(own === undefined ? listChartNotes(build) : []), ...related.map((note) => toNote(build, note))];
       return [{ built: finding, inSource: { ...finding, ...located, range: locateFirstLine(file.text, range), related: notes } }];
     });
   });
+}
+
+/** Points from a values file to the line of a closed `.field-ownership.yaml` at which a finding belongs. */
+export function listChartNotes(build: Build): readonly LocatedNote[] {
+  const line = build.release && locateChartLine(build.release, build.rendering.files);
+  return line === undefined ? [] : [toNote(build, { ...line, message: "the chart decides this, and is set here" })];
+}
+
+function toNote({ findUri, rendering }: Build, { file, ...note }: PlannedFinding["related"][number]): LocatedNote {
+  const uri = findUri(file);
+  return uri === undefined ? { ...note, uri: pathToFileURL(file).href, closedText: rendering.files.get(file) ?? "" } : { ...note, uri };
 }
 
 /**
