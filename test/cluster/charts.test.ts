@@ -131,7 +131,7 @@ generatorOptions: {disableNameSuffixHash: true}
   await programs.must("kubectl", ["patch", "deployment/store-shop", ...inNamespace, "--patch", patch]);
   await programs.must("kubectl", ["patch", "configmap/store-shop", ...inNamespace, "--patch", '{"data":{"LOG_LEVEL":"debug"}}']);
   expect(await check()).toEqual([
-    "base/common.yaml:1 .data.LOG_LEVEL",
+    "base/common.yaml:2 .data.LOG_LEVEL",
     'base/release.yaml:10 .spec.template.spec.containers[name="shop"].image',
     "prod/more.yaml:8 .spec.replicas",
   ]);
