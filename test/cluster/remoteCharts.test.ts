@@ -2,6 +2,7 @@
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { sha256 } from "../../server/sources/fetcher.ts";
 import { startChartRepository, startOciRegistry } from "../support/remoteSources.ts";
 import { type CheckResult, createHelmProject } from "./helmProject.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -40,7 +41,8 @@ test.each(["helm3", "helm4"] as const)("%s", { timeout: 240_000 }, async (helm) 
     { line: "--helm umbrella --release shop", value: "umbrella/values.yaml:2", chart: "umbrella/Chart.yaml:7" },
   ];
   function checkAll(version: string, flags: string): Promise<readonly CheckResult[]> {
-    write("umbrella/Chart.lock", dependencies(version));
+    const hashed = JSON.stringify(["^1.0.0", version].map((one) => [{ name: "shop", version: one, repository: repository.url }]));
+    write("umbrella/Chart.lock", `${dependencies(version)}digest: sha256:${sha256(hashed)}\n`);
     write(
       "configured/.field-ownership.yaml",
       `paths:\n- path: prod.yaml\n  namespace: ${namespace}\n  chart: ${repository.url}/shop\n  version: ${version}\n`,

@@ -2,10 +2,12 @@
 import path from "node:path";
 import type { LruCache } from "../../common/lruCache.ts";
 import type { RemoteSource } from "../../sources/model.ts";
-import { Refused } from "../model.ts";
+import { isInRange, isRange } from "../../sources/versionRanges.ts";
+import { type Refusal, Refused } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, type ChartFiles, type ChartReader, createChartReader } from "./chartFiles.ts";
-import { type Dependency, isExactVersion, readMetadata } from "./dependencies.ts";
+import { readLock } from "./chartLock.ts";
+import { type Dependency, readMetadata } from "./dependencies.ts";
 import type { Declaration, Release } from "./release.ts";
 
 export interface Chart {
@@ -17,6 +19,8 @@ export interface Chart {
   readonly root: string;
   readonly declaredAt: Declaration;
   readonly notes: readonly string[];
+  /** Why `helm dependency build` would fail. The chart is then assembled as after `helm dependency update`. */
+  readonly leftOut: readonly Refusal[];
 }
 
 export interface ChartScope {
@@ -45,12 +49,14 @@ interface ChartContents extends Pick<Chart, "files" | "location" | "root"> {
 
 const maxCharts = 500;
 const maxDepth = 10;
+const updateDependencies = 'Run "helm dependency update"';
 
 /** Throws `Refused`. */
 export async function loadChart({ chart, remote }: Release, { top, reader, fetched, sources, signal }: LoadOptions): Promise<Chart> {
   const files = new Map<string, ChartFile>();
   const fetchedFolders = new Set<string>();
   const notes: string[] = [];
+  const leftOut: Refusal[] = [];
   let charts = 0;
 
   async function readRemote(source: RemoteSource, folder: string, at: Declaration): Promise<ChartContents> {
@@ -71,7 +77,11 @@ export async function loadChart({ chart, remote }: Release, { top, reader, fetch
     const at = parent.fetchedFor ?? declaredAt;
     if (repository.startsWith("file://")) {
       const location = path.resolve(parent.location, repository.slice("file://".length));
-      return { ...parent, location, files: await reportAt(at, reader.readChart(location, parent.root)) };
+      const local = await reportAt(at, reader.readChart(location, parent.root));
+      const found = readMetadata(local, "")?.version ?? "";
+      if (isRange(version) && !isInRange(found, version))
+        addGap(at, `${repository} has ${name} ${found}, but the chart asks for ${version}`);
+      return { ...parent, location, files: local };
     }
     if (repository === "" || sources === undefined)
       refuse(at, `charts/ lacks ${name}, and nothing is fetched`, 'Run "helm dependency build" first');
@@ -82,24 +92,56 @@ export async function loadChart({ chart, remote }: Release, { top, reader, fetch
     );
   }
 
+  /** The dependencies that `charts/` lacks, each with the version to fetch. */
+  function listMissing({ files: own, fetchedFor }: ChartContents, dependencies: readonly Dependency[]): readonly Dependency[] {
+    const vendored = findSubcharts(own, "").flatMap((one) => readMetadata(own, one) ?? []);
+    const lock = readLock(
+      own,
+      dependencies.map(({ entry }) => entry),
+    );
+    // Nobody updates the dependencies of a published chart before installing it.
+    const isEditable = fetchedFor === undefined && own.get("Chart.yaml")?.isPacked !== true;
+    const missing = new Map<string, Dependency>();
+    for (const [index, dependency] of dependencies.entries()) {
+      const version = lock?.versions?.[index] ?? dependency.version;
+      const versions = vendored.filter(({ name }) => name === dependency.name).map((one) => one.version);
+      if (versions.length === 0) missing.set(`${dependency.name} ${version}`, { ...dependency, version });
+      else if (isEditable) checkVendored(dependency, version, versions);
+    }
+    // Helm reads the lock only to fill charts/.
+    const [first] = missing.values();
+    if (first !== undefined && lock !== undefined && lock.versions === undefined)
+      addGap(fetchedFor ?? first.declaredAt, `${lock.name} does not match the chart's dependencies, so it was ignored`);
+    return [...missing.values()];
+  }
+
+  /** Helm drops the alias and condition of a subchart that is out of range, so it renders neither the old nor the intended release. */
+  function checkVendored({ name, repository, version: range, declaredAt }: Dependency, locked: string, versions: readonly string[]): void {
+    const has = (wanted: string): boolean => !isRange(wanted) || versions.some((version) => isInRange(version, wanted));
+    if (repository !== "" && !has(range))
+      refuse(declaredAt, `charts/ has ${name} ${versions[0]}, but the chart asks for ${range}`, updateDependencies);
+    if (!has(locked))
+      notes.push(`Helm uses ${name} ${versions[0]} from charts/, not ${locked}${repository && ': run "helm dependency build"'}`);
+  }
+
+  function addGap({ file, range }: Declaration, message: string): void {
+    leftOut.push({ code: "helm", message, file, range, nextStep: updateDependencies, kinds: [] });
+  }
+
   /** `depth` is undefined for a published dependency, which brings its own dependencies. */
   async function add(contents: ChartContents, folder: string, depth: number | undefined): Promise<void> {
     for (const [name, file] of contents.files) files.set(folder + name, file);
     if (contents.fetchedFor !== undefined) fetchedFolders.add(folder);
     if (depth === undefined) return;
-    const vendored = findSubcharts(contents.files, "").flatMap((one) => readMetadata(contents.files, one) ?? []);
-    const missing = new Map<string, Dependency>();
-    for (const dependency of readMetadata(contents.files, "")?.dependencies ?? []) {
-      const { name, version, declaredAt } = dependency;
-      if (++charts > maxCharts || depth > maxDepth)
-        refuse(contents.fetchedFor ?? declaredAt, "the chart has too many or circular dependencies");
-      const versions = vendored.filter((one) => one.name === name).map((one) => one.version);
-      if (versions.length === 0) missing.set(`${name} ${version}`, dependency);
-      else if (contents.fetchedFor === undefined && isExactVersion(version) && !versions.includes(version))
-        notes.push(`Helm uses ${name} ${versions[0]} from charts/, not ${version}: run "helm dependency update"`);
-    }
+    const dependencies = readMetadata(contents.files, "")?.dependencies ?? [];
+    charts += dependencies.length;
+    const [first] = dependencies;
+    if (first === undefined) return;
+    if (charts > maxCharts || depth > maxDepth)
+      refuse(contents.fetchedFor ?? first.declaredAt, "the chart has too many or circular dependencies");
+    const missing = listMissing(contents, dependencies);
     // Read all at once, so that one consent prompt covers all their hosts.
-    const read = await Promise.all([...missing.values()].map((one) => readDependency(one, contents)));
+    const read = await Promise.all(missing.map((one) => readDependency(one, contents)));
     for (const [index, one] of read.entries())
       await add(one, `${folder}charts/dependency${index}.tgz/`, one.root === contents.root ? depth + 1 : undefined);
   }
@@ -113,7 +155,7 @@ export async function loadChart({ chart, remote }: Release, { top, reader, fetch
   const own = isReadOnly("") ? remote?.declaredAt : readMetadata(files, "")?.declaredAt;
   const declaredAt = own ?? { file: chart, text: "", range: { start: 0, end: 0 } };
   const scopes = listScopes(files, { folder: "", valuesPath: [], isReadOnly: isReadOnly(""), isOptional: false, declaredAt }, isReadOnly);
-  return { files, scopes, location: main.location, root: main.root, declaredAt, notes };
+  return { files, scopes, location: main.location, root: main.root, declaredAt, notes, leftOut };
 }
 
 function listScopes(files: ChartFiles, root: ChartScope, isReadOnly: (folder: string) => boolean): readonly ChartScope[] {

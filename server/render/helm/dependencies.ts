@@ -1,5 +1,5 @@
-/** What Chart.yaml and Chart.lock declare. */
-import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+/** What Chart.yaml declares. */
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { type ChartFile, type ChartFiles, getText } from "./chartFiles.ts";
 import type { Declaration } from "./release.ts";
@@ -16,10 +16,12 @@ export interface Dependency {
   readonly name: string;
   readonly alias: string | undefined;
   readonly repository: string;
-  /** For a range, the locked version where there is one. */
+  /** A version or a range. */
   readonly version: string;
   /** Values can switch it off. */
   readonly isOptional: boolean;
+  /** The whole list item. */
+  readonly entry: Value;
   readonly declaredAt: Declaration;
 }
 
@@ -28,33 +30,27 @@ export function readMetadata(files: ChartFiles, folder: string): ChartMetadata |
   const chart = files.get(`${folder}Chart.yaml`);
   if (chart === undefined) return undefined;
   const list = files.get(`${folder}requirements.yaml`) ?? chart;
-  const lock = files.get(`${folder}Chart.lock`) ?? files.get(`${folder}requirements.lock`);
-  const locked = listAt((lock && parseFile(lock)[0]?.value) ?? null, "dependencies");
   const items = parseFile(list)
     .flatMap((root) => getFields(root).get("dependencies") ?? [])
     .flatMap(listItems);
-  const dependencies = items.map((item, index): Dependency => {
-    const [name, version] = [readField(item.value, "name"), readField(item.value, "version")];
-    const entry = [locked[index] ?? null, ...locked].find((one) => stringAt(one, "name") === name);
-    return {
-      name,
+  const dependencies = items.map(
+    (item): Dependency => ({
+      entry: item.value,
+      name: readField(item.value, "name"),
       alias: stringAt(item.value, "alias"),
       repository: readField(item.value, "repository"),
-      version: entry === undefined || isExactVersion(version) ? version : readField(entry, "version"),
+      version: readField(item.value, "version"),
       isOptional: ["condition", "tags"].some((key) => valueAt(item.value, key) !== undefined),
       declaredAt: declare(list, getFields(item).get("version") ?? item),
-    };
-  });
+    }),
+  );
   const [root] = parseFile(chart);
   const value = root?.value ?? null;
   const declaredAt = declare(chart, root && getFields(root).get("name"));
   return { name: readField(value, "name"), version: readField(value, "version"), declaredAt, dependencies };
 }
 
-export function isExactVersion(version: string): boolean {
-  return /^v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/.test(version);
-}
-
+/** Like Helm, this reads an unquoted `1.10` as "1.1". */
 function readField(value: Value, key: string): string {
   return String(valueAt(value, key) ?? "");
 }
