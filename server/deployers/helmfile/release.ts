@@ -6,6 +6,7 @@ import type { Declaration } from "../../files/declarations.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
+import { isInRange } from "../../sources/versionRanges.ts";
 import {
   findUnknownStrings,
   parseSetName,
@@ -132,10 +133,22 @@ async function locateChart(
     );
   const repository = state.repositories.findLast((item) => stringAt(item, "name") === alias);
   const url = stringAt(repository, "url") ?? alias;
-  const locked = state.locked.filter((item) => stringAt(item, "name") === name).map((item) => stringAt(item, "version"));
-  const pinned = locked.length === 1 && !/^v?\d+\.\d+\.\d+(?:$|[-+])/.test(version ?? "") ? locked[0] : version;
+  // The lock covers only the repositories that the helmfile declares.
+  const pinned = repository === undefined ? version : applyLock(state, name, version, versionField ?? at);
   const source = valueAt(repository, "oci") === true ? toOciChartSource(`oci://${url}/${name}`, pinned) : toChartSource(url, name, pinned);
   return { chart: "", remote: toRemoteChart(source, versionField ?? at, workspace) };
+}
+
+/** Counterpart in Go: `ResolvedDependencies.Get`, which takes the first entry in range, whatever its repository. */
+function applyLock({ lock }: HelmfileState, chart: string, version: string | undefined, at: LocatedValue): string | undefined {
+  if (lock === undefined) return version;
+  const range = version || "*";
+  // A chart in a folder of an OCI registry is locked under its last name, or under its path by older versions.
+  const locked = [path.posix.basename(chart), chart]
+    .flatMap((name) => lock.entries.filter((entry) => stringAt(entry, "name") === name))
+    .map((entry) => stringAt(entry, "version") ?? "")
+    .find((candidate) => isInRange(candidate, range));
+  return locked ?? refuseAt(at, `${lock.name} has no version of ${chart} that matches ${range}`, 'Run "helmfile deps"');
 }
 
 async function readValues(

@@ -18,8 +18,7 @@ export interface HelmfileState {
   /** The helmfile's documents and bases, merged. */
   readonly settings: LocatedValue;
   readonly repositories: readonly Value[];
-  /** The entries of the helmfile's lock file. */
-  readonly locked: readonly Value[];
+  readonly lock: { readonly name: string; readonly entries: readonly Value[] } | undefined;
 }
 
 export async function readState(document: LocatedValue, workspace: UnitWorkspace): Promise<HelmfileState> {
@@ -41,9 +40,11 @@ export async function readState(document: LocatedValue, workspace: UnitWorkspace
   const settings = layers.reduce(mergeLocated, document);
   const lockName = stringAt(settings.value, "lockFilePath") || `${path.basename(source).replace(/\.ya?ml(?:\.gotmpl)?$/, "")}.lock`;
   const lockFile = path.resolve(folder, lockName);
-  const [lock] = parseObjects(lockFile, (isWithin(lockFile, top) && (await workspace.readText(lockFile, top))) || "");
+  const lockText = isWithin(lockFile, top) ? await workspace.readText(lockFile, top) : undefined;
+  const entries = itemsAt(parseObjects(lockFile, lockText ?? "")[0], "dependencies").map((entry) => entry.value);
+  const lock = lockText === undefined ? undefined : { name: path.basename(lockFile), entries };
   const repositories = layers.flatMap((layer) => listAt(layer.value, "repositories"));
-  return { folder, isBuilt: builtFrom !== undefined, settings, repositories, locked: listAt(lock?.value, "dependencies") };
+  return { folder, isBuilt: builtFrom !== undefined, settings, repositories, lock };
 }
 
 function parsePlain(file: string, text: string | undefined, at: LocatedValue): readonly LocatedValue[] {
