@@ -3,6 +3,7 @@ import path from "node:path";
 import { isMap, stringAt, textsAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import { refuseAt } from "../../render/refusals.ts";
+import { readVersionField } from "../../render/versionFields.ts";
 import {
   parseSetName,
   readInlineValues,
@@ -59,7 +60,8 @@ function locateChart({ source, workspace }: SourceRequest, folder: SourceFolder 
   if (folder?.remote !== undefined)
     return { chart: path.relative(folder.top, folder.folder), remote: toRemoteChart(folder.remote, at, workspace) };
   if (folder !== undefined) return { chart: folder.folder };
-  const [url = "", chart = "", version] = ["repoURL", "chart", "targetRevision"].map((key) => stringAt(source.value, key));
+  const [url = "", chart = ""] = ["repoURL", "chart"].map((key) => stringAt(source.value, key));
+  const version = readVersionField(fieldAt(source, "targetRevision"));
   // An address without a scheme is an OCI registry; one with oci:// names the chart itself.
   const remote = url.startsWith("oci://")
     ? toOciChartSource(url, version)

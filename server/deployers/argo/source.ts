@@ -2,6 +2,7 @@
 import path from "node:path";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
+import { readVersionField } from "../../render/versionFields.ts";
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, isSet } from "../locatedFields.ts";
 import { hasKustomization, openGitFolder } from "../sourceFolders.ts";
@@ -40,7 +41,8 @@ export async function detectSourceType(
 }
 
 export function openRepository(source: Value, sourcePath: string, at: LocatedValue, workspace: UnitWorkspace): Promise<SourceFolder> {
-  const git = { url: stringAt(source, "repoURL"), ref: stringAt(source, "targetRevision"), path: sourcePath };
+  const ref = readVersionField({ ...at, value: valueAt(source, "targetRevision") ?? null });
+  const git = { url: stringAt(source, "repoURL"), ref, path: sourcePath };
   return openGitFolder(git, workspace.repository.remotes, at, workspace);
 }
 

@@ -7,6 +7,7 @@ import type { Release } from "../../render/helm/release.ts";
 import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import { refuseAt } from "../../render/refusals.ts";
+import { readVersionField } from "../../render/versionFields.ts";
 import { toChartSource, toOciChartSource, toRemoteChart } from "../chartValues.ts";
 import type { Discovery, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, isKind, itemsAt } from "../locatedFields.ts";
@@ -94,7 +95,7 @@ async function resolveChart(spec: LocatedValue, namespace: string | undefined, w
       "Add ref.tag, or check the chart with --helm",
       "remote",
     );
-  const chart = toOciChartSource(stringAt(source.value, "spec", "url") ?? "", String(version.value).replace("_", "+"));
+  const chart = toOciChartSource(stringAt(source.value, "spec", "url") ?? "", readVersionField(version)?.replace("_", "+"));
   return { chart: "", remote: toRemoteChart(chart, version, workspace), values: [], hasUnknownVersion: true };
 }
 
@@ -120,7 +121,7 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
   if (stringAt(reference.value, "kind") === "HelmRepository") {
     const url = stringAt(source?.value, "spec", "url") ?? refuseMissingSource(reference);
     const version = fieldAt(spec, "version");
-    const remote = toRemoteChart(toChartSource(url, chart, version && String(version.value ?? "")), version ?? name, workspace);
+    const remote = toRemoteChart(toChartSource(url, chart, readVersionField(version)), version ?? name, workspace);
     return { ...common, chart: "", remote, values: files.map((inChart) => ({ inChart, optional })) };
   }
   const { folder, top, remote } = await openSourceFolder(spec, "chart", source, workspace);

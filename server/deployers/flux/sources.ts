@@ -6,6 +6,7 @@ import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
 import { isSameRepository, joinWithin } from "../../files/repository.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
+import { readVersionField } from "../../render/versionFields.ts";
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt } from "../locatedFields.ts";
 import { mayBeOwnRepository, openGitFolder } from "../sourceFolders.ts";
@@ -69,7 +70,7 @@ export async function openSourceFolder(
       : await workspace.findObject(kind, stringAt(reference, "name") ?? "", stringAt(reference, "namespace"));
   const spec = valueAt(source?.value, "spec");
   const url = stringAt(spec, "url");
-  const selector = ["commit", "name", "semver", "tag", "branch"].find((name) => stringAt(spec, "ref", name));
+  const selector = ["commit", "name", "semver", "tag", "branch"].find((name) => readVersionField(fieldAt(source, "spec", "ref", name)));
   if (selector === "semver" && !mayBeOwnRepository(url, listOwnUrls(repository)))
     refuseAt(at, "its GitRepository selects a tag by a semver range", "Pin ref.tag, or check that repository itself", "remote");
   const overlaps = (include: Value): boolean => {

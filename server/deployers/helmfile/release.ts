@@ -20,6 +20,7 @@ import type { DeployedRendering, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseObjects } from "../locatedFields.ts";
 import { findStrings, markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
 import { buildFirst, expandReleaseFields, findLocalChart, type HelmfileState, readState } from "./state.ts";
+import { keepWrittenText } from "./writtenText.ts";
 
 /** Options of `helmDefaults` and releases that are modelled, or that change neither the objects nor how they are applied. */
 const commonOptions: readonly string[] = [
@@ -50,11 +51,13 @@ const referenceOrigin = "secret references that helmfile resolves";
 const isReference = (text: string): boolean => /ref\+\w+:\/\//.test(text);
 
 export async function renderRelease(
-  { value, name }: Declaration,
+  declaration: Declaration,
   document: LocatedValue,
   workspace: UnitWorkspace,
 ): Promise<DeployedRendering> {
-  const entry = itemsAt(document, "releases").find((item) => equalValues(item.value, value)) ?? document;
+  const entry = keepWrittenText(itemsAt(document, "releases").find((item) => equalValues(item.value, declaration.value)) ?? document);
+  const { value } = entry;
+  const name = stringAt(value, "name") ?? declaration.name;
   const state = await readState(document, workspace);
   const settings = state.settings.value;
   refuseUnmodelled(entry, state);

@@ -7,6 +7,7 @@ import { type LocatedValue, locateValue } from "../../render/locatedValues.ts";
 import { refuseAt, toRefusal } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { itemsAt, mergeLocated, parseObjects } from "../locatedFields.ts";
+import { keepWrittenText } from "./writtenText.ts";
 
 export const buildFirst = "Run: helmfile build --embed-values | kubectl ownership check --helmfile -";
 
@@ -41,7 +42,7 @@ export async function readState(document: LocatedValue, workspace: UnitWorkspace
   const lockName = stringAt(settings.value, "lockFilePath") || `${path.basename(source).replace(/\.ya?ml(?:\.gotmpl)?$/, "")}.lock`;
   const lockFile = path.resolve(folder, lockName);
   const lockText = isWithin(lockFile, top) ? await workspace.readText(lockFile, top) : undefined;
-  const entries = itemsAt(parseObjects(lockFile, lockText ?? "")[0], "dependencies").map((entry) => entry.value);
+  const entries = itemsAt(parseObjects(lockFile, lockText ?? "")[0], "dependencies").map((entry) => keepWrittenText(entry).value);
   const lock = lockText === undefined ? undefined : { name: path.basename(lockFile), entries };
   const repositories = layers.flatMap((layer) => listAt(layer.value, "repositories"));
   return { folder, isBuilt: builtFrom !== undefined, settings, repositories, lock };

@@ -8,6 +8,7 @@ import { assembleMap, getFields, type LocatedValue, listItems, locateValue } fro
 import type { RenderedObject, Rendering } from "../model.ts";
 import { refuseAt, throwRefusal } from "../refusals.ts";
 import type { Renderer } from "../renderer.ts";
+import { readVersionField } from "../versionFields.ts";
 import { createGeneratedFile, type GeneratedFile } from "./generatedFile.ts";
 import type { BuildOverrides } from "./layerModel.ts";
 import { relocatePulledChart } from "./pulledChart.ts";
@@ -109,7 +110,8 @@ async function toRelease(chart: ChartEntry, overrides: BuildOverrides | undefine
 /** A chart that kustomize has pulled into `chartHome` before is read from there. */
 async function locateChart({ entry, text, chartHome }: ChartEntry): Promise<Pick<Release, "chart" | "remote">> {
   const fields = getFields(entry);
-  const [chart = "", repository, version] = ["name", "repo", "version"].map((key) => String(fields.get(key)?.value ?? ""));
+  const [chart = "", repository] = ["name", "repo"].map((key) => String(fields.get(key)?.value ?? ""));
+  const version = readVersionField(fields.get("version"));
   const folder = path.join(chartHome, repository && version ? `${chart}-${version}` : "", chart);
   if (await pathExists(path.join(folder, "Chart.yaml"))) return { chart: folder };
   if (!repository)
