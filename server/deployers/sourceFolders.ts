@@ -15,6 +15,8 @@ import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
 export interface GitFolder {
   readonly url: string | undefined;
   readonly ref: string | undefined;
+  /** Set if `ref` is a range by which this tool selects a tag. */
+  readonly rangeOf?: "flux" | "argo" | undefined;
   readonly path: string;
 }
 
@@ -41,7 +43,12 @@ export async function openGitFolder(
     const elsewhere = isDefault ? "check the repository that holds it" : `run the check on the branch ${git.ref}`;
     refuseAt(at, `${git.path} is not in this repository`, `Correct the path, or ${elsewhere}`);
   }
-  const remote = { kind: "git", url: git.url, ...(git.ref && git.ref !== "HEAD" && { ref: git.ref }) } as const;
+  const remote = {
+    kind: "git",
+    url: git.url,
+    ...(git.ref && git.ref !== "HEAD" && { ref: git.ref }),
+    ...(git.rangeOf && { rangeOf: git.rangeOf }),
+  } as const;
   const top = await workspace.resolveRemote(remote, at);
   if (!(await pathExists(joinWithin(top, git.path))))
     refuseAt(at, `${git.path} is not in the fetched repository`, "Correct the path or the revision");
@@ -50,11 +57,13 @@ export async function openGitFolder(
 
 /**
  * Whether the ref is a branch of this repository, which will receive the working tree's files: fetching it would hide a deleted folder.
- * False for a commit, a version, or another owner's repository of the same name.
+ * False for a commit, a version, a range, or another owner's repository of the same name.
  */
-function followsWorkingTree({ url = "", ref = "" }: GitFolder, remotes: readonly string[]): boolean {
+function followsWorkingTree({ url = "", ref = "", rangeOf }: GitFolder, remotes: readonly string[]): boolean {
   if (url.includes("${")) return true;
-  const isPinned = /^(?:[\da-f]{40}$|v?\d+\.\d+\.\d)/.test(ref);
+  // For Argo CD, a range such as 1.x may name a branch.
+  const isTagRange = rangeOf === "flux" || (rangeOf === "argo" && /[^\w.-]/.test(ref));
+  const isPinned = isTagRange || /^(?:[\da-f]{40}$|v?\d+\.\d+\.\d)/.test(ref);
   return !isPinned && remotes.some((remote) => isSameRepository(url, remote) && !hasOtherOwner(url, remote));
 }
 

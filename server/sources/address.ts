@@ -1,6 +1,7 @@
 /** Validates what a workspace says about a source, so that none of it can become an option, a command, a plugin's scheme or a local path. */
 import { FetchError } from "./fetchError.ts";
 import type { RemoteSource } from "./model.ts";
+import { isRange } from "./versionRanges.ts";
 
 /** A validated source. */
 export interface Address {
@@ -13,26 +14,37 @@ export interface Address {
   readonly chart: string;
   /** A version, range, digest or Git ref. Empty for the latest. */
   readonly version: string;
+  /** Set if `version` is a range by which this tool selects a Git tag. */
+  readonly rangeOf?: "flux" | "argo" | undefined;
 }
+
+export const pinOciChart = "To have it checked, select the chart by its digest or version";
 
 export function parseAddress(source: RemoteSource): Address {
   if (source.kind === "file") return { kind: "file", url: parseUrl(source.url, ["https:"], true), chart: "", version: "" };
   if (source.kind === "git") {
-    const version = requireMatch(source.ref ?? "", /^(?:\w[\w./@+-]*)?$/, "Git ref");
+    const { ref = "", rangeOf } = source;
+    if (rangeOf !== undefined && !isRange(ref)) throw new FetchError("its version range is not valid", "Correct the range");
+    const version = rangeOf === undefined ? requireMatch(ref, /^(?:\w[\w./@+-]*)?$/, "Git ref") : ref.trim().split(/\s+/).join(" ");
     const scpForm = /^\w[\w.-]*@\w[\w.-]*:[\w~/][\w.~/-]*$/.test(source.url) && !source.url.includes("..") ? source.url : undefined;
     const url = parseUrl(scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`, ["https:", "http:", "ssh:", "git:"]);
-    return { kind: "git", url, scpForm, chart: "", version };
+    return { kind: "git", url, scpForm, chart: "", version, rangeOf };
   }
   // helmfile accepts `1.2.3@sha256:…`, in which the digest decides.
   const written = source.version?.trim().replace(/^[\w.+-]{1,128}@(?=sha256:)/, "") ?? "";
   const version = requireMatch(written, /^(?:sha256:[\da-f]{64}|[\w*^~<>=!][\w*^~<>=!.,|+ -]*)?$/, "chart version");
   const url = parseUrl(source.repository, ["https:", "http:", "oci:"]);
   if (url.protocol !== "oci:") return { kind: "repository", url, chart: requireMatch(source.chart, /^\w[\w.-]*$/, "chart name"), version };
+  if (/^\w[\w.+-]*$/.test(version) && !isRange(version))
+    throw new FetchError(`helm pulls only tags that are versions, and not ${version}`, pinOciChart);
   const chart = requireMatch(source.chart, /^(?:\w(?:[\w.:@-]|\/\w)*)?$/, "chart name");
   return { kind: "oci", url: parseUrl(`${url.href}/${chart}`, ["oci:"]), chart: "", version };
 }
 
-/** Errors never quote the address, which may hold a password. Only a file's address keeps a query or a trailing slash. */
+/**
+ * Errors never quote the address, which may hold a password. Only an SSH address keeps its user name: elsewhere that may be a token, and
+ * the user's own login is used instead. Only a file's address keeps a query or a trailing slash.
+ */
 export function parseUrl(text: string, protocols: readonly string[], isFile = false): URL {
   const isWellFormed = text.length <= 2048 && /^[a-z]+:\/\/[\w[][\w.~:/?#[\]@&+,=%-]*$/i.test(text) && URL.canParse(text);
   const url = isWellFormed ? new URL(isFile ? text : text.replace(/\/$/, "")) : undefined;
@@ -41,7 +53,8 @@ export function parseUrl(text: string, protocols: readonly string[], isFile = fa
     const schemes = protocols.map((protocol) => `${protocol}//`).join(" or ");
     throw new FetchError("its address is not supported", `Use a plain ${schemes} address`);
   }
-  if (url.password !== "" || !(url.protocol === "ssh:" ? /^[\w.-]*$/ : /^$/).test(url.username))
+  if (url.protocol !== "ssh:") url.username = "";
+  if (url.password !== "" || !/^[\w.-]*$/.test(url.username))
     throw new FetchError("its address contains credentials", "Remove them, and log in with helm or git instead");
   return url;
 }
@@ -52,7 +65,8 @@ function requireMatch(text: string, pattern: RegExp, subject: string): string {
 }
 
 /** Whether the address always means the same content, so that a cached copy never needs a refresh. */
-export function isPinned({ kind, version }: Address): boolean {
+export function isPinned({ kind, version, rangeOf }: Address): boolean {
+  if (rangeOf !== undefined) return false;
   return kind === "git" ? /^[\da-f]{40}$/.test(version) : /^(?:v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$|sha256:)/.test(version);
 }
 

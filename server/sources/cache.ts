@@ -35,8 +35,8 @@ const abandonedMs = 3_600_000;
 export function createSourceCache(folder: string, maxBytes: number): SourceCache {
   const [refs, entries, temporary] = [path.join(folder, "refs"), path.join(folder, "entries"), path.join(folder, "tmp")];
   const publishing = createSemaphore(1);
-  const locateRef = ({ kind, url, chart, version }: Address): string =>
-    path.join(refs, sha256(JSON.stringify([kind, url, chart, version])));
+  const locateRef = ({ kind, url, chart, version, rangeOf }: Address): string =>
+    path.join(refs, sha256(JSON.stringify([kind, url, chart, version, ...(rangeOf ? [rangeOf] : [])])));
   // A read-only cache, such as one in a CI image, is still usable.
   const touch = (entry: string): Promise<void> => utimes(path.join(entries, entry), new Date(), new Date()).catch(() => undefined);
 

@@ -5,6 +5,7 @@ import { filterSearchPath, findProgramOutside } from "../files/findProgram.ts";
 import type { Address } from "./address.ts";
 import { describeFailure, FetchError } from "./fetchError.ts";
 import { type FetchContext, type Fetched, runFetchProgram, toFileName } from "./fetcher.ts";
+import { findTagInRange } from "./gitTags.ts";
 import { exportTree, type Git } from "./gitTree.ts";
 
 /** Git sets these for its hooks. Inherited, they would point the fetch at the user's own repository. */
@@ -17,14 +18,19 @@ export async function fetchGit(address: Address, context: FetchContext): Promise
   const remote = address.scpForm ?? address.url.href;
   const git = createGit(remote, context);
   await git(["init", "--quiet", "--bare", "--template="]);
-  const revision = await fetchRevision(git, remote, address.version || "HEAD");
+  const { version, rangeOf } = address;
+  const tag = rangeOf && (await findTagInRange(git, remote, address));
+  // Without a tag in range, Argo CD looks for a ref of that name, such as the branch 1.x.
+  if (rangeOf !== undefined && tag === undefined && !(rangeOf === "argo" && /^\w[\w.+-]*$/.test(version)))
+    throw new FetchError("no tag is in this range", "Correct the range, or push the tag");
+  const revision = await fetchRevision(git, remote, tag === undefined ? version || "HEAD" : `refs/tags/${tag}`);
   const commit = await git(["rev-parse", "--verify", `${revision}^{commit}`]).then(
     (output) => output.toString().trim(),
     () => Promise.reject(new FetchError("the repository has no such commit", "Correct the ref")),
   );
   const name = toFileName(address.url);
   const bytes = await exportTree(git, commit, path.join(context.destination, name), context.limits.git);
-  return { name, digest: commit, resolved: commit, bytes };
+  return { name, digest: commit, resolved: tag ?? commit, bytes };
 }
 
 /** Returns the local name of what was fetched. */

@@ -43,7 +43,7 @@ export interface Fetched {
   readonly name: string;
   /** A hash that identifies the content. */
   readonly digest: string;
-  /** The version or commit. */
+  /** The version, the commit, or the tag that a range selected. */
   readonly resolved: string;
   readonly bytes: number;
 }

@@ -7,7 +7,7 @@ import { FetchError, vendorAdvice } from "./fetchError.ts";
 import { describeTooLarge, readOnlyMode, sumDiskUsage } from "./fetcher.ts";
 
 /** Runs git and returns its output. Throws a `FetchError` if it fails. */
-export type Git = (args: readonly string[], options?: { readonly input: string; readonly maxBytes: number }) => Promise<Buffer>;
+export type Git = (args: readonly string[], options?: { readonly input?: string; readonly maxBytes: number }) => Promise<Buffer>;
 
 interface TreeEntry {
   readonly name: string;

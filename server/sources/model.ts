@@ -3,11 +3,12 @@
 export type RemoteSource =
   /** `repository`: an http(s):// or oci:// address, or the name of one of the user's Helm repositories. `version` may be a range or an OCI digest. */
   | { readonly kind: "chart"; readonly repository: string; readonly chart: string; readonly version?: string }
-  | { readonly kind: "git"; readonly url: string; readonly ref?: string }
+  /** With `rangeOf`, `ref` is a range of versions, by which that tool selects a tag. */
+  | { readonly kind: "git"; readonly url: string; readonly ref?: string; readonly rangeOf?: "flux" | "argo" }
   | { readonly kind: "file"; readonly url: string };
 
 export type SourceLookup =
-  /** `path`: the unpacked chart, the checkout or the file, read-only. `resolved`: the version or commit. */
+  /** `path`: the unpacked chart, the checkout or the file, read-only. `resolved`: the version, commit or selected tag. */
   | {
       readonly state: "cached";
       readonly path: string;

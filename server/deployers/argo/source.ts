@@ -3,6 +3,7 @@ import path from "node:path";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { readVersionField } from "../../render/versionFields.ts";
+import { isRange, normalizeVersion } from "../../sources/versionRanges.ts";
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, isSet } from "../locatedFields.ts";
 import { hasKustomization, openGitFolder } from "../sourceFolders.ts";
@@ -42,7 +43,9 @@ export async function detectSourceType(
 
 export function openRepository(source: Value, sourcePath: string, at: LocatedValue, workspace: UnitWorkspace): Promise<SourceFolder> {
   const ref = readVersionField({ ...at, value: valueAt(source, "targetRevision") ?? null });
-  const git = { url: stringAt(source, "repoURL"), ref, path: sourcePath };
+  // Counterpart in Go: `versions.IsConstraint`. A single version names its tag.
+  const selectsTag = ref !== undefined && isRange(ref) && normalizeVersion(ref) === undefined && !/^\d+$/.test(ref);
+  const git = { url: stringAt(source, "repoURL"), ref, rangeOf: selectsTag ? "argo" : undefined, path: sourcePath } as const;
   return openGitFolder(git, workspace.repository.remotes, at, workspace);
 }
 

@@ -8,6 +8,8 @@ import { type LocatedValue, locateGeneratedText } from "../../render/locatedValu
 import type { Rendering } from "../../render/model.ts";
 import { refuseAt } from "../../render/refusals.ts";
 import { readVersionField } from "../../render/versionFields.ts";
+import { pinOciChart } from "../../sources/address.ts";
+import { normalizeVersion } from "../../sources/versionRanges.ts";
 import { toChartSource, toOciChartSource, toRemoteChart } from "../chartValues.ts";
 import type { Discovery, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, isKind, itemsAt } from "../locatedFields.ts";
@@ -87,16 +89,18 @@ async function resolveChart(spec: LocatedValue, namespace: string | undefined, w
   if (kind === "HelmChart") return resolveChartSpec(source, stringAt(source.value, "metadata", "namespace") ?? namespace, workspace);
   if (kind !== "OCIRepository") refuseAt(reference, `charts from a ${kind} are not fetched`, "Check the chart with --helm", "remote");
   const ref = fieldAt(source, "spec", "ref");
-  const version = fieldAt(ref, "digest") ?? fieldAt(ref, "semver") ?? fieldAt(ref, "tag");
-  if (version === undefined || fieldAt(ref, "semverFilter") !== undefined)
-    refuseAt(
-      ref ?? reference,
-      "its OCIRepository does not select the chart by a tag, a digest or a plain range",
-      "Add ref.tag, or check the chart with --helm",
-      "remote",
-    );
-  const chart = toOciChartSource(stringAt(source.value, "spec", "url") ?? "", readVersionField(version)?.replace("_", "+"));
-  return { chart: "", remote: toRemoteChart(chart, version, workspace), values: [], hasUnknownVersion: true };
+  const selector = ["digest", "semver", "tag"].find((key) => readVersionField(fieldAt(ref, key)));
+  const at = (selector && fieldAt(ref, selector)) || ref || reference;
+  const written = selector === undefined ? "latest" : String(at.value);
+  const version = written.replace("_", "+");
+  const filter = selector === "semver" ? fieldAt(ref, "semverFilter") : undefined;
+  if (filter !== undefined) refuseAt(filter, "semverFilter is not modelled", pinOciChart, "remote");
+  // Helm would take a tag such as 1.x for a range, and a range such as 1.2 for a tag.
+  if ((selector ?? "tag") === "tag" && normalizeVersion(version) === undefined)
+    refuseAt(at, `helm pulls only tags that are versions, and not ${written}`, pinOciChart, "remote");
+  const isPartial = selector === "semver" && /^v?\d+(?:\.\d+)?$/.test(version);
+  const chart = toOciChartSource(stringAt(source.value, "spec", "url") ?? "", isPartial ? `${version}.x` : version);
+  return { chart: "", remote: toRemoteChart(chart, at, workspace), values: [], hasUnknownVersion: true };
 }
 
 const chartOptions: readonly string[] = [
@@ -131,7 +135,7 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
     return {
       ...common,
       chart: path.relative(top, folder),
-      remote: toRemoteChart(remote, fieldAt(source, "spec", "ref", "tag") ?? name, workspace),
+      remote: toRemoteChart(remote, fieldAt(source, "spec", "ref", "semver") ?? fieldAt(source, "spec", "ref", "tag") ?? name, workspace),
       values,
     };
   }

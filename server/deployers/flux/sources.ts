@@ -71,8 +71,6 @@ export async function openSourceFolder(
   const spec = valueAt(source?.value, "spec");
   const url = stringAt(spec, "url");
   const selector = ["commit", "name", "semver", "tag", "branch"].find((name) => readVersionField(fieldAt(source, "spec", "ref", name)));
-  if (selector === "semver" && !mayBeOwnRepository(url, listOwnUrls(repository)))
-    refuseAt(at, "its GitRepository selects a tag by a semver range", "Pin ref.tag, or check that repository itself", "remote");
   const overlaps = (include: Value): boolean => {
     const target = stringAt(include, "toPath") ?? stringAt(include, "repository", "name") ?? "";
     const [a = "", b = ""] = [target, sourcePath].map((folderPath) => path.posix.join("/", folderPath, "/"));
@@ -81,7 +79,12 @@ export async function openSourceFolder(
   if (listAt(spec, "include").some(overlaps))
     refuseAt(at, "its GitRepository includes another repository there", "Check the included repository itself", "remote");
   const ref = selector === undefined ? "master" : stringAt(spec, "ref", selector);
-  return openGitFolder({ url, ref, path: sourcePath }, listOwnUrls(repository), at, workspace);
+  return openGitFolder(
+    { url, ref, rangeOf: selector === "semver" ? "flux" : undefined, path: sourcePath },
+    listOwnUrls(repository),
+    at,
+    workspace,
+  );
 }
 
 /** `flux bootstrap` writes the repository's own address into the GitRepository flux-system. */

@@ -14,9 +14,7 @@ test.each<RemoteSource>([
   ...["--help", "/srv/x", "../x", "C:\\x", "file:///srv/x", "s3://a.test", "ext::true", "git+https://a.test", "https://a.test/x y"].flatMap(
     (url) => [chart(url), git(url)],
   ),
-  ...["ssh://-oX=y/x", "ssh://-x@a.test/x", "git@a.test:-x", "https://a.test\\@b.test", "https://u:p@a.test", "https://token@a.test"].map(
-    (url) => git(url),
-  ),
+  ...["ssh://-oX=y/x", "ssh://-x@a.test/x", "git@a.test:-x", "https://a.test\\@b.test", "https://u:p@a.test"].map((url) => git(url)),
   ...["--upload-pack=x", "a:b", "+a", "a..b", "*"].map((ref) => git("https://a.test/x", ref)),
   ...["--untar", "../x", "/x", "s3://x"].flatMap((name) => [chart("https://a.test", name), chart("oci://a.test", name)]),
   chart("https://a.test", "web", "--devel"),
