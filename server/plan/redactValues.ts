@@ -30,7 +30,8 @@ export function redactForFrames(file: string, text: string, findings: readonly F
       );
     return feedsOthers || inlineValues.test(document) ? showMarkedValues(redactSecrets(document), start, own) : redactSecrets(document);
   });
-  return documents.join("");
+  // The user part of an address may be a token.
+  return documents.join("").replace(/(?<=:\/\/)[^\s/]+(?=@)/g, (user) => "•".repeat(user.length));
 }
 
 /** A finding that no value causes stands at the top of the values file, whatever is written there. */
