@@ -58,6 +58,8 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
+  /** The cluster lacks the kind, and the apply first creates its CRD from a chart's `crds/`. */
+  readonly createsKind?: true;
   readonly stored: StoredAnswer;
   readonly duplicate: DuplicateObject | undefined;
   /** When these facts were computed. */
@@ -123,12 +125,21 @@ export function collectSnapshotFacts(
     ...(replaces.length > 0 && { replaces }),
     ...(namespaceProblem !== undefined && { namespaceProblem }),
     ...(state === "noSuchKind" && isDefined() && !skipsCrd(sources, object) && { definesKind: true }),
+    ...(state === "noSuchKind" && createsCrd(sources, object) && isDefined() && { createsKind: true }),
   };
 }
 
 /** Whether the object's CRD is one that only the first install applies, while the release already has live objects. */
-function skipsCrd({ live, documentCache }: SnapshotSources, { file, summary }: LocatedObject): boolean {
-  if (file.renderFacts?.[getObjectId(summary.key)]?.crdOnUpgrade !== "skip") return false;
+function skipsCrd(sources: SnapshotSources, { file, summary }: LocatedObject): boolean {
+  return file.renderFacts?.[getObjectId(summary.key)]?.crdOnUpgrade === "skip" && hasLiveObjects(sources, file);
+}
+
+function createsCrd(sources: SnapshotSources, { file, summary }: LocatedObject): boolean {
+  const { crdOnUpgrade, isCrdInstalled = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
+  return crdOnUpgrade !== undefined && (hasLiveObjects(sources, file) ? crdOnUpgrade !== "skip" : isCrdInstalled);
+}
+
+function hasLiveObjects({ live, documentCache }: SnapshotSources, file: OpenFile): boolean {
   return file.parts.some((part) => documentCache.summary(part).objects.some(({ key }) => "live" in live.answer(file.target, key)));
 }
 
@@ -142,6 +153,7 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     a.ages === b.ages &&
     a.namespaceProblem === b.namespaceProblem &&
     a.definesKind === b.definesKind &&
+    a.createsKind === b.createsKind &&
     isSameDuplicate(a.duplicate, b.duplicate)
   );
 }
@@ -159,7 +171,8 @@ export function buildSnapshot(
   const { applier, duplicate, stored, now, definesKind } = facts;
   const answer = "state" in stored && stored.state === "off" ? stored : live.answer(target, summary.key);
   const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
-  const compared = chooseLiveAnswer(answer, applier);
+  const compared: LiveAnswer =
+    facts.createsKind && answer.state === "noSuchKind" ? { state: "absent", source: answer.source } : chooseLiveAnswer(answer, applier);
   return {
     document,
     object:

@@ -7,6 +7,7 @@ import { findFieldSource, type Refusal } from "../render/model.ts";
 import type { Build } from "../units/builds.ts";
 import { locateFinding, locateOrigin } from "../units/sourceLocations.ts";
 import { type PlanContext, type PlanFragment, selectFixes } from "./fragment.ts";
+import { planChartCrds } from "./planChartCrds.ts";
 import { planFile } from "./planFile.ts";
 
 export function planBuild(context: PlanContext, build: Build, options: PlanOptions): PlanFragment {
@@ -35,6 +36,7 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
   const renderGaps = listRenderGaps({ ...build, rendering: { ...build.rendering, leftOut } });
   return {
     ...fragment,
+    objects: [...planChartCrds(context, build, fragment.objects ?? [], options), ...(fragment.objects ?? [])],
     notes: [...(build.rendering.notes ?? []), ...stored.notes],
     gaps: [...(fragment.gaps ?? []), ...renderGaps, ...listOmitted(build), ...stored.gaps, ...listMissingKeys(fragment.objects ?? [])],
   };

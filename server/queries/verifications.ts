@@ -242,8 +242,9 @@ async function verifyOnServer(
 type DecidedApplier = Applier & { readonly decided: true };
 
 /** Why a dry run could not be compared with anything. */
-function findDryRunObstacle({ applier, live, object, document }: Snapshot): string | undefined {
+function findDryRunObstacle({ applier, live, object, document, definesKind }: Snapshot): string | undefined {
   if (document.kind !== "objects") return "The text does not parse";
+  if (definesKind && live.state === "absent") return "Its CRD has not been created yet";
   if (live.state === "live" || live.state === "ownersUnknown") {
     if (live.source.from === "file") return `It is compared with ${nameLiveSource(live.source)}, not with a cluster`;
   } else if (live.state !== "absent") return "message" in live ? live.message : "The live object was not read yet";

@@ -27,6 +27,7 @@ export interface PollSchedulerOptions {
   readonly live: LiveStore;
   readonly namespaces: Namespaces;
   readonly pruning: Pruning;
+  readonly listChartCrds: (file: OpenFile) => readonly Pick<TargetedKey, "key">[];
   readonly documentCache: DocumentCache;
   readonly analysis: Analysis;
   readonly ready: () => Promise<void>;
@@ -87,6 +88,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
       await namespaces.fetch(listTargetedKeys(file), ageMs);
       await pruning.render(file);
       await readInRounds(() => pruning.missing(file), read);
+      await read(options.listChartCrds(file));
     }
     if (options.keepsFresh) updateWatches();
   }

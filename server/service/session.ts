@@ -29,6 +29,7 @@ import type { Session, SessionOptions } from "../model/session.ts";
 import { createQueries } from "../queries/queries.ts";
 import { createVerifications } from "../queries/verifications.ts";
 import { createBuilds, withBuilds } from "../units/builds.ts";
+import { listChartCrdsOfFile } from "../units/chartCrds.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
 /** The interval at which the schemas of visible kinds are revalidated. */
@@ -160,6 +161,7 @@ export function createSession(options: SessionOptions): Session {
     live,
     namespaces,
     pruning,
+    listChartCrds: (file) => listChartCrdsOfFile(sources, builds, file),
     documentCache,
     analysis,
     ready: diskScanner.whenIdle,

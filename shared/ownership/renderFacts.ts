@@ -7,6 +7,8 @@ export interface RenderFacts {
   readonly rejections?: readonly Rejection[];
   /** Where the object's CRD is in its chart's `crds/` folder, what an upgrade does with that. */
   readonly crdOnUpgrade?: "skip" | "create" | "replace";
+  /** Set if a first install creates that CRD where it is missing. */
+  readonly isCrdInstalled?: true;
 }
 
 /** An input of a template that is only available at apply time. */

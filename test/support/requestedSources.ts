@@ -3,7 +3,10 @@ import type { RemoteSource } from "../../server/sources/model.ts";
 import { openCatalog } from "./catalog.ts";
 
 /** Renders the first unit of a file without fetching. Returns the last source that it asked for, or else why it was refused. */
-export async function findRequestedSource(tree: Readonly<Record<string, string>>, file: string): Promise<RemoteSource | Rendering["refusal"]> {
+export async function findRequestedSource(
+  tree: Readonly<Record<string, string>>,
+  file: string,
+): Promise<RemoteSource | Rendering["refusal"]> {
   const requests: RemoteSource[] = [];
   const { render } = await openCatalog(tree, {
     sources: {

@@ -55,6 +55,8 @@ export const helmReleaseDiscovery: Discovery = {
       name: shortenReleaseName(stringAt(spec.value, "releaseName") || (target === undefined ? name : `${target}-${name}`)),
       namespace: target ?? deployer?.namespace,
       ...(crds !== "Skip" && { upgradesCrds: crds === "Create" ? "create" : "replace" }),
+      // The deprecated skipCRDs counts only where crds is not set.
+      skipsCrds: (stringAt(spec.value, "install", "crds") || (valueAt(spec.value, "install", "skipCRDs") === true && "Skip")) === "Skip",
       skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
     });
     return { release, rendering: await postRender(rendering, object, release, workspace) };

@@ -81,6 +81,7 @@ export async function renderRelease(
       ...parameters.flatMap((item) => item.values),
     ],
     flags: parameters.flatMap(({ flags }) => flags),
+    skipsCrds: option("skipCRDs") === true,
     skipSchemaValidation: option("skipSchemaValidation") === true,
     upgradeFlags: {
       createNamespace: option("createNamespace") !== false,

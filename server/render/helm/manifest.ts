@@ -28,6 +28,7 @@ export interface Manifest extends Output {
 
 interface Output extends Required<Pick<Rendering, "errors" | "leftOut" | "notes">> {
   readonly output: string;
+  readonly crds?: readonly string[];
   /** The edits that made the chart render offline. Every later run needs them too. */
   readonly edits: TemplateEdits;
 }

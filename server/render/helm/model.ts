@@ -29,7 +29,8 @@ export interface RunChanges {
   readonly validate?: boolean;
 }
 
-export type HelmResult = { readonly output: string } | HelmFailure;
+/** `crds`: the texts in the `crds/` folders of the enabled charts, unless they are a part of the output. */
+export type HelmResult = { readonly output: string; readonly crds?: readonly string[] } | HelmFailure;
 
 export interface HelmFailure {
   readonly stderr: string;

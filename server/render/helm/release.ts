@@ -25,6 +25,8 @@ export interface Release {
   readonly includeCrds?: boolean;
   /** What an upgrade does with `crds/`. Helm itself skips them, and Flux has an option. */
   readonly upgradesCrds?: "create" | "replace";
+  /** A first install leaves `crds/` out, as with `--skip-crds`. */
+  readonly skipsCrds?: boolean;
   readonly includeHooks?: boolean;
   readonly skipSchemaValidation?: boolean;
   /** The chart's own values.yaml is ignored, as with Flux's `valuesFiles`. */
@@ -37,6 +39,11 @@ export interface Release {
   readonly rules?: FileRules;
   /** The Flux or Argo CD object that declares the release. */
   readonly deployer?: DeployerObject;
+}
+
+/** Whether a first install creates the missing CRDs of `crds/`. */
+export function installsCrds({ operation, skipsCrds }: Release): boolean {
+  return operation !== "template" && skipsCrds !== true;
 }
 
 /** The flags of `helm upgrade` that change how the rendered objects are applied. */

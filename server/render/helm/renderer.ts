@@ -44,10 +44,9 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         ? rendering.then((manifest) => locateObjects(manifest, inputs, []))
         : reuse(traces, key, digest, () => traceObjects(rendering, inputs, run));
     const [manifest, objects] = await Promise.all([rendering, locating]);
-    const { errors } = manifest;
+    const { errors, crds = [] } = manifest;
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
     const notes = [...chart.notes, ...manifest.notes];
-    const crds = release.includeCrds ? [] : [...listFiles(chart, "crds/").values()].map(getText);
     return {
       objects,
       ...(leftOut.length > 0 && { leftOut }),

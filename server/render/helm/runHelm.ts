@@ -9,6 +9,7 @@ import { writeArchive } from "../../sources/archive.ts";
 import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 import { createCapabilityFlags, hideUnservedVersions } from "./capabilities.ts";
 import { getText, packSubcharts } from "./chartFiles.ts";
+import { separateCrdFiles } from "./crdFiles.ts";
 import type { HelmInputs, HelmResult, RunChanges } from "./model.ts";
 import { stdinLayer } from "./storedValues.ts";
 import { editTemplate } from "./templateSyntax.ts";
@@ -25,15 +26,16 @@ export async function runHelm(inputs: HelmInputs, changes: RunChanges, options: 
   signal?.throwIfAborted();
   if ("unusable" in result) return { stderr: "", notRun: result.unusable };
   if (result.failure !== undefined) return { stderr: "", notRun: `helm ${describeProgramFailure(result.failure, maxMs)}` };
-  return result.exitCode === 0 ? { output: result.output.toString("utf8") } : { stderr: result.stderr };
+  if (result.exitCode !== 0) return { stderr: result.stderr };
+  return inputs.release.includeCrds ? { output: result.output.toString("utf8") } : separateCrdFiles(result.output, inputs.chart);
 }
 
 function createArguments(inputs: HelmInputs, { validate }: RunChanges): readonly string[] {
-  const { operation = "upgrade", includeCrds, includeHooks, namespace, flags, name } = inputs.release;
+  const { operation = "upgrade", includeHooks, namespace, flags, name } = inputs.release;
   return [
     "template",
     ...(operation === "upgrade" ? ["--is-upgrade"] : []),
-    ...(includeCrds ? ["--include-crds"] : []),
+    "--include-crds",
     ...(includeHooks ? [] : ["--no-hooks"]),
     ...(validate ? [] : ["--skip-schema-validation"]),
     `--namespace=${namespace}`,

@@ -1,0 +1,79 @@
+/** The CRDs of a chart's crds/ folders in the plan, beside the real install. */
+import { expect, test } from "vitest";
+import { createHelmProject, type HelmProject } from "./helmProject.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cluster = sharedServer();
+const release = "--helm chart --release shop --reset-values --strict";
+
+function define({ namespace }: HelmProject, kind: string, version = "v1"): string {
+  const [plural, schema] = [`${kind.toLowerCase()}s`, "{openAPIV3Schema: {type: object, properties: {color: {type: string}}}}"];
+  return `\uFEFF---\n# Source: shop/templates/lamp.yaml\napiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition
+metadata: {name: ${plural}.${namespace}.test}
+spec: {group: ${namespace}.test, scope: Namespaced, names: {kind: ${kind}, plural: ${plural}},
+  versions: [{name: ${version}, served: true, storage: true, schema: ${schema}}]}\n`;
+}
+
+async function createChart(helm: "helm3" | "helm4"): Promise<HelmProject> {
+  const project = createHelmProject(cluster, helm);
+  const { write, namespace } = project;
+  write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: [{name: extra, version: 1.0.0, condition: more}]\n");
+  write("chart/values.yaml", "more: false\ncolor: red\n");
+  write("chart/crds/lamps.yaml", define(project, "Lamp"));
+  write("chart/crds/README.md", "Not a manifest");
+  write("chart/charts/extra/Chart.yaml", "apiVersion: v2\nname: extra\nversion: 1.0.0\n");
+  write("chart/charts/extra/crds/bulbs.yaml", define(project, "Bulb"));
+  write("chart/templates/lamp.yaml", `apiVersion: ${namespace}.test/v1\nkind: Lamp\nmetadata: {name: one}\ncolor: {{ .Values.color }}\n`);
+  await project.kubectl(`create namespace ${namespace}`);
+  return project;
+}
+
+const nameCrd = ({ namespace }: HelmProject, plural: string): string => `CustomResourceDefinition ${plural}.${namespace}.test`;
+
+test.each(["helm3", "helm4"] as const)("%s creates the missing CRDs on the first install only", { timeout: 120_000 }, async (helm) => {
+  const project = await createChart(helm);
+  const created = { [nameCrd(project, "lamps")]: "create", "Lamp one": "create" };
+  const first = await project.check(release);
+  expect([first.code, first.actions]).toEqual([0, created]);
+  expect((await project.check("--helm chart --release shop --verify")).code).toBe(0);
+  expect((await project.check(`${release} --set more=true`)).actions).toEqual({ ...created, [nameCrd(project, "bulbs")]: "create" });
+  expect((await project.check(`${release} --set color=1`)).findings).toEqual([expect.stringMatching(/error|warning/)]);
+
+  await project.helm("install shop chart");
+  const installed = await project.check(`${release} --set more=true`);
+  expect([installed.code, installed.findings, installed.actions]).toEqual([0, [], { "Lamp one": "unchanged" }]);
+  await project.helm("uninstall shop");
+  expect((await project.check(release)).actions).toEqual({ "Lamp one": "create" });
+});
+
+test.each([
+  ["helm3", "helm3", "does not serve"],
+  ["helm4", "server-side", "may conflict"],
+] as const)("%s: a different CRD in the cluster gives no all-clear", { timeout: 120_000 }, async (helm, method, reason) => {
+  const project = await createChart(helm);
+  project.write("old.yaml", define(project, "Lamp", "v1beta1"));
+  await project.kubectl("create -f old.yaml");
+  const result = await project.check(`${release} --apply-with ${method}`);
+  expect(result).toMatchObject({
+    code: 1,
+    actions: { [nameCrd(project, "lamps")]: "notChecked" },
+    stdout: expect.stringContaining(reason),
+  });
+  expect((await project.tryHelm("install shop chart")).code).toBe(1);
+});
+
+test.each([
+  ["{}", true],
+  ["{crds: Skip}", false],
+  ["{skipCRDs: true}", false],
+])("Flux with install: %s", { timeout: 120_000 }, async (install, isCreated) => {
+  const project = await createChart("helm3");
+  project.write(".git/config", "");
+  project.write(
+    "release.yaml",
+    `apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: shop, namespace: ${project.namespace}}
+spec: {interval: 1h, install: ${install}, chart: {spec: {chart: ./chart, sourceRef: {kind: GitRepository, name: flux-system}}}}\n`,
+  );
+  const { actions } = await project.check("-f release.yaml");
+  expect([actions[nameCrd(project, "lamps")], actions["Lamp one"]]).toEqual(isCreated ? ["create", "create"] : [undefined, "notChecked"]);
+});
