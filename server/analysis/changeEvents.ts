@@ -10,7 +10,7 @@ export interface ChangeEvents {
   markDelivered(file: OpenFile): void;
   /** Call on edit. No event is needed, since the editor requests fresh results itself. */
   edited(file: OpenFile): void;
-  /** Queues an event for a change that findings do not depend on. */
+  /** Tells the editor to query a file again although its findings are the same, as after a dry run. */
   notify(uri: string): void;
   /** Like `notify`, but after a delay. Does nothing if one is already scheduled for the file. */
   notifyLater(uri: string, ms: number): void;

@@ -11,7 +11,7 @@ import { isWithin } from "../files/findFiles.ts";
 import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
 
 export interface OverlayChoice {
-  /** The folder of the kustomization that is meant for all files, and that no deployer applies. */
+  /** The folder of one kustomization that kubectl applies. Every file is taken to belong to it, whatever else lists the file. */
   readonly only?: string | undefined;
   /** The overlay that is meant where a file is part of several, whatever `.field-ownership.yaml` says. */
   readonly chosen?: string | undefined;

@@ -26,7 +26,7 @@ export function mergeRewrites(plans: readonly Plan[]): readonly FileRewrite[] {
 }
 
 /** The diff hides what code frames hide. `findings`: those in the file. */
-export function printRewrite(
+export function printFileRewrite(
   { file, text, edits }: FileRewrite,
   name: string,
   findings: readonly PlannedFinding[],

@@ -83,9 +83,9 @@ export function createReleaseObjectFinder(
       const members = results.flat().flatMap((listing) => (typeof listing === "string" ? [] : listing));
       const own = members.filter(({ release }) => release.name === name && release.namespace === namespace);
       // Two API groups may serve the same object, as OpenShift does with roles. The group with the higher priority comes first.
-      const distinct = new Map(own.toReversed().map(({ uid, key }) => [uid ?? key, key]));
+      const keysByUid = new Map(own.toReversed().map(({ uid, key }) => [uid ?? key, key]));
       return {
-        objects: [...distinct.values()].reverse(),
+        objects: [...keysByUid.values()].reverse(),
         unlistedKinds: kinds.filter((_, index) => results[index]?.some((listing) => typeof listing === "string")).map(({ kind }) => kind),
       };
     },

@@ -33,7 +33,7 @@ export interface Declared {
   readonly references?: readonly string[];
   /** How the applied objects differ from their files. */
   readonly changes: "nothing" | "namespace" | "fields";
-  /** `${…}` in its files may be substituted. */
+  /** The deployer may substitute `${…}` variables in the files that it applies. */
   readonly substitutes?: boolean;
   /** It leaves its folder to a default or a variable, so only the built object tells. */
   readonly isIncomplete?: boolean;

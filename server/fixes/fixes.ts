@@ -49,8 +49,8 @@ export function listSimulatedFixes(target: FixTarget): readonly Offer[] {
 /** Like `listSimulatedFixes`, for a hover. The fixes without a link are simulated only if no other fix ends the finding. */
 export function listLinkedFixes(target: FixTarget): readonly Offer[] {
   const linked = proposeFixes({ ...target, linkedOnly: true }).filter(({ link }) => link !== undefined);
-  const simulated = simulateOffers(target, linked);
-  return simulated.length > 0 || linked.length === 0 ? simulated : listSimulatedFixes(target);
+  const workingFixes = simulateOffers(target, linked);
+  return workingFixes.length > 0 || linked.length === 0 ? workingFixes : listSimulatedFixes(target);
 }
 
 function simulateOffers(target: FixTarget, offers: readonly Offer[]): readonly Offer[] {

@@ -172,7 +172,7 @@ export interface PlannedFix {
 /** `preferred`: "Fix all". `unowned`: "Remove Fields I Don't Own". */
 export type RewriteKind = "preferred" | "unowned";
 
-/** The proposed edits of one file. `text` is not redacted, since it is written back: print it only through `printRewrite`. */
+/** The proposed edits of one file. `text` is not redacted, since it is written back: print it only through `printFileRewrite`. */
 export interface FileRewrite {
   readonly file: string;
   readonly text: string;
@@ -189,7 +189,7 @@ export interface PlanOptions {
   readonly rewrite?: RewriteKind;
   /** Limits states, fixes and snapshots to some objects. */
   readonly detailsFor?: (object: PlannedObject) => boolean;
-  /** Traces every field for `ObjectStates.locate`, also in units without findings. */
+  /** Finds the source line of every rendered field, for `ObjectStates.locate`. By default that happens only if there are findings. */
   readonly locations?: boolean;
   /** Asks for a server-side dry run of each object, and is called before each is sent. */
   readonly onDryRun?: (request: PlannedDryRun) => void;

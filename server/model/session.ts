@@ -28,7 +28,7 @@ import type { Files } from "../files/files.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { RenderedObject } from "../render/model.ts";
 import type { ObjectOutcome, OwnershipService, Plan, PlannedObject, PlanOptions, ReadableRelease, VerifyReport } from "./plan.ts";
-import type { UnownedOptions, UnownedRemoval } from "./unowned.ts";
+import type { RemoveUnownedFieldsOptions, UnownedRemoval } from "./unowned.ts";
 
 /** A file to open. Its initial text counts as saved. */
 export interface SourceFile {
@@ -234,7 +234,7 @@ export interface Session {
    */
   getFixAll(uri: string, isExplicit: boolean): Promise<LocatedFix | undefined>;
   /** "Remove Fields I Don't Own"; undefined if the file is not open. */
-  getUnownedFields(uri: string, options: UnownedOptions): Promise<UnownedRemoval | undefined>;
+  getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedRemoval | undefined>;
   /** Warnings, with locations, about ineffective entries in the file's `.field-ownership.yaml`. */
   getRuleWarnings(uri: string): readonly string[];
   /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */

@@ -1,7 +1,7 @@
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { UnownedRow } from "../../shared/protocol/fixes.ts";
 
-export interface UnownedOptions {
+export interface RemoveUnownedFieldsOptions {
   /** An offset in the object to clean up. Absent: all objects of the file. */
   readonly offset?: number | undefined;
   /** The ids of the fields to remove. Absent: those that are safe. */

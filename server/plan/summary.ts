@@ -34,7 +34,7 @@ export function listFindings(plans: readonly Plan[]): readonly PlannedFinding[] 
   return plans.flatMap(({ objects }) => objects.flatMap(({ findings }) => findings));
 }
 
-/** An object that the apply sends under a known name, so that its live object was looked up. */
+/** An object that the apply sends and whose live object was looked up. Hooks and generated names have none. */
 export type SentObject = PlannedObject & ObjectOutcome;
 
 export function listSentObjects(plans: readonly Plan[]): readonly SentObject[] {

@@ -33,14 +33,14 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
         const file = await getUpToDate(uri, true);
         if (file === undefined) continue;
         const reports = await runDryRuns(context, file, options);
-        const planning = {
+        const planContext = {
           ...createPlanContext(context),
           getDryRun: ({ part, item }: LocatedObject) => reports.get(`${part.start}/${item}`),
         };
         const build = builds.getPinned(file);
         if (options.rewrite !== undefined)
-          fragments.push({ rewrites: planRewrites({ ...context, fileAt: planning.fileAt }, file, build, options.rewrite) });
-        fragments.push(...(build === undefined ? [planFile(planning, file, options)] : planRendered(planning, build, options)));
+          fragments.push({ rewrites: planRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
+        fragments.push(...(build === undefined ? [planFile(planContext, file, options)] : planRendered(planContext, build, options)));
       }
       return assemblePlan(unit, fragments);
     },
@@ -50,10 +50,10 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
 /** The plans of an up-to-date file: its own unit, or one per overlay that may be meant; then the units that it declares. */
 export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}, isSaved = false): readonly Plan[] {
   const { builds } = context;
-  const planning = createPlanContext(context, isSaved);
+  const planContext = createPlanContext(context, isSaved);
   const texts = new Map([[getPlanFileName(file), file.text]]);
   const planUnitBuild = (build: Build): Plan => ({
-    ...assemblePlan(build.unit, planRendered(planning, build, options)),
+    ...assemblePlan(build.unit, planRendered(planContext, build, options)),
     isPartial: builds.isPartial(build.file),
   });
 
@@ -61,7 +61,7 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
     const unit = createFilesUnit([getPlanFileName(file)], getPlanFileName(file).replace(/^.*[\\/]/, ""));
     const reason = builds.getProblem(file);
     if (reason !== undefined) return assemblePlan(unit, [{ gaps: [{ reason, ...unit.declaredAt }], texts }]);
-    return assemblePlan(unit, [planFile(planning, file, options), planDeletions(planning, file, texts, options)]);
+    return assemblePlan(unit, [planFile(planContext, file, options), planDeletions(planContext, file, texts, options)]);
   }
 
   const own = [builds.getBuild(file) ?? builds.listCandidates(file)].flat().map(planUnitBuild);
@@ -73,8 +73,8 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
   return [...plans, ...unrendered.map((unit) => assemblePlan(unit, [{ gaps: [describeUnrendered(unit)], texts }]))];
 }
 
-function planRendered(planning: PlanContext, build: Build, options: PlanOptions): readonly PlanFragment[] {
-  return [planBuild(planning, build, options), planDeletions(planning, build.file, build.rendering.files, options)];
+function planRendered(planContext: PlanContext, build: Build, options: PlanOptions): readonly PlanFragment[] {
+  return [planBuild(planContext, build, options), planDeletions(planContext, build.file, build.rendering.files, options)];
 }
 
 /** `isSaved`: the texts are those on disk, so a fix may be a command that names them. */

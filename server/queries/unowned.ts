@@ -12,7 +12,7 @@ import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/
 import { isExport } from "../fixes/unowned/candidates.ts";
 import { findUnownedFields } from "../fixes/unowned/unownedFields.ts";
 import type { Session } from "../model/session.ts";
-import type { LocatedUnownedField, UnownedOptions, UnownedRemoval } from "../model/unowned.ts";
+import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedRemoval } from "../model/unowned.ts";
 import { findFieldSource } from "../render/model.ts";
 import type { Build } from "../units/builds.ts";
 import { removeFromSource } from "../units/fixes/removals.ts";
@@ -50,7 +50,7 @@ export function planUnownedRemoval(
   context: QueryContext,
   file: OpenFile,
   build: Build | undefined,
-  { offset, ticked }: UnownedOptions,
+  { offset, ticked }: RemoveUnownedFieldsOptions,
 ): UnownedRemoval {
   const { analysis, builds, sources } = context;
   const refuse = (problem: string): UnownedRemoval => ({ ...nothing, problems: [problem], version: file.version });

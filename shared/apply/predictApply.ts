@@ -1,10 +1,10 @@
 /**
  * What the API server would do with a server-side apply.
  *
- * Invariant: the verdict, and the message of a conflict with its order, are the server's own; what needs a conversion between
+ * Invariant: the verdict and the conflict message, including its order, match the server's; what needs a conversion between
  * versions, or a schema that fits the live object, is "undecided" and never guessed. Defaulting, admission and the kind's own
  * validation come after the merge and are not predicted.
- * Counterpart in Go: the managedfields package's chain from FieldManager to StructuredMerge, from the outside in.
+ * Counterpart in Go: the managedfields package's chain from FieldManager to StructuredMerge.
  */
 import { compareNames } from "../fieldpath/compare.ts";
 import { difference, type FieldSet, isEmpty, iteratePaths, union } from "../fieldpath/set.ts";

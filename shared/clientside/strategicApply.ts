@@ -151,7 +151,7 @@ function mergeOrderedList(
   else if (patch !== undefined && strategy === "merge") list = mergeList(walk, old, changes, itemType(walk, field), mergeKey);
   else if (patch !== undefined) list = { merged: changes, live: old };
   else if (current === undefined) return undefined;
-  // Without a merge key Go looks the items themselves up.
+  // Without a merge key, Go's strategicpatch uses each item as a map key, so it must be hashable.
   if (mergeKey === "") for (const item of [...order, ...list.merged]) requireHashable(walk, item);
   const maps = requireUniformItemType(walk, old, changes) === mapType;
   return orderMergedItems(walk, list.merged, order, list.live, { maps, mergeKey });

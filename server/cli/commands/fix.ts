@@ -12,7 +12,7 @@ import { combineFlags, UsageError } from "../flags.ts";
 import { type Environment, exitCodes, type PlanRun } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";
-import { mergeRewrites, printRewrite, writeRewrite } from "../rewrites.ts";
+import { mergeRewrites, printFileRewrite, writeRewrite } from "../rewrites.ts";
 
 interface FixOptions extends CheckOptions {
   readonly unowned: boolean;
@@ -60,7 +60,7 @@ async function fix(options: FixOptions, environment: Environment): Promise<numbe
   const findings = listFindings(run.plans);
   for (const rewrite of changed) {
     const own = findings.filter(({ file }) => file === rewrite.file);
-    environment.stdout(printRewrite(rewrite, run.getFileName(rewrite.file), own, isColored(options, environment)));
+    environment.stdout(printFileRewrite(rewrite, run.getFileName(rewrite.file), own, isColored(options, environment)));
   }
   const notes = options.unowned ? describeFields(run, rewrites) : describeRemainingErrors(run, rewrites);
   const summary =

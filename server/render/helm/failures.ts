@@ -43,7 +43,7 @@ export function describeFailure(stderr: string, inputs: HelmInputs): string {
   return `helm says: ${message.length > maxLength ? `${message.slice(0, maxLength / 2)} … ${message.slice(-maxLength / 2)}` : message}`;
 }
 
-/** A value that the last chart did not have is the usual failure of `--reuse-values`. */
+/** Describes a failure without quoting Helm. With `--reuse-values` the usual cause is a value that only the new chart version defines. */
 function describeWithoutValues(stderr: string): string {
   const [, missing] = /at <\$?\.Values\.([.\w]{1,200})>:\s{1,20}nil pointer/.exec(stderr) ?? [];
   return missing === undefined ? "its message may quote them, so see it with helm upgrade --dry-run=server" : `they lack ${missing}`;
