@@ -1,5 +1,5 @@
 /** Locks that the real Helm wrote, and what happens to them when Chart.yaml changes. */
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { startChartRepository } from "../support/remoteSources.ts";
@@ -33,7 +33,11 @@ test.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, async (helm) 
   publish("2.0.0");
 
   declare("~2.0.0");
-  expect(await check()).toMatchObject({ code: 2, stderr: expect.stringContaining("charts/ has web 1.0.0, but the chart asks for ~2.0.0") });
+  const mismatch = "charts/ has web 1.0.0, but the chart asks for ~2.0.0";
+  expect(await check()).toMatchObject({ code: 2, stderr: expect.stringContaining(mismatch) });
+  const withAlias = readFileSync(path.join(project.root, "all/Chart.yaml"), "utf8");
+  project.write("all/Chart.yaml", withAlias.replace("alias: shop, ", ""));
+  expect(await check()).toMatchObject({ code: 1, gaps: [mismatch] });
   rmSync(path.join(project.root, "all/charts"), { recursive: true });
   for (const [range, options] of [
     ["~2.0.0", ""],

@@ -115,12 +115,15 @@ export async function loadChart({ chart, remote }: Release, { top, reader, fetch
     return [...missing.values()];
   }
 
-  /** Helm drops the alias and condition of a subchart that is out of range, so it renders neither the old nor the intended release. */
-  function checkVendored({ name, repository, version: range, declaredAt }: Dependency, locked: string, versions: readonly string[]): void {
+  /** Helm uses a subchart that is out of range as it is, but drops its alias: that renders neither the old nor the intended release. */
+  function checkVendored(dependency: Dependency, locked: string, versions: readonly string[]): void {
+    const { name, alias, repository, version: range, declaredAt } = dependency;
     const has = (wanted: string): boolean => !isRange(wanted) || versions.some((version) => isInRange(version, wanted));
-    if (repository !== "" && !has(range))
-      refuse(declaredAt, `charts/ has ${name} ${versions[0]}, but the chart asks for ${range}`, updateDependencies);
-    if (!has(locked))
+    if (repository !== "" && !has(range)) {
+      const mismatch = `charts/ has ${name} ${versions[0]}, but the chart asks for ${range}`;
+      if (alias && alias !== name) refuse(declaredAt, mismatch, updateDependencies);
+      addGap(declaredAt, mismatch);
+    } else if (!has(locked))
       notes.push(`Helm uses ${name} ${versions[0]} from charts/, not ${locked}${repository && ': run "helm dependency build"'}`);
   }
 
