@@ -21,13 +21,13 @@ function connection(
   acceptOf: (accept: string | undefined) => string | undefined = (accept) => accept,
 ): Connection & { requests: string[] } {
   const requests: string[] = [];
-  const send: Connection["send"] = async ({ path, accept }): Promise<ApiAnswer> => {
+  const send: Connection["send"] = async ({ path, accept, parse }): Promise<ApiAnswer> => {
     requests.push(path);
     const asked = acceptOf(accept);
     const { pathname, searchParams } = new URL(path, server.url);
     const query = Object.fromEntries(searchParams);
     const { status, text } = await server.request({ path: pathname, query, ...(asked !== undefined && { accept: asked }) });
-    if (status === 200) return { state: "ok", body: parseJson(text).value };
+    if (status === 200) return { state: "ok", body: (parse?.(text, Number.POSITIVE_INFINITY) ?? parseJson(text)).value };
     return status === 404 ? { state: "notFound", name: undefined, message: text } : { state: "denied", message: text };
   };
   return {
