@@ -14,9 +14,13 @@ const quotations: readonly (readonly [RegExp, string])[] = [
   [/\bmap\[(?:string|interface \{\})\]interface \{\}\{.*/g, hidden],
 ];
 
-/** `secrets`: the values that may end up in a Secret. Each of their words is hidden, since a message may quote a part or escape it. */
-export function maskError(message: string, secrets: Iterable<string>): string {
+/**
+ * `secrets`: the values that may end up in a Secret. Each of their words is hidden, since a message may quote a part or escape it.
+ * `publicTexts`: names and templates. Their words stay, or a user name such as "postgres" would hide what the error is about.
+ */
+export function maskError(message: string, secrets: Iterable<string>, publicTexts: Iterable<string>): string {
   const words = new Set(message.match(word));
+  for (const text of publicTexts) for (const [found] of text.matchAll(word)) words.delete(found);
   const secretWords = new Set<string>();
   for (const secret of secrets) for (const [found] of secret.matchAll(word)) if (words.has(found)) secretWords.add(found);
   const unquoted = quotations.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), message);

@@ -59,6 +59,20 @@ test.each([
   }
 });
 
+test("a word of a secret value stays where it is also a name or a part of a template", async () => {
+  const kustomization = await check("-k app", {
+    "app/kustomization.yaml": "resources: [secret.yaml]\npatches: [{path: patch.yaml}]\n",
+    "app/secret.yaml": secret.replace("pw: canary1", "user: postgres"),
+    "app/patch.yaml": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: postgres}\n",
+  });
+  expect(kustomization).toContain("Deployment.v1.apps/postgres");
+  const chart = await check("--helm chart --release db --set auth.type=password,auth.user=redis", {
+    "chart/Chart.yaml": "apiVersion: v2\nname: redis\nversion: 1.0.0\n",
+    "chart/templates/check.yaml": '{{ fail "auth.password must be set" }}',
+  });
+  expect(chart).toMatch(/redis\/templates\/check\.yaml.*auth\.password must be set/);
+});
+
 test("a linked overlay finds its base from where it really is, as kubectl does", async () => {
   const { root } = folderWith({
     "live.yaml": "",

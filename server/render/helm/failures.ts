@@ -7,7 +7,7 @@ import { findTemplate } from "./chart.ts";
 import { getText } from "./chartFiles.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
 import type { Declaration } from "./release.ts";
-import { listSecretValues } from "./secretValues.ts";
+import { listPublicTexts, listSecretValues } from "./secretValues.ts";
 
 const maxLength = 400;
 const maxRead = 4_000;
@@ -38,7 +38,11 @@ export function describeFailure(stderr: string, inputs: HelmInputs): string {
     .replace(/dependency\d+\.tgz/g, "a dependency")
     .replace(/(?:\.\/)?\bchart\.tgz|\.\/chart\b/g, "the chart")
     .trim();
-  const message = maskError(text.length > maxRead ? text.slice(0, text.lastIndexOf(" ", maxRead) + 1) : text, listSecretValues(inputs));
+  const message = maskError(
+    text.length > maxRead ? text.slice(0, text.lastIndexOf(" ", maxRead) + 1) : text,
+    listSecretValues(inputs),
+    listPublicTexts(inputs),
+  );
   if (message === "") return "helm failed without a message";
   return `helm says: ${message.length > maxLength ? `${message.slice(0, maxLength / 2)} … ${message.slice(-maxLength / 2)}` : message}`;
 }

@@ -28,3 +28,9 @@ export function listSecretValues({ templates, layers, release }: HelmInputs): re
     }),
   ];
 }
+
+/** What Helm's errors quote besides values: the chart's name, and the names and texts of its templates. */
+export function listPublicTexts({ chart, templates }: HelmInputs): readonly string[] {
+  const metadata = [...chart.files].filter(([name]) => name.endsWith("Chart.yaml"));
+  return [...metadata, ...templates].flatMap(([name, file]) => [name, getText(file)]);
+}

@@ -7,7 +7,7 @@ import { containsOnlyCrds, renderCrdFiles } from "./inProcess.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
 import { attachOrigins, matchOrigins } from "./origins.ts";
 import type { Kustomize } from "./runKustomize.ts";
-import { listSecretTexts } from "./secretTexts.ts";
+import { listPublicNames, listSecretTexts } from "./secretTexts.ts";
 import { createSentinels } from "./sentinels.ts";
 import { attachSources, type NamespaceSetting } from "./sources.ts";
 
@@ -53,7 +53,11 @@ export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
       if ("objects" in plain) return plain.objects;
       // The plain copy joins files, so only the copy with origins shows which file is broken.
       const unjoined = /object\d+\.yaml/.test(plain.problem) ? await kustomize.build(createCopy(root, isLeftOut, "origins")) : plain;
-      const masked = maskError(("problem" in unjoined ? unjoined : plain).problem, plain.isMissing ? [] : listSecretTexts(layers));
+      const masked = maskError(
+        ("problem" in unjoined ? unjoined : plain).problem,
+        plain.isMissing ? [] : listSecretTexts(layers),
+        listPublicNames(layers),
+      );
       const cause = restoreFileNames(masked, layers, repositoryRoot);
       const problem = root.isComponent && !plain.isMissing ? "no kustomization uses this component" : cause;
       throw new Refused(plain.isMissing ? "kubectl" : "failed", problem, root.file);

@@ -23,6 +23,17 @@ export function listSecretTexts(layers: readonly Layer[]): readonly string[] {
   });
 }
 
+/** The names by which kustomize's errors refer to objects. */
+export function listPublicNames(layers: readonly Layer[]): readonly string[] {
+  const files = layers.flatMap(({ resources, inputs }) => [...resources.flatMap((one) => (isLayer(one) ? [] : [one])), ...inputs.values()]);
+  const objects = files.flatMap(({ documents }) => documents.map(({ value }) => value));
+  return objects.flatMap((object) =>
+    [stringAt(object, "kind"), stringAt(object, "metadata", "name"), stringAt(object, "metadata", "namespace")].flatMap(
+      (name) => name ?? [],
+    ),
+  );
+}
+
 /** The data of an object or a merge patch, or the values of a JSON patch. A patch need not say which kind it is for. */
 function listDataTexts(document: Value): readonly string[] {
   if (isList(document)) return document.flatMap((operation) => listTexts(valueAt(operation, "value")));
