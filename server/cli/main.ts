@@ -16,7 +16,8 @@ import { run } from "./run.ts";
 
 // By default V8 lets the heap grow to four times its live size before collecting, which is too much with 20,000 files. A short run stays
 // small, and would only be slowed down by the collections.
-setTimeout(() => setFlagsFromString("--heap-growing-percent=15"), 2_000).unref();
+const limitHeapGrowth = (): void => setFlagsFromString("--heap-growing-percent=15");
+setTimeout(limitHeapGrowth, 2_000).unref();
 
 cleanUpOnSignals();
 allowBlockingReads();
@@ -32,6 +33,7 @@ const environment: Omit<Environment, "cwd"> = {
   stderr: (text) => process.stderr.write(text),
   stdin: () => readStream(process.stdin),
   now: Date.now,
+  limitHeapGrowth,
   cluster: loadCluster,
   version: () => findPackageVersion(realpathSync(process.argv[1] ?? ".")),
 };

@@ -9,6 +9,8 @@ import type { Inputs } from "./inputs.ts";
 
 /** A command's access to the outside world. Tests substitute their own. */
 export interface Environment {
+  /** Trades speed for memory. Called before a large run, which may block timers until its heap has grown. */
+  readonly limitHeapGrowth?: () => void;
   readonly cwd: string;
   readonly variables: Readonly<Record<string, string | undefined>>;
   /** Whether stdout is a terminal. */

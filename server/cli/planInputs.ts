@@ -29,6 +29,8 @@ export interface PlanRequest extends PlanOptions {
   readonly reduce?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
 }
 
+const manyFiles = 2_000;
+
 /** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
 export async function planInputs(options: CheckOptions, environment: Environment, request: PlanRequest = {}): Promise<PlanRun | undefined> {
   const saved = await readInputs(options.live === undefined ? [] : [options.live], { ...environment, recursive: options.recursive });
@@ -86,6 +88,7 @@ async function planWith(
   const names = new Map(inputs.map(({ name, path = name }) => [path, name]));
   const getFileName = (file: string): string => names.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
 
+  if (inputs.length > manyFiles && options.changedSince === undefined) environment.limitHeapGrowth?.();
   const plans: Plan[] = [];
   try {
     const units = await service.findUnits(inputs, {
