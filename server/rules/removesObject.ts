@@ -16,7 +16,7 @@ import type { Rule } from "./rule.ts";
  * those objects too, and each that holds data gets a finding of its own.
  *
  * The finding appears at the chart value that turns the object off, or at the name of the object that takes its place. Otherwise it appears
- * in Chart.yaml, at the kustomization's `resources` or at the folder's first object, and in the file from which you have just removed it.
+ * at the chart's version, name or dependency, at the kustomization's `resources` or at the folder's first object, and in the file from which you have just removed it.
  *
  * What was applied is read from the `Kustomization` or `Application` in the cluster, or from Helm's last release. Without that release, it is
  * the live objects with its annotations. If none of these is available, the plan says that deletions were not checked. A generated ConfigMap
