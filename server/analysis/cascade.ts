@@ -4,7 +4,7 @@ import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { NotChecked } from "../deployers/applyUnit.ts";
-import { indexKeys } from "../deployers/inventory.ts";
+import { getGroupKind, indexKeys } from "../deployers/inventory.ts";
 import { findCascade, hasCascade } from "../deployers/registry.ts";
 import type { LiveStore } from "../live/liveStore.ts";
 import type { Removal } from "./removalFindings.ts";
@@ -75,6 +75,6 @@ export async function readInRounds<T>(list: () => readonly T[], read: (objects: 
   }
 }
 
-function identify({ apiVersion, kind, namespace, name }: ObjectKey): string {
-  return [apiVersion.slice(0, apiVersion.indexOf("/") + 1), kind, namespace, name].join("\n");
+function identify(key: ObjectKey): string {
+  return [getGroupKind(key), key.namespace, key.name].join("\n");
 }

@@ -57,7 +57,7 @@ export function indexKeys(
 }
 
 /** Omits the version, because it is not part of an object's identity. */
-function getGroupKind({ apiVersion, kind }: ObjectKey): string {
+export function getGroupKind({ apiVersion, kind }: ObjectKey): string {
   return `${apiVersion.slice(0, apiVersion.indexOf("/") + 1)}${kind}`;
 }
 

@@ -51,7 +51,7 @@ export interface DocumentCache {
 }
 
 /** The number of parsed documents to cache, whatever their size. */
-export const maxParsed = 32;
+const maxParsed = 32;
 /** The text length that a parsed document counts as. In a batch run shorter ones count as less, down to the minimum. */
 const [slotLength, minLength] = [16 * 1024, 512];
 /** Documents longer than this are parsed only when typing pauses. */

@@ -1,6 +1,7 @@
 import { decodeLive } from "../../shared/ownership/snapshot.ts";
 import type { Removals } from "../analysis/pruning.ts";
 import { locateRemoval } from "../analysis/removalFindings.ts";
+import type { NotChecked, SourceLocation } from "../deployers/applyUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
 import { compareByDataLoss } from "../rules/removesObject.ts";
@@ -21,7 +22,11 @@ export function planDeletions(
   // Where no object could be checked, the plan says so already.
   if (gap === undefined || (outcomes.length > 0 && outcomes.every((outcome) => outcome?.action === "notChecked"))) return { objects };
   const location = applied.unit?.declaredAt ?? { file: getPlanFileName(applied), range: { start: 0, end: 0 } };
-  return { objects, gaps: [{ ...gap, reason: `deletions were not checked: ${gap.reason}`, ...location }] };
+  return { objects, gaps: [toDeletionGap(gap, location)] };
+}
+
+export function toDeletionGap(gap: NotChecked, location: SourceLocation): NotChecked & SourceLocation {
+  return { ...gap, reason: `deletions were not checked: ${gap.reason}`, ...location };
 }
 
 /** The plan's entries for removed objects, those that hold data first. */

@@ -15,7 +15,7 @@ import { readObjectKey } from "../live/liveStore.ts";
 import type { ObjectLists } from "../live/objectLists.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
-import { planRemovals } from "../plan/planDeletions.ts";
+import { planRemovals, toDeletionGap } from "../plan/planDeletions.ts";
 import type { QueryContext } from "./context.ts";
 import { createPlanContext } from "./plans.ts";
 
@@ -41,8 +41,8 @@ export function createUngeneratedQueries(context: QueryContext): UngeneratedQuer
     async planUngenerated({ unit, generator: { value, file, range, text }, planned }, options) {
       const { generator, live: resource } = discoveries.find((one) => one.generator?.accepts(value)) ?? {};
       if (generator === undefined || resource === undefined) return undefined;
-      const planning = createPlanContext(context);
-      const open = planning.fileAt(file, text);
+      const planContext = createPlanContext(context);
+      const open = planContext.fileAt(file, text);
       const { target } = open;
       const owned = await listOwned(target, resource, value, {
         ...planned.object,
@@ -78,8 +78,8 @@ export function createUngeneratedQueries(context: QueryContext): UngeneratedQuer
       const all = joinRemovals(removals, follow(), doubtful.length > 0 && policy.keptBecause === undefined ? doubt : undefined);
       if (removals.length === 0 && all.gap === undefined) return undefined;
       const texts = new Map([[file, text]]);
-      const gaps = all.gap ? [{ ...all.gap, reason: `deletions were not checked: ${all.gap.reason}`, file, range }] : [];
-      return assemblePlan(unit, [{ objects: planRemovals(planning, open, all, texts, options), gaps, texts }]);
+      const gaps = all.gap ? [toDeletionGap(all.gap, { file, range })] : [];
+      return assemblePlan(unit, [{ objects: planRemovals(planContext, open, all, texts, options), gaps, texts }]);
     },
   };
 }

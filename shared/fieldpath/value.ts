@@ -57,3 +57,9 @@ export function plainValue(plain: unknown): Value {
   if (typeof plain !== "object" || plain === null) return plain as Value;
   return new Map(Object.entries(plain).map(([name, value]) => [name, plainValue(value)]));
 }
+
+/** All scalars at any depth, except null. */
+export function listScalars(value: Value | undefined): readonly (string | number | bigint | boolean)[] {
+  if (isMap(value) || isList(value)) return [...value.values()].flatMap(listScalars);
+  return value === undefined || value === null ? [] : [value];
+}

@@ -241,3 +241,8 @@ export function convertMaskedStringData(object: Value): Value {
 }
 
 const [stringData] = fieldPath("stringData") as [FieldPath[number]];
+
+/** By the exact kind. `maskSecret` is more cautious, since it also sees half-typed objects. */
+export function hasSecretKind(object: Value): boolean {
+  return valueAt(object, "kind") === "Secret";
+}

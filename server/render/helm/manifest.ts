@@ -82,7 +82,7 @@ async function renderOutput(inputs: HelmInputs, unknown: readonly TaintedInput[]
   else if (schemas.some(([, file]) => !makeOfflineSchema(file).isComplete))
     notes.push("values.schema.json was not fully checked: the schemas that it refers to are not fetched");
 
-  const edits = disableLookupChecks(unknown);
+  const edits = listUsualEdits(inputs);
   let result = await run({ edits, validate });
   let errors: Output["errors"] = [];
   if ("stderr" in result && validate && isSchemaFailure(result.stderr)) {

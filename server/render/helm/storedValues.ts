@@ -2,8 +2,10 @@
  * The values that `helm upgrade` takes from the last release. Counterpart in Go: `Upgrade.reuseValues`.
  * Invariant: they may be secret, so they reach Helm through stdin, and no rendered field shows one that only a Secret had.
  */
+
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listScalars, type Value } from "../../../shared/fieldpath/value.ts";
+import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
 import { appendToPointer, type Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
@@ -73,14 +75,14 @@ export function hideStoredValues(objects: readonly ProbedObject[], layers: reado
       fields.push(at);
       return unknownValue;
     }
-    const value = isSecret(object.value) ? object.value : visit(object.value, "");
+    const value = hasSecretKind(object.value) ? object.value : visit(object.value, "");
     const input = { name: "a stored value that may be secret", fields, incomplete: [] };
     return fields.length === 0 ? object : { value, unknownInputs: [...(object.unknownInputs ?? []), input] };
   });
 }
 
 function createSecretTest({ manifest, values }: StoredRelease): (text: string) => boolean {
-  const shown = new Set(parseOutput(manifest).objects.flatMap(({ part }) => (isSecret(part.value) ? [] : listTexts(part.value))));
+  const shown = new Set(parseOutput(manifest).objects.flatMap(({ part }) => (hasSecretKind(part.value) ? [] : listTexts(part.value))));
   const allShown = [...shown].join("\n");
   // Templates indent, quote and encode values.
   const forms = listTexts(values?.supplied ?? null).flatMap((text) =>
@@ -98,11 +100,5 @@ function createSecretTest({ manifest, values }: StoredRelease): (text: string) =
 }
 
 function listTexts(value: Value): readonly string[] {
-  if (isMap(value)) return [...value.values()].flatMap(listTexts);
-  if (isList(value)) return value.flatMap(listTexts);
-  return value === null || typeof value === "boolean" ? [] : [String(value)];
-}
-
-function isSecret(object: Value): boolean {
-  return stringAt(object, "kind") === "Secret";
+  return listScalars(value).flatMap((scalar) => (typeof scalar === "boolean" ? [] : String(scalar)));
 }

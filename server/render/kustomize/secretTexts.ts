@@ -1,18 +1,19 @@
 /** The texts among a kustomization's inputs that may end up in a Secret. */
-import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+
+import { isList, listAt, listScalars, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
 
 const patchLists = ["patches", "patchesStrategicMerge", "patchesJson6902"];
 
 export function listSecretTexts(layers: readonly Layer[]): readonly string[] {
   return layers.flatMap(({ fields, resources, inputs }) => {
-    const files = resources.flatMap((resource) => (isLayer(resource) ? [] : [resource]));
-    const secrets = files.flatMap(({ documents }) => documents.map(({ value }) => value).filter(isSecret));
+    const secrets = listDocuments(resources).filter(hasSecretKind);
     const inline = patchLists
       .flatMap((list) => listTexts(fields.get(list)?.value))
       .flatMap((text) => readDocumentsAsKubectl(text).documents);
-    const patches = [...inline, ...[...inputs.values()].flatMap(({ documents }) => documents.map(({ value }) => value))];
+    const patches = [...inline, ...listDocuments([...inputs.values()])];
     const generators = listAt(fields.get("secretGenerator")?.value ?? null);
     const namedFiles = generators.flatMap((generator) => ["files", "envs", "env"].flatMap((key) => listTexts(valueAt(generator, key))));
     return [
@@ -25,13 +26,17 @@ export function listSecretTexts(layers: readonly Layer[]): readonly string[] {
 
 /** The names by which kustomize's errors refer to objects. */
 export function listPublicNames(layers: readonly Layer[]): readonly string[] {
-  const files = layers.flatMap(({ resources, inputs }) => [...resources.flatMap((one) => (isLayer(one) ? [] : [one])), ...inputs.values()]);
-  const objects = files.flatMap(({ documents }) => documents.map(({ value }) => value));
+  const objects = layers.flatMap(({ resources, inputs }) => listDocuments([...resources, ...inputs.values()]));
   return objects.flatMap((object) =>
     [stringAt(object, "kind"), stringAt(object, "metadata", "name"), stringAt(object, "metadata", "namespace")].flatMap(
       (name) => name ?? [],
     ),
   );
+}
+
+/** The documents of the files among these entries. */
+function listDocuments(entries: Layer["resources"]): readonly Value[] {
+  return entries.flatMap((entry) => (isLayer(entry) ? [] : entry.documents.map(({ value }) => value)));
 }
 
 /** The data of an object or a merge patch, or the values of a JSON patch. A patch need not say which kind it is for. */
@@ -40,16 +45,11 @@ function listDataTexts(document: Value): readonly string[] {
   return ["data", "stringData"].flatMap((key) => listTexts(valueAt(document, key)));
 }
 
-function isSecret(object: Value): boolean {
-  return stringAt(object, "kind") === "Secret";
-}
-
 /** The part of `key=value` after the key. Without a key it is all value. */
 function dropKey(entry: string): string {
   return entry.slice(entry.indexOf("=") + 1);
 }
 
 function listTexts(value: Value | undefined): readonly string[] {
-  if (isMap(value) || isList(value)) return [...value.values()].flatMap(listTexts);
-  return value === undefined || value === null ? [] : [String(value)];
+  return listScalars(value).map(String);
 }
