@@ -3,7 +3,7 @@ import { delimiter, dirname } from "node:path";
 import { expect, inject, test } from "vitest";
 import { parse } from "yaml";
 import { findingsFor } from "./ask.ts";
-import { playWrite } from "./play.ts";
+import { playWrite, waitForCrd } from "./play.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { runProgram } from "./runProgram.ts";
 import { deployment } from "./scenarios/deployments.ts";
@@ -96,7 +96,7 @@ metadata: {name: signals.advice.example.test}
 spec: {group: advice.example.test, scope: Namespaced, names: {kind: Signal, plural: signals}, versions: [${versions.map(version).join()}]}
 `;
   await apply(crd("v1alpha1"));
-  await must("kubectl", ["wait", "crd/signals.advice.example.test", "--for=condition=Established"]);
+  await waitForCrd(cluster, "signals.advice.example.test");
   await apply("apiVersion: advice.example.test/v1alpha1\nkind: Signal\nmetadata: {name: east}\n");
   await apply(crd("v1", "v1alpha1"));
   await expectCure(crd("v1"), "crd-ownership-change", "storedVersions");

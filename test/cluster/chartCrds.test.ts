@@ -1,6 +1,7 @@
 /** The CRDs of a chart's crds/ folders in the plan, beside the real install. */
 import { expect, test } from "vitest";
 import { createHelmProject, type HelmProject } from "./helmProject.ts";
+import { waitForCrd } from "./play.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
@@ -40,6 +41,7 @@ test.each(["helm3", "helm4"] as const)("%s creates the missing CRDs on the first
   expect((await project.check(`${release} --set color=1`)).findings).toEqual([expect.stringMatching(/error|warning/)]);
 
   await project.helm("install shop chart");
+  await waitForCrd(cluster, `lamps.${project.namespace}.test`);
   const installed = await project.check(`${release} --set more=true`);
   expect([installed.code, installed.findings, installed.actions]).toEqual([0, [], { "Lamp one": "unchanged" }]);
   await project.helm("uninstall shop");
@@ -53,6 +55,7 @@ test.each([
   const project = await createChart(helm);
   project.write("old.yaml", define(project, "Lamp", "v1beta1"));
   await project.kubectl("create -f old.yaml");
+  await waitForCrd(cluster, `lamps.${project.namespace}.test`);
   const result = await project.check(`${release} --apply-with ${method}`);
   expect(result).toMatchObject({
     code: 1,

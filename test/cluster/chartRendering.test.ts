@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { type CheckResult, createHelmProject, type HelmProject } from "./helmProject.ts";
+import { waitForCrd } from "./play.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
@@ -267,6 +268,7 @@ data:
     await project.kubectl(`create namespace ${project.namespace}`);
     expect((await project.check(release)).findings).toEqual([]);
     await project.helm(install);
+    await waitForCrd(cluster, `lamps.${group}`);
     for (const [kind, code] of [
       ["Lamp", "unknown-field"],
       ["Bulb", "unknown-kind"],

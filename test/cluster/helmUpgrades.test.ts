@@ -2,6 +2,7 @@
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
 import { gadgetGroup, installRelease } from "./helmUpgrade.ts";
+import { waitForCrd } from "./play.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 vi.setConfig({ testTimeout: 300_000 });
@@ -40,7 +41,7 @@ beforeAll(async () => {
     ...{ apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: { name } },
     spec: { group: gadgetGroup, scope: "Namespaced", names: { kind: "Gadget", plural: "gadgets" }, versions },
   });
-  await cluster.kubectl(["wait", "--for=condition=Established", `crd/${name}`]);
+  await waitForCrd(cluster, name);
 });
 
 describe.each(["helm3", "helm4"] as const)("%s", (helm) => {

@@ -14,6 +14,7 @@ import type { LocatedFinding, LocatedFix, Session } from "../../server/model/ses
 import { createSession } from "../../server/service/session.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
+import { waitForCrd } from "./play.ts";
 import type { ProgramResult } from "./runProgram.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -145,7 +146,7 @@ beforeAll(async () => {
   const { code, stderr } = await cluster.kubectl(["apply", "-f", "-"], definitions);
   expect(code, stderr).toBe(0);
   for (const namespace of Object.values(namespaces)) await cluster.kubectl(["create", "namespace", namespace]);
-  await cluster.kubectl(["wait", "--for=condition=Established", "crd", "--all"]);
+  for (const name of ["promotions.example.org", "monitors.example.org"]) await waitForCrd(cluster, name);
   for (const overlay of Object.keys(overlays)) {
     const first = await apply(overlay);
     expect(first.code, first.stderr).toBe(0);

@@ -92,14 +92,16 @@ async function applyRequest(cluster: ClusterClient, manifest: string, manager: s
   return { method: "PATCH", path, body, contentType: "application/apply-patch+yaml", manager };
 }
 
-/**
- * Applies a CustomResourceDefinition and waits until its kind is served and in the OpenAPI documents, which then contain `served`, if
- * given.
- */
+/** Applies a CustomResourceDefinition, and waits for it as `waitForCrd` does. */
 export async function define(cluster: ClusterClient, definition: string, served = ""): Promise<void> {
-  const { metadata, spec } = parse(definition) as Definition;
-  const path = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${metadata.name}`;
   await cluster.must(await applyRequest(cluster, definition, "setup"));
+  await waitForCrd(cluster, (parse(definition) as Definition).metadata.name, served);
+}
+
+/** Waits until a CRD's kind is served and in the OpenAPI documents, which then contain `served`, if given. */
+export async function waitForCrd(cluster: ClusterClient, name: string, served = ""): Promise<void> {
+  const path = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}`;
+  const { spec } = (await cluster.must({ path })) as Definition;
   const groupVersion = `apis/${spec.group}/${spec.versions[0].name}`;
   for (const until = Date.now() + 20_000; Date.now() < until; await sleep(100)) {
     // First the CRD is established, then objects can be written, and a moment later the OpenAPI documents have the kind.
@@ -109,7 +111,7 @@ export async function define(cluster: ClusterClient, definition: string, served 
     const text = await describedText(cluster, groupVersion);
     if (text.includes(`"kind":"${spec.names.kind}"`) && text.includes(served)) return;
   }
-  throw new Error(`${metadata.name} is not served`);
+  throw new Error(`${name} is not served`);
 }
 
 /** The OpenAPI document of a group version, by the link of the index. The index is updated later than the document. */
